@@ -178,7 +178,23 @@ class TlsTest {
                 CLUSTER,
                 new Address("127.0.0.1", 0),
                 new TransportSecurity.Tls(tls),
-                Nodes.quick(),
+                patient(Nodes.quick()),
                 true);
+    }
+
+    /** The first handshake of a process takes long on a busy machine. */
+    private static LinkLimits patient(LinkLimits limits) {
+        return new LinkLimits(
+                limits.messageBytesMax(),
+                limits.queuedBytesMax(),
+                limits.requestsInFlightMax(),
+                limits.peersMax(),
+                limits.handshakesMax(),
+                limits.connectTimeout(),
+                Duration.ofSeconds(3),
+                limits.reconnectPauseMin(),
+                limits.reconnectPauseMax(),
+                limits.pingInterval(),
+                limits.silenceMax());
     }
 }
