@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import meridian.cache.tool.RespClient;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -23,6 +23,9 @@ import org.redisson.Redisson;
 import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
+import org.springframework.data.redis.connection.RedisClusterConfiguration;
+import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
+import org.springframework.data.redis.core.StringRedisTemplate;
 import redis.clients.jedis.HostAndPort;
 
 /** Keys spread over three nodes, and clients that go to each of them. */
@@ -37,12 +40,12 @@ class CacheClusterTest {
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
     private Path home;
 
-    @SuppressWarnings("NullAway.Init") // JUnit calls what sets it.
+    @SuppressWarnings("NullAway.Init") // Each test starts it.
     private RunningCluster cluster;
 
-    @BeforeEach
-    void start() {
-        cluster = new RunningCluster(home, "cache: {shards: 6}", "local", "local", "local");
+    private void start(String mode) {
+        cluster = new RunningCluster(home, "cache: {shards: 6, mode: " + mode + "}", "local", "local", "local");
+        RunningCluster.await(List.of(2L, 2L, 2L), () -> List.copyOf(owners(0).values()));
     }
 
     @AfterEach
@@ -67,13 +70,43 @@ class CacheClusterTest {
         }
     }
 
-    private void awaitBalance() {
-        RunningCluster.await(List.of(2L, 2L, 2L), () -> List.copyOf(owners(0).values()));
+    @Test
+    void in_plain_mode_each_node_answers_for_all_keys() throws Exception {
+        start("plain");
+        clusterClientsFindTheirKeys();
+        for (int i = 0; i < NODES; i++) {
+            try (RespClient plain = new RespClient(port(i))) {
+                assertThat(plain.ask("get", "k7")).isEqualTo("$v7");
+                assertThat((List<?>) plain.ask("keys", "k*")).hasSize(KEYS);
+            }
+        }
     }
 
     @Test
-    void clients_find_their_keys_on_all_nodes() throws Exception {
-        awaitBalance();
+    void in_cluster_mode_clients_are_sent_to_the_owner() throws Exception {
+        start("cluster");
+        clusterClientsFindTheirKeys();
+        int owner = IntStream.range(0, NODES)
+                .filter(node -> cluster.askCache(node, "get", "k7").equals("$v7"))
+                .findAny()
+                .orElseThrow();
+        try (RespClient other = new RespClient(port((owner + 1) % NODES))) {
+            String slot = other.ask("cluster", "keyslot", "k7").toString().substring(1);
+            String moved = "-MOVED " + slot + " 127.0.0.1:" + port(owner);
+            assertThat(other.ask("get", "k7")).isEqualTo(moved);
+            other.ask("multi");
+            assertThat(other.ask("del", "k7")).isEqualTo(moved);
+            assertThat(other.ask("exec")).asString().startsWith("-EXECABORT");
+        }
+        Terminal terminal = new Terminal();
+        for (int i = 0; i < 10; i++) {
+            terminal.clear();
+            terminal.execute(home, "cache", "get", "k" + i);
+            assertThat(terminal.out()).as(terminal.err()).isEqualToIgnoringNewLines("v" + i);
+        }
+    }
+
+    private void clusterClientsFindTheirKeys() throws InterruptedException {
         try (RedisClusterClient client = RedisClusterClient.create("redis://127.0.0.1:" + port(0));
                 StatefulRedisClusterConnection<String, String> connection = client.connect()) {
             for (int i = 0; i < KEYS; i++) {
@@ -101,18 +134,22 @@ class CacheClusterTest {
         } finally {
             redisson.shutdown();
         }
-        // Whoever knows nothing of all that finds everything on each node.
-        for (int i = 0; i < NODES; i++) {
-            try (RespClient plain = new RespClient(port(i))) {
-                assertThat(plain.ask("get", "k7")).isEqualTo("$v7");
-                assertThat((List<?>) plain.ask("keys", "k*")).hasSize(KEYS);
-            }
+        LettuceConnectionFactory spring =
+                new LettuceConnectionFactory(new RedisClusterConfiguration(List.of("127.0.0.1:" + port(0))));
+        spring.start();
+        try {
+            StringRedisTemplate template = new StringRedisTemplate(spring);
+            assertThat(template.opsForValue().multiGet(List.of("k1", "k2", "k3")))
+                    .containsExactly("v1", "v2", "v3");
+            assertThat(template.keys("k*")).hasSize(KEYS);
+        } finally {
+            spring.destroy();
         }
     }
 
     @Test
     void a_node_that_ends_takes_no_keys_with_it() {
-        awaitBalance();
+        start("plain");
         for (int i = 0; i < KEYS; i++) {
             assertThat(ask("set", "k" + i, "v" + i)).isEqualTo("+OK");
         }

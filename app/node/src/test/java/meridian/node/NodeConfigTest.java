@@ -21,6 +21,7 @@ import meridian.base.NodeId;
 import meridian.cache.CacheConfig;
 import meridian.cache.engine.Eviction;
 import meridian.cache.region.Regions;
+import meridian.cache.spread.Spread;
 import meridian.component.Component;
 import meridian.console.ConsoleConfig;
 import meridian.coordination.CoordinationConfig;
@@ -191,6 +192,8 @@ class NodeConfigTest {
                   memory: 1GiB
                   eviction: volatile-ttl
                   request-bytes-max: 3MiB
+                  client-memory: 50MiB
+                  mode: cluster
                   shards: 7
                   copies: 2
                   regions: home
@@ -332,6 +335,8 @@ class NodeConfigTest {
                                         1 << 30,
                                         Eviction.VOLATILE_TTL,
                                         3 << 20,
+                                        50 << 20,
+                                        Spread.Mode.CLUSTER,
                                         7,
                                         2,
                                         new Regions(Regions.Mode.HOME, "eu"),

@@ -18,6 +18,7 @@ import meridian.server.config.Kinds;
  *
  * @param memory for keys and values, in bytes
  * @param requestMax what a client may send at once, in bytes
+ * @param clientMemory for what all clients hold besides keys, in bytes
  * @param shards into how many parts keys are split
  * @param copies on how many other nodes each part is kept, if there are several
  * @param durable what the keys begin with that are kept in the store
@@ -29,6 +30,8 @@ public record CacheConfig(
         long memory,
         Eviction eviction,
         int requestMax,
+        long clientMemory,
+        Spread.Mode mode,
         int shards,
         int copies,
         Regions regions,
@@ -46,7 +49,12 @@ public record CacheConfig(
 
     Spread.Layout layout(NodePlace node) {
         return new Spread.Layout(
-                new Address(node.host(), listen().port()), node.region(), copies, regions, durable, warmStart);
+                new Address(node.host(), listen().port()), node.region(), mode, copies, regions, durable, warmStart);
+    }
+
+    /** A command is held several times while it is decoded and passed on. */
+    long clientLimit() {
+        return Math.max(clientMemory, 6L * requestMax);
     }
 
     static CacheConfig read(Fields fields) {
@@ -70,6 +78,16 @@ public record CacheConfig(
                         "allkeys-lfu",
                         "Which keys go when that is used up, in Redis' words."),
                 fields.value("request-bytes-max", Kinds.SIZE, "16MiB", "The longest command that a client may send."),
+                fields.value(
+                        "client-memory",
+                        Kinds.BYTES,
+                        "128MiB",
+                        "What all clients may hold besides keys: unfinished and queued commands, subscriptions, watched keys. Then the one that holds most is disconnected. It is at least six times `request-bytes-max`."),
+                fields.value(
+                        "mode",
+                        Kind.oneOf(Spread.Mode.class),
+                        "plain",
+                        "What a node does about a key that another one owns: it passes the command on (`plain`), or answers `MOVED` (`cluster`). Clients in cluster mode work with both."),
                 fields.value(
                         "shards",
                         Kinds.number("a whole number from 1 to " + SHARDS_MAX, 1, SHARDS_MAX),

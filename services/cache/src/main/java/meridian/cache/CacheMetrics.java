@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import meridian.cache.engine.Cache;
+import meridian.cache.spread.ClientMemory;
 import meridian.cache.spread.Spread;
 import meridian.server.Metrics;
 import meridian.server.Observed;
@@ -26,6 +27,15 @@ final class CacheMetrics {
                         "meridian.cache.region.forgotten",
                         "Deletions that were forgotten for want of memory before all regions had confirmed them",
                         Spread.Lag::forgotten);
+        metrics.observe(spread.around()::clientMemory)
+                .gauge(
+                        "meridian.cache.client.bytes",
+                        "What clients of the cache hold besides keys; cache.client-memory limits it",
+                        ClientMemory::used)
+                .counter(
+                        "meridian.cache.client.evictions",
+                        "Clients of the cache that were disconnected because cache.client-memory was used up",
+                        ClientMemory::evictions);
         Observed<List<Cache>> observed = metrics.observe(spread::caches);
         observed.gauge("meridian.cache.keys", "Keys in the cache that this node holds", CacheMetrics::keys)
                 .gauge("meridian.cache.bytes", "What the cache's keys and values take in memory", sum(Cache::usedBytes))

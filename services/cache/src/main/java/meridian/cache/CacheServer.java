@@ -27,6 +27,7 @@ import meridian.cache.command.Commands;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Settings;
+import meridian.cache.spread.ClientMemory;
 import meridian.cache.spread.Spread;
 import meridian.server.CertificateNames;
 import meridian.server.ConnectionLimit;
@@ -46,6 +47,7 @@ final class CacheServer implements AutoCloseable {
     private final SlowReaders slow = new SlowReaders();
     private final Spread spread;
     private final Optional<ReloadedFiles<SslContext>> tls;
+    private final String host;
     private final Channel listener;
 
     /** Says where the shards are. */
@@ -58,7 +60,8 @@ final class CacheServer implements AutoCloseable {
     }
 
     private CacheServer(CacheConfig config, Ports ports, Function<EventLoop, AccessRules> rules, Spreading spreading) {
-        Spread.Around around = new Spread.Around(Commands.table(), rules.apply(loop), config.requestMax());
+        Spread.Around around = new Spread.Around(
+                Commands.table(), rules.apply(loop), config.requestMax(), new ClientMemory(config.clientLimit()));
         this.spread = spreading.spread(
                 loop,
                 around,
@@ -71,6 +74,7 @@ final class CacheServer implements AutoCloseable {
                         .limit(config.shards())
                         .toList());
         this.tls = config.port().tls().map(files -> files.open("cache.tls", ports.disk(), CacheServer::secure));
+        this.host = config.listen().host();
         this.listener = sockets.listen(
                 sockets.server(new ChannelInitializer<>() {
                     @Override
@@ -149,7 +153,7 @@ final class CacheServer implements AutoCloseable {
     /** Where it listens; of port 0 this is the port that was free. */
     Address address() {
         InetSocketAddress socket = (InetSocketAddress) listener.localAddress();
-        return new Address(socket.getAddress().getHostAddress(), socket.getPort());
+        return new Address(host, socket.getPort());
     }
 
     Spread spread() {

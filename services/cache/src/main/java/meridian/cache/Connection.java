@@ -6,6 +6,7 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetSocketAddress;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import meridian.cache.spread.Conversation;
 import meridian.cache.spread.Session;
@@ -129,12 +130,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
     }
 
     @Override
-    public void later(long millis, Runnable task) {
-        if (millis == 0) {
-            channel.eventLoop().execute(task);
-        } else {
-            channel.eventLoop().schedule(task, millis, TimeUnit.MILLISECONDS);
-        }
+    public Future<?> later(long millis, Runnable task) {
+        return millis == 0
+                ? channel.eventLoop().submit(task)
+                : channel.eventLoop().schedule(task, millis, TimeUnit.MILLISECONDS);
     }
 
     @Override

@@ -7,10 +7,13 @@ import meridian.base.Address;
 import meridian.base.Ports;
 import meridian.cache.engine.Eviction;
 import meridian.cache.region.Regions;
+import meridian.cache.spread.Spread;
 import meridian.server.PortConfig;
 
 /** Caches that are alone, for tests. */
 final class Caches {
+    static final long CLIENT_MEMORY = 40 << 20;
+
     private Caches() {}
 
     /** On a port that is free. */
@@ -41,6 +44,8 @@ final class Caches {
                         memory,
                         eviction,
                         requestMax,
+                        CLIENT_MEMORY,
+                        Spread.Mode.PLAIN,
                         shards,
                         1,
                         Regions.GLOBAL,

@@ -127,6 +127,73 @@ class LimitsTest {
     }
 
     @Test
+    void a_few_words_do_not_make_gigabytes() {
+        try (RespClient client = client()) {
+            client.ask("set", "weight-a", "x".repeat(500_000));
+            client.ask("eval", "for i = 1, 1000 do redis.call('rpush', 'list', 'a') end", "0");
+            assertThat(client.ask("sort", "list", "alpha", "by", "weight-*"))
+                    .asString()
+                    .contains("fetch more than");
+            assertThat(client.ask("sort", "list", "alpha", "get", "weight-*", "store", "copy"))
+                    .asString()
+                    .contains("fetch more than");
+            client.ask("set", "text", "x".repeat(8000));
+            assertThat(client.ask("lcs", "text", "text")).asString().contains("Insufficient memory");
+            assertThat(client.ask("eval", "return loadstring(('x=1 '):rep(1e6))", "0"))
+                    .asString()
+                    .contains("too large");
+            assertThat(client.ask("eval", "return loadstring('return 7')()", "0"))
+                    .isEqualTo(":7");
+        }
+    }
+
+    @Test
+    void who_goes_while_it_is_blocked_takes_nothing_with_it() {
+        try (RespClient other = client()) {
+            try (RespClient gone = client()) {
+                gone.send("blpop", "jobs", "0");
+                awaitInfo(other, "blocked_clients:1");
+            }
+            awaitInfo(other, "blocked_clients:0");
+            other.ask("rpush", "jobs", "one");
+            assertThat(other.ask("llen", "jobs")).isEqualTo(":1");
+        }
+    }
+
+    private static void awaitInfo(RespClient client, String line) {
+        while (!client.ask("info", "clients").toString().contains(line)) {
+            assertThat(Thread.currentThread().isInterrupted()).as(line).isFalse();
+        }
+    }
+
+    @Test
+    void the_oldest_scripts_make_room() {
+        try (RespClient client = client()) {
+            List<String> digests = new ArrayList<>();
+            for (int i = 0; i < 10; i++) {
+                String script = "return '" + i + "x".repeat(500_000) + "'";
+                digests.add(client.ask("script", "load", script).toString().substring(1));
+            }
+            assertThat(client.ask("script", "exists", digests.getFirst(), digests.getLast()))
+                    .isEqualTo(List.of(":0", ":1"));
+        }
+    }
+
+    @Test
+    void the_oldest_copies_of_near_caches_are_invalidated_to_make_room() {
+        try (RespClient client = client()) {
+            client.ask("hello", "3");
+            client.ask("client", "tracking", "on");
+            String padding = "x".repeat(60_000);
+            Object reply = RespClient.NOTHING;
+            for (int i = 0; i < 100 && reply.equals(RespClient.NOTHING); i++) {
+                reply = client.ask("get", i + padding);
+            }
+            assertThat(reply).isEqualTo(List.of("$invalidate", List.of("$0" + padding)));
+        }
+    }
+
+    @Test
     void of_many_who_do_not_read_the_first_is_disconnected() throws IOException {
         byte[] request = (String.join(" ", timesK(50)) + "\r\n").getBytes(StandardCharsets.US_ASCII);
         List<Socket> deaf = new ArrayList<>();

@@ -18,10 +18,7 @@ import meridian.cache.engine.Topology;
 import meridian.cache.engine.Topology.Part;
 import meridian.cache.engine.Topology.Place;
 
-/**
- * Tells clients that know clusters where they find which keys. Nobody is sent away: whoever asks another node is answered there, a
- * little later.
- */
+/** Tells clients that know clusters where they find which keys. */
 final class ClusterCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.CLUSTER);
 

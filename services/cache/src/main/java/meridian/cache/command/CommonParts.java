@@ -9,7 +9,7 @@ import meridian.cache.engine.Reply;
 /** The longest sequence of bytes that two strings have in common, and where it is in each. */
 final class CommonParts {
     /** What has to be compared takes memory and time in proportion. */
-    private static final long CELLS_MAX = 64 << 20;
+    private static final long CELLS_MAX = 8 << 20;
 
     private final List<Part> parts = new ArrayList<>();
     private byte[] text = new byte[0];

@@ -19,6 +19,8 @@ final class ConnectionCommands {
     /** Who gives no name, or this one, says it by a token. */
     private static final String DEFAULT = "default";
 
+    private static final int NAME_MAX = 1024;
+
     static final List<Command> ALL = List.of(
             OF.other("ping", -1, "Answers.", ConnectionCommands::ping, Flag.PUBSUB),
             OF.other("echo", 2, "Returns the word.", call -> call.reply().bulk(call.word(1))),
@@ -75,7 +77,7 @@ final class ConnectionCommands {
         if (call.count() > 2) {
             throw new CommandError("ERR wrong number of arguments for 'ping' command");
         }
-        boolean listening = !call.client().isThird() && call.cache().topics().isListening(call.client());
+        boolean listening = !call.client().isThird() && call.client().isSubscribed();
         if (listening) {
             call.reply().array(2);
             call.reply().bulk("pong");
@@ -156,6 +158,9 @@ final class ConnectionCommands {
     }
 
     private static String requireName(String name) {
+        if (name.length() > NAME_MAX) {
+            throw new CommandError("ERR Client names can have " + NAME_MAX + " characters.");
+        }
         if (name.chars().anyMatch(c -> c <= ' ' || c > '~')) {
             throw new CommandError("ERR Client names cannot contain spaces, newlines or special characters.");
         }
@@ -215,7 +220,7 @@ final class ConnectionCommands {
                 reply.ok();
             }
             case "getredir" -> reply.number(call.isTracking() ? 0 : -1);
-            case "no-evict", "no-touch" -> reply.ok();
+            case "no-evict", "no-touch", "no-redirect" -> reply.ok();
             default -> throw new CommandError("ERR unknown subcommand '" + call.text(1) + "'. Try CLIENT HELP.");
         }
     }

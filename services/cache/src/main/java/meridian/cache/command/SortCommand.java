@@ -24,6 +24,9 @@ import org.jspecify.annotations.Nullable;
 final class SortCommand {
     private static final byte[] ELEMENT = "#".getBytes(StandardCharsets.US_ASCII);
 
+    /** A few words can name the same long value a million times. */
+    private static final long FETCHED_MAX = 64 << 20;
+
     private final Call call;
     private final List<byte[]> got = new ArrayList<>();
     private byte @Nullable [] by;
@@ -32,6 +35,7 @@ final class SortCommand {
     private boolean asText;
     private long offset;
     private long count = -1;
+    private long fetched;
 
     private SortCommand(Call call) {
         this.call = call;
@@ -115,7 +119,7 @@ final class SortCommand {
             if (got.isEmpty()) {
                 result.add(element);
             }
-            got.forEach(pattern -> result.add(look(pattern, element)));
+            got.forEach(pattern -> result.add(fetch(pattern, element)));
         }
         if (target == null) {
             call.reply().array(result.size());
@@ -132,7 +136,7 @@ final class SortCommand {
         IdentityHashMap<byte[], byte[]> texts = new IdentityHashMap<>();
         IdentityHashMap<byte[], Double> numbers = new IdentityHashMap<>();
         for (byte[] element : elements) {
-            byte[] weight = by == null ? element : look(by, element);
+            byte[] weight = by == null ? element : fetch(by, element);
             texts.put(element, weight == null ? new byte[0] : weight);
             if (!asText) {
                 Double number = weight == null || weight.length == 0 ? Double.valueOf(0) : Numbers.parseReal(weight);
@@ -151,6 +155,16 @@ final class SortCommand {
 
     private static boolean contains(byte[] text, char c) {
         return new String(text, StandardCharsets.ISO_8859_1).indexOf(c) >= 0;
+    }
+
+    private byte @Nullable [] fetch(byte[] pattern, byte[] element) {
+        byte[] found = look(pattern, element);
+        fetched += Words.OVERHEAD + (found == null ? 0 : found.length);
+        if (fetched > FETCHED_MAX) {
+            throw new CommandError(
+                    "ERR BY and GET fetch more than " + (FETCHED_MAX >> 20) + " MiB: sort fewer elements");
+        }
+        return found;
     }
 
     /** What is at the key, or in the field of a hash, that the pattern names with the element for its star. */

@@ -3,7 +3,6 @@ package meridian.cache.engine;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -31,7 +30,6 @@ public final class Cache {
     private static final byte[] REMOVE = "del".getBytes(StandardCharsets.US_ASCII);
     private static final int SECOND = 1000;
 
-    private static final int REMEMBERED_MAX = 100_000;
     private static final int SHOWN_MAX = 128;
 
     private final CommandTable commands;
@@ -42,11 +40,11 @@ public final class Cache {
     private final Randomness randomness;
     private final List<Database> databases;
     private final Map<Long, Client> clients = new LinkedHashMap<>();
-    private final List<Client> unsent = new ArrayList<>();
+    private final Outbox outbox = new Outbox();
     private final Map<Watched, Set<Client>> watchers = new HashMap<>();
     private final Waiting waiting = new Waiting();
-    private final Topics topics = new Topics();
-    private final NearCaches nearCaches = new NearCaches(this);
+    private final Topics topics = new Topics(outbox);
+    private final NearCaches nearCaches = new NearCaches(this, outbox);
     private final Reclaimer reclaimer = new Reclaimer(this);
     private final Counts counts = new Counts();
 
@@ -212,8 +210,8 @@ public final class Cache {
         waiting.remove(client);
         unwatch(client);
         topics.forget(client);
-        nearCaches.forget(client);
-        unsent.remove(client);
+        nearCaches.stop(client);
+        outbox.forget(client);
     }
 
     public @Nullable Client client(long id) {
@@ -228,25 +226,15 @@ public final class Cache {
         return List.copyOf(clients.values());
     }
 
-    /** Something was written for a client who may not have asked for anything. */
-    void wrote(Client client) {
-        if (!client.isUnsent()) {
-            client.setUnsent(true);
-            unsent.add(client);
-        }
-    }
-
     /** Sends all that was written. */
     public void flush() {
         journal.send();
-        if (!unsent.isEmpty()) {
-            List<Client> ready = List.copyOf(unsent);
-            unsent.clear();
-            for (Client client : ready) {
-                client.setUnsent(false);
-                client.outlet().flush();
-            }
-        }
+        outbox.flush();
+    }
+
+    /** Has so much been written for subscribers that it is to be sent before the next command? */
+    public boolean isFlushDue() {
+        return outbox.isDue();
     }
 
     public boolean isStranger(Client client) {
@@ -268,7 +256,7 @@ public final class Cache {
     /** Runs what the client has sent, and writes the reply. */
     public void run(Client client, byte[][] words) {
         counts.commands++;
-        wrote(client);
+        outbox.add(client);
         Command command = commands.find(words[0]);
         Optional<String> problem = problem(client, command, words);
         if (problem.isPresent()) {
@@ -313,7 +301,7 @@ public final class Cache {
         if (!command.takes(words.length)) {
             return Optional.of("ERR wrong number of arguments for '" + command.name() + "' command");
         }
-        if (!client.isThird() && !client.topics.isEmpty() && !command.is(Flag.PUBSUB)) {
+        if (!client.isThird() && client.isSubscribed() && !command.is(Flag.PUBSUB)) {
             return Optional.of("ERR Can't execute '" + command.name()
                     + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
         }
@@ -422,8 +410,8 @@ public final class Cache {
 
     // Waiting.
 
-    void await(Waiter waiter) {
-        waiting.add(waiter);
+    Waiting waiting() {
+        return waiting;
     }
 
     /** Who waits may find now what was missing. */
@@ -441,7 +429,7 @@ public final class Cache {
         run(client, waiter.command(), waiter.words(), client.reply(), Call.Frame.AGAIN);
         if (client.reply().length() > length) {
             waiting.remove(client);
-            wrote(client);
+            outbox.add(client);
             client.outlet().resume();
         }
     }
@@ -465,7 +453,7 @@ public final class Cache {
         } else {
             client.reply().error(error);
         }
-        wrote(client);
+        outbox.add(client);
         client.outlet().resume();
         return true;
     }
@@ -478,7 +466,7 @@ public final class Cache {
             if (waiting.is(waiter)) {
                 waiting.remove(client);
                 answer.accept(client.reply());
-                wrote(client);
+                outbox.add(client);
                 client.outlet().resume();
                 flush();
             }
@@ -526,7 +514,7 @@ public final class Cache {
     }
 
     public int publish(Topics.Kind kind, byte[] channel, byte[] message) {
-        return topics.publish(this, kind, channel, message);
+        return topics.publish(kind, channel, message);
     }
 
     /** As above, and to the subscribers of other shards and regions, who are not counted. */
@@ -537,27 +525,23 @@ public final class Cache {
 
     /** Tells a client with a near cache not to keep what it has just read. */
     public void forbidKeeping(Client client, byte[] key) {
-        nearCaches.tell(Set.of(client), key, null);
+        nearCaches.tell(client, key, null);
     }
 
     void watch(Client client, byte[] key) {
-        requireFew(client.watched.size());
+        Client.requireFew(client.watched.size() + 1);
         Watched watched = new Watched(client.database().number(), key);
         // What has ended already must not end again while it is watched.
         client.database().look(key);
-        client.watched.add(watched);
-        watchers.computeIfAbsent(watched, _ -> new HashSet<>()).add(client);
-    }
-
-    /** What a client can have many of takes memory that nobody counts. */
-    static void requireFew(int count) {
-        if (count >= REMEMBERED_MAX) {
-            throw new CommandError("ERR a client can have " + REMEMBERED_MAX + " of these");
+        if (client.watched.add(watched)) {
+            client.hold(Client.entryBytes(key));
         }
+        watchers.computeIfAbsent(watched, _ -> new HashSet<>()).add(client);
     }
 
     public void unwatch(Client client) {
         for (Watched watched : client.watched) {
+            client.hold(-Client.entryBytes(watched.key()));
             Set<Client> others = watchers.get(watched);
             if (others != null) {
                 others.remove(client);

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -106,9 +107,16 @@ public final class Call {
             return;
         }
         Consumer<Consumer<Reply>> goOn = cache.pause(client);
-        cache.journal().await(copies, having -> goOn.accept(answer -> answer.number(having)));
+        Runnable cancel = cache.journal().await(copies, having -> goOn.accept(answer -> answer.number(having)));
+        cache.waiting().atEnd(client, cancel);
+        limitWaiting(millis, () -> goOn.accept(answer -> answer.number(cache.copies())));
+    }
+
+    /** @param millis 0 for no limit */
+    private void limitWaiting(long millis, Runnable giveUp) {
         if (millis > 0) {
-            client.outlet().later(millis, () -> goOn.accept(answer -> answer.number(cache.copies())));
+            Future<?> timer = client.outlet().later(millis, giveUp);
+            cache.waiting().atEnd(client, () -> timer.cancel(false));
         }
     }
 
@@ -355,6 +363,7 @@ public final class Call {
             inVain.accept(reply);
             return;
         }
+        Client.requireFew(keys.size());
         Waiting.Waiter waiter = new Waiting.Waiter(
                 client,
                 command,
@@ -363,9 +372,7 @@ public final class Call {
                         .map(key -> new Waiting.Watched(db().number(), key))
                         .toList(),
                 inVain);
-        cache.await(waiter);
-        if (seconds > 0) {
-            client.outlet().later((long) Math.ceil(seconds * MILLIS), () -> cache.giveUp(waiter));
-        }
+        cache.waiting().add(waiter);
+        limitWaiting((long) Math.ceil(seconds * MILLIS), () -> cache.giveUp(waiter));
     }
 }

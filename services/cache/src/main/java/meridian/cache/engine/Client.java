@@ -2,19 +2,26 @@ package meridian.cache.engine;
 
 import io.netty.buffer.ByteBuf;
 import java.util.ArrayList;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Future;
 import meridian.base.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /** Somebody who is connected, and all that commands have to remember of them. */
 public final class Client {
     private static final long QUEUED_MAX = 32 << 20;
-    private static final int WORD_OVERHEAD = 32;
+
+    /** Of subscriptions, of watched keys, and of keys that it waits for. */
+    private static final int ENTRIES_MAX = 100_000;
+
+    /** What one of these takes in memory besides its name. */
+    private static final int ENTRY_OVERHEAD = 320;
 
     private final long id;
     private final Outlet outlet;
@@ -28,6 +35,7 @@ public final class Client {
     private String user = "";
     private @Nullable List<byte[][]> queued;
     private long queuedBytes;
+    private long heldBytes;
     private boolean spoiled;
     private boolean watchBroken;
     private String lastCommand = "";
@@ -39,7 +47,7 @@ public final class Client {
 
     private final Map<Bytes, Long> watchedRevisions = new HashMap<>();
     final Set<Waiting.Watched> watched = new HashSet<>();
-    final Set<Topics.Topic> topics = new LinkedHashSet<>();
+    private final Map<Topics.Kind, Set<Topics.Topic>> topics = new EnumMap<>(Topics.Kind.class);
 
     /** What a client's connection does for it. */
     public interface Outlet {
@@ -53,7 +61,7 @@ public final class Client {
         void resume();
 
         /** Does something later on the cache's thread. */
-        void later(long millis, Runnable task);
+        Future<?> later(long millis, Runnable task);
 
         /** After what has been written. */
         void close();
@@ -148,6 +156,53 @@ public final class Client {
         user = newUser;
     }
 
+    /** What the cache keeps in memory for it. */
+    public long heldBytes() {
+        return heldBytes + queuedBytes;
+    }
+
+    /** @param bytes negative when they are given back */
+    void hold(long bytes) {
+        heldBytes += bytes;
+    }
+
+    /** What it takes to remember that a client has subscribed to a name, watches it, or waits for it. */
+    static long entryBytes(byte[] name) {
+        return (long) name.length + ENTRY_OVERHEAD;
+    }
+
+    /** Else one command could take more memory than all clients may, before that is noticed. */
+    static void requireFew(int entries) {
+        if (entries > ENTRIES_MAX) {
+            throw new CommandError("ERR a client can have " + ENTRIES_MAX + " of these");
+        }
+    }
+
+    Set<Topics.Topic> topics(Topics.Kind kind) {
+        return topics.getOrDefault(kind, Set.of());
+    }
+
+    void subscribe(Topics.Topic topic) {
+        requireFew(topics.values().stream().mapToInt(Set::size).sum() + 1);
+        if (topics.computeIfAbsent(topic.kind(), _ -> new LinkedHashSet<>()).add(topic)) {
+            hold(entryBytes(topic.name()));
+        }
+    }
+
+    void unsubscribe(Topics.Topic topic) {
+        Set<Topics.Topic> known = topics.get(topic.kind());
+        if (known != null && known.remove(topic)) {
+            hold(-entryBytes(topic.name()));
+            if (known.isEmpty()) {
+                topics.remove(topic.kind());
+            }
+        }
+    }
+
+    public boolean isSubscribed() {
+        return !topics.isEmpty();
+    }
+
     /** What it has sent since it began a transaction; nothing if it has not. */
     public @Nullable List<byte[][]> queued() {
         return queued;
@@ -155,24 +210,23 @@ public final class Client {
 
     /** Returns false if that is too much. */
     boolean queue(byte[][] words) {
-        for (byte[] word : words) {
-            queuedBytes += word.length + WORD_OVERHEAD;
-        }
-        if (queued == null || queuedBytes > QUEUED_MAX) {
+        long bytes = Words.bytes(words);
+        if (queued == null || queuedBytes + bytes > QUEUED_MAX) {
             return false;
         }
+        queuedBytes += bytes;
         queued.add(words);
         return true;
     }
 
     void begin() {
         queued = new ArrayList<>();
-        queuedBytes = 0;
         spoiled = false;
     }
 
     public void end() {
         queued = null;
+        queuedBytes = 0;
         spoiled = false;
     }
 
@@ -208,7 +262,12 @@ public final class Client {
     }
 
     void setTracking(@Nullable Tracking next) {
+        heldBytes += prefixBytes(next) - prefixBytes(tracking);
         tracking = next;
+    }
+
+    private static long prefixBytes(@Nullable Tracking tracking) {
+        return tracking == null ? 0 : Words.bytes(tracking.prefixes().toArray(byte[][]::new));
     }
 
     /** Whether it keeps what its next command reads, if it has said so. */
@@ -249,16 +308,9 @@ public final class Client {
         return "id=" + id + " addr=" + outlet.address() + " laddr=" + " fd=" + id + " name=" + name + " age="
                 + (now - since) / 1000 + " idle=" + (now - lastActive) / 1000 + " flags=" + flags() + " db="
                 + database.number() + " sub="
-                + topics.stream()
-                        .filter(each -> each.kind() == Topics.Kind.CHANNEL)
-                        .count()
-                + " psub="
-                + topics.stream()
-                        .filter(each -> each.kind() == Topics.Kind.PATTERN)
-                        .count() + " ssub="
-                + topics.stream()
-                        .filter(each -> each.kind() == Topics.Kind.SHARD)
-                        .count() + " multi="
+                + topics(Topics.Kind.CHANNEL).size() + " psub="
+                + topics(Topics.Kind.PATTERN).size()
+                + " ssub=" + topics(Topics.Kind.SHARD).size() + " multi="
                 + (queued == null ? -1 : queued.size()) + " watch=" + watched.size() + " cmd="
                 + (lastCommand.isEmpty() ? "NULL" : lastCommand) + " user=" + (user.isEmpty() ? "default" : user)
                 + " resp=" + (third ? 3 : 2) + " lib-name=" + library + " lib-ver=" + libraryVersion;

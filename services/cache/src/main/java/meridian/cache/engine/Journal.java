@@ -22,8 +22,9 @@ public interface Journal {
         }
 
         @Override
-        public void await(int copies, IntConsumer answer) {
+        public Runnable await(int copies, IntConsumer answer) {
             answer.accept(0);
+            return () -> {};
         }
     };
 
@@ -41,6 +42,10 @@ public interface Journal {
     /** How many there are that have everything but the last moment. */
     int copies();
 
-    /** @param answer told how many have all that was changed until now, as soon as these are so many */
-    void await(int copies, IntConsumer answer);
+    /**
+     * Returns what cancels it.
+     *
+     * @param answer told how many have all that was changed until now, as soon as these are so many
+     */
+    Runnable await(int copies, IntConsumer answer);
 }

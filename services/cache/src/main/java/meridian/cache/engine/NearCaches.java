@@ -1,27 +1,35 @@
 package meridian.cache.engine;
 
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.Set;
+import java.util.stream.Stream;
 import meridian.cache.engine.Client.Tracking;
 import org.jspecify.annotations.Nullable;
 
 /** Tells clients who keep copies of what they have read that it is no longer so. */
 final class NearCaches {
-    /** More would take memory for those who only read. The oldest copies are then said to be wrong. */
-    private static final int KEYS_MAX = 1_000_000;
+    /** The table of who has read what may take a quarter as much as the keys, up to this. Then the oldest copies are invalidated. */
+    private static final long BYTES_MAX = 64 << 20;
+
+    private static final int READER_BYTES = 64;
 
     private static final String CHANNEL = "__redis__:invalidate";
 
-    private final Map<Waiting.Watched, Set<Client>> readers = new HashMap<>();
+    /** By their ids, so that it keeps nothing of clients that are gone. */
+    private final SequencedMap<Waiting.Watched, Set<Long>> readers = new LinkedHashMap<>();
+
     private final Set<Client> broadcast = new HashSet<>();
     private final Cache cache;
+    private final Outbox outbox;
+    private long bytes;
 
-    NearCaches(Cache cache) {
+    NearCaches(Cache cache, Outbox outbox) {
         this.cache = cache;
+        this.outbox = outbox;
     }
 
     void start(Client client, Tracking tracking) {
@@ -41,26 +49,38 @@ final class NearCaches {
     void read(Client client, byte[] key) {
         Tracking tracking = client.tracking();
         if (tracking != null && !tracking.broadcast() && tracking.covers(client.keeps())) {
-            if (readers.size() >= KEYS_MAX) {
-                Waiting.Watched oldest = readers.keySet().iterator().next();
-                tell(readers.remove(oldest), oldest.key(), null);
+            Set<Long> ids = readers.computeIfAbsent(new Waiting.Watched(0, key), _ -> new HashSet<>());
+            bytes += ids.isEmpty() ? Client.entryBytes(key) : 0;
+            bytes += ids.add(client.id()) ? READER_BYTES : 0;
+            while (bytes > Math.min(BYTES_MAX, cache.settings().memory() / 4)) {
+                invalidate(readers.firstEntry().getKey().key(), null);
             }
-            readers.computeIfAbsent(new Waiting.Watched(0, key), _ -> new HashSet<>())
-                    .add(client);
         }
+    }
+
+    private void invalidate(byte[] key, @Nullable Client by) {
+        Set<Long> ids = readers.remove(new Waiting.Watched(0, key));
+        if (ids != null) {
+            bytes -= Client.entryBytes(key) + (long) ids.size() * READER_BYTES;
+            connected(ids).forEach(client -> tell(client, key, by));
+        }
+    }
+
+    private Stream<Client> connected(Set<Long> ids) {
+        return ids.stream().flatMap(id -> Stream.ofNullable(cache.client(id)));
     }
 
     /** @param by who changed it, and need not be told if it does not want to */
     void changed(byte[] key, @Nullable Client by) {
         if (!readers.isEmpty()) {
-            tell(readers.remove(new Waiting.Watched(0, key)), key, by);
+            invalidate(key, by);
         }
         for (Client client : List.copyOf(broadcast)) {
             Tracking tracking = client.tracking();
             if (tracking != null
                     && (tracking.prefixes().isEmpty()
                             || tracking.prefixes().stream().anyMatch(prefix -> isPrefix(prefix, key)))) {
-                tell(Set.of(client), key, by);
+                tell(client, key, by);
             }
         }
     }
@@ -69,42 +89,40 @@ final class NearCaches {
         return key.length >= prefix.length && Arrays.equals(prefix, 0, prefix.length, key, 0, prefix.length);
     }
 
-    void tell(@Nullable Set<Client> clients, byte[] key, @Nullable Client by) {
-        if (clients != null) {
-            for (Client client : clients) {
-                Tracking tracking = client.tracking();
-                if (tracking != null && !(tracking.noLoop() && client == by)) {
-                    tell(client, tracking, key);
-                }
-            }
+    void tell(Client client, byte[] key, @Nullable Client by) {
+        Tracking tracking = client.tracking();
+        if (tracking != null && !(tracking.noLoop() && client == by)) {
+            push(client, tracking, key);
         }
     }
 
     /** Everything is gone. */
     void cleared() {
         Set<Client> all = new HashSet<>(broadcast);
-        readers.values().forEach(all::addAll);
+        readers.values().forEach(ids -> connected(ids).forEach(all::add));
         readers.clear();
+        bytes = 0;
         for (Client client : all) {
             Tracking tracking = client.tracking();
             if (tracking != null) {
-                tell(client, tracking, null);
+                push(client, tracking, null);
             }
         }
     }
 
     /** @param key nothing for all keys */
-    private void tell(Client client, Tracking tracking, byte @Nullable [] key) {
+    private void push(Client client, Tracking tracking, byte @Nullable [] key) {
         Client to = tracking.redirect() == 0 ? client : cache.client(tracking.redirect());
         if (to == null) {
             return;
         }
-        Reply reply = to.reply();
+        Reply reply = to.isThird() || to != client ? outbox.push(to, key == null ? 0 : key.length) : null;
+        if (reply == null) {
+            return;
+        }
         if (to.isThird()) {
             reply.push(2);
             reply.bulk("invalidate");
-        } else if (to == client) {
-            return;
         } else {
             reply.push(3);
             reply.bulk("message");
@@ -116,11 +134,5 @@ final class NearCaches {
             reply.array(1);
             reply.bulk(key);
         }
-        cache.wrote(to);
-    }
-
-    void forget(Client client) {
-        broadcast.remove(client);
-        client.setTracking(null);
     }
 }

@@ -2,6 +2,8 @@ package meridian.cache.engine;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 
 /** Where replies go that nobody waits for. */
 public final class Nowhere implements Client.Outlet {
@@ -21,8 +23,9 @@ public final class Nowhere implements Client.Outlet {
     }
 
     @Override
-    public void later(long millis, Runnable task) {
+    public Future<?> later(long millis, Runnable task) {
         // Nothing waits there.
+        return new CompletableFuture<>();
     }
 
     @Override

@@ -1,7 +1,7 @@
 package meridian.cache.engine;
 
-import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -10,7 +10,12 @@ import java.util.Set;
 
 /** Who wants to be told what is published where. */
 public final class Topics {
-    private final Map<Topic, Set<Client>> subscribers = new HashMap<>();
+    private final Map<Kind, Map<Topic, Set<Client>>> byKind = new EnumMap<>(Kind.class);
+    private final Outbox outbox;
+
+    Topics(Outbox outbox) {
+        this.outbox = outbox;
+    }
 
     /** What can be subscribed to. */
     public enum Kind {
@@ -30,8 +35,8 @@ public final class Topics {
         }
     }
 
-    /** A channel, or a pattern of channels. */
-    public static final class Topic {
+    /** A channel, or a pattern of channels. It has an order, so that names with the same hash do not slow a map down. */
+    public static final class Topic implements Comparable<Topic> {
         private final Kind kind;
         private final byte[] name;
 
@@ -57,81 +62,90 @@ public final class Topics {
         public int hashCode() {
             return Arrays.hashCode(name) * 31 + kind.hashCode();
         }
+
+        @Override
+        public int compareTo(Topic other) {
+            return kind == other.kind ? Arrays.compare(name, other.name) : kind.compareTo(other.kind);
+        }
+    }
+
+    private Map<Topic, Set<Client>> subscribers(Kind kind) {
+        return byKind.computeIfAbsent(kind, _ -> new HashMap<>());
     }
 
     public void subscribe(Client client, Topic topic) {
-        Cache.requireFew(client.topics.size());
-        client.topics.add(topic);
-        subscribers.computeIfAbsent(topic, _ -> new LinkedHashSet<>()).add(client);
+        client.subscribe(topic);
+        subscribers(topic.kind)
+                .computeIfAbsent(topic, _ -> new LinkedHashSet<>())
+                .add(client);
     }
 
     public void unsubscribe(Client client, Topic topic) {
-        client.topics.remove(topic);
-        Set<Client> left = subscribers.get(topic);
+        client.unsubscribe(topic);
+        Set<Client> left = subscribers(topic.kind).get(topic);
         if (left != null) {
             left.remove(client);
             if (left.isEmpty()) {
-                subscribers.remove(topic);
+                subscribers(topic.kind).remove(topic);
             }
         }
     }
 
     void forget(Client client) {
-        List.copyOf(client.topics).forEach(topic -> unsubscribe(client, topic));
-    }
-
-    public boolean isListening(Client client) {
-        return !client.topics.isEmpty();
+        for (Kind kind : Kind.values()) {
+            of(client, kind).forEach(topic -> unsubscribe(client, topic));
+        }
     }
 
     /** What the client has subscribed to. */
     public List<Topic> of(Client client, Kind kind) {
-        return client.topics.stream().filter(topic -> topic.kind == kind).toList();
+        return List.copyOf(client.topics(kind));
     }
 
     /** As clients are told: channels and patterns count together. */
     public int count(Client client, Kind kind) {
-        return (int) client.topics.stream()
-                .filter(topic -> (topic.kind == Kind.SHARD) == (kind == Kind.SHARD))
-                .count();
+        return kind == Kind.SHARD
+                ? client.topics(kind).size()
+                : client.topics(Kind.CHANNEL).size()
+                        + client.topics(Kind.PATTERN).size();
     }
 
     public int subscribers(Topic topic) {
-        return subscribers.getOrDefault(topic, Set.of()).size();
+        return subscribers(topic.kind).getOrDefault(topic, Set.of()).size();
     }
 
     /** All that somebody has subscribed to. */
     public List<Topic> all(Kind kind) {
-        return subscribers.keySet().stream().filter(topic -> topic.kind == kind).toList();
+        return List.copyOf(subscribers(kind).keySet());
     }
 
     /** Returns how many got it. */
-    int publish(Cache cache, Kind kind, byte[] channel, byte[] message) {
-        int told = 0;
-        for (Client client : List.copyOf(subscribers.getOrDefault(new Topic(kind, channel), Set.of()))) {
-            Reply reply = client.reply();
-            reply.push(3);
-            reply.bulk(kind.letter + "message");
-            reply.bulk(channel);
-            reply.bulk(message);
-            cache.wrote(client);
-            told++;
-        }
+    int publish(Kind kind, byte[] channel, byte[] message) {
+        Set<Client> listening = subscribers(kind).getOrDefault(new Topic(kind, channel), Set.of());
+        int told = tell(listening, kind, channel, message);
         if (kind == Kind.CHANNEL) {
-            for (Map.Entry<Topic, Set<Client>> each : new ArrayList<>(subscribers.entrySet())) {
-                Topic pattern = each.getKey();
-                if (pattern.kind == Kind.PATTERN && Pattern.matches(pattern.name, channel)) {
-                    for (Client client : List.copyOf(each.getValue())) {
-                        Reply reply = client.reply();
-                        reply.push(4);
-                        reply.bulk("pmessage");
-                        reply.bulk(pattern.name);
-                        reply.bulk(channel);
-                        reply.bulk(message);
-                        cache.wrote(client);
-                        told++;
-                    }
+            for (Map.Entry<Topic, Set<Client>> each : subscribers(Kind.PATTERN).entrySet()) {
+                if (Pattern.matches(each.getKey().name, channel)) {
+                    told += tell(each.getValue(), Kind.PATTERN, each.getKey().name, channel, message);
                 }
+            }
+        }
+        return told;
+    }
+
+    private int tell(Set<Client> clients, Kind kind, byte[]... parts) {
+        String what = kind.letter + "message";
+        long bytes = Words.bytes(parts);
+        int told = 0;
+        for (Client client : clients) {
+            Reply reply = outbox.push(client, bytes);
+            if (reply != null) {
+                reply.push(1 + parts.length);
+                reply.bulk(what);
+                for (byte[] part : parts) {
+                    reply.bulk(part);
+                }
+                told++;
             }
         }
         return told;

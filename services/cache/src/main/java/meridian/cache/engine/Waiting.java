@@ -1,6 +1,7 @@
 package meridian.cache.engine;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashMap;
@@ -17,8 +18,8 @@ final class Waiting {
     private final Map<Client, Waiter> byClient = new HashMap<>();
     private final Deque<Watched> ready = new ArrayDeque<>();
 
-    /** A key of one database. */
-    static final class Watched {
+    /** A key of one database. It has an order, so that keys with the same hash do not slow a map down. */
+    static final class Watched implements Comparable<Watched> {
         private final int database;
         private final byte[] key;
 
@@ -40,6 +41,11 @@ final class Waiting {
         public int hashCode() {
             return Arrays.hashCode(key) * 31 + database;
         }
+
+        @Override
+        public int compareTo(Watched other) {
+            return database == other.database ? Arrays.compare(key, other.key) : database - other.database;
+        }
     }
 
     /** A command that is tried again. */
@@ -49,6 +55,7 @@ final class Waiting {
         private final byte[][] words;
         private final List<Watched> keys;
         private final Consumer<Reply> inVain;
+        private final List<Runnable> atEnd = new ArrayList<>();
 
         /** @param inVain says that nothing came */
         Waiter(Client client, Command command, byte[][] words, List<Watched> keys, Consumer<Reply> inVain) {
@@ -71,6 +78,13 @@ final class Waiting {
             return words;
         }
 
+        private long bytes() {
+            return Words.bytes(words)
+                    + keys.stream()
+                            .mapToLong(each -> Client.entryBytes(each.key))
+                            .sum();
+        }
+
         void giveUp(Reply reply) {
             inVain.accept(reply);
         }
@@ -78,8 +92,19 @@ final class Waiting {
 
     void add(Waiter waiter) {
         byClient.put(waiter.client, waiter);
+        waiter.client.hold(waiter.bytes());
         waiter.keys.forEach(
                 key -> byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(waiter));
+    }
+
+    /** For timers and the like, which must not outlive the client's waiting. It is run at once if that is over. */
+    void atEnd(Client client, Runnable cancel) {
+        Waiter waiter = byClient.get(client);
+        if (waiter == null) {
+            cancel.run();
+        } else {
+            waiter.atEnd.add(cancel);
+        }
     }
 
     boolean isWaiting(Client client) {
@@ -99,6 +124,8 @@ final class Waiting {
     Waiter remove(Client client) {
         Waiter waiter = byClient.remove(client);
         if (waiter != null) {
+            client.hold(-waiter.bytes());
+            waiter.atEnd.forEach(Runnable::run);
             for (Watched key : waiter.keys) {
                 Set<Waiter> others = byKey.get(key);
                 if (others != null) {

@@ -21,6 +21,7 @@ import org.luaj.vm2.lib.DebugLib;
 final class Limits extends DebugLib {
     private static final Duration TIME_MAX = Duration.ofSeconds(1);
     private static final int TEXT_MAX = 16 << 20;
+    private static final int SOURCE_MAX = 1 << 20;
     private static final int INSTRUCTIONS_BETWEEN = 0x3F;
 
     /** A node whose memory is used up ends, so a script must not get near that. */
@@ -67,6 +68,13 @@ final class Limits extends DebugLib {
     static void requireShort(long length) {
         if (length > TEXT_MAX) {
             throw new LuaError("resulting string too large");
+        }
+    }
+
+    /** The compiler cannot be ended from outside. */
+    static void requireShortSource(long length) {
+        if (length > SOURCE_MAX) {
+            throw new LuaError("the source is too large: it may have 1 MiB");
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.SequencedMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.cache.engine.Call;
@@ -42,6 +42,9 @@ final class Scripts {
     private static final Pattern PLACE = Pattern.compile("@?user_script:(\\d+):? ");
     private static final int KEPT_MAX = 10_000;
 
+    /** Of their sources. Compiled they take up to some twenty times as much. */
+    private static final int KEPT_BYTES_MAX = 4 << 20;
+
     /** What leads out of a script, or lets one change what others use. */
     private static final List<String> FORBIDDEN =
             List.of("dofile", "loadfile", "package", "require", "print", "_G", "collectgarbage");
@@ -49,8 +52,11 @@ final class Scripts {
     private final Globals globals = new Globals();
     private final LuaTable visible;
     private final Limits limits = new Limits();
-    private final Map<String, Prototype> known = new LinkedHashMap<>();
+    private final SequencedMap<String, Compiled> known = new LinkedHashMap<>();
+    private int keptBytes;
     private @Nullable Call running;
+
+    private record Compiled(Prototype code, int sourceBytes) {}
 
     @SuppressWarnings("StaticAssignmentInConstructor") // That is how the library has it.
     Scripts() {
@@ -67,8 +73,8 @@ final class Scripts {
         globals.set("struct", Struct.library());
         globals.set("bit", Bits.library());
         globals.set("unpack", globals.get("table").get("unpack"));
-        globals.set("loadstring", globals.get("load"));
         TextLibrary.limit(globals, limits);
+        globals.set("loadstring", globals.get("load"));
         FORBIDDEN.forEach(name -> globals.set(name, LuaValue.NIL));
         globals.debuglib = limits;
         visible = ReadOnlyTable.copy(globals);
@@ -84,6 +90,7 @@ final class Scripts {
 
     void clear() {
         known.clear();
+        keptBytes = 0;
     }
 
     static String digest(byte[] text) {
@@ -99,11 +106,13 @@ final class Scripts {
         String digest = digest(text);
         if (!known.containsKey(digest)) {
             try {
+                Limits.requireShortSource(text.length);
                 Prototype compiled = globals.compilePrototype(new ByteArrayInputStream(text), CHUNK);
-                if (known.size() >= KEPT_MAX) {
-                    known.remove(known.keySet().iterator().next());
+                known.put(digest, new Compiled(compiled, text.length));
+                keptBytes += text.length;
+                while (known.size() > KEPT_MAX || keptBytes > KEPT_BYTES_MAX) {
+                    keptBytes -= known.pollFirstEntry().getValue().sourceBytes;
                 }
-                known.put(digest, compiled);
             } catch (LuaError | IOException e) {
                 throw new CommandError("ERR Error compiling script (new function): " + e.getMessage());
             }
@@ -114,7 +123,7 @@ final class Scripts {
     // What runs.
 
     void run(Call call, String digest) {
-        Prototype script = known.get(digest);
+        Compiled script = known.get(digest);
         if (script == null) {
             throw new CommandError("NOSCRIPT No matching script. Please use EVAL.");
         }
@@ -134,7 +143,7 @@ final class Scripts {
         running = call;
         limits.begin();
         try {
-            LuaValue result = new LuaClosure(script, environment).call();
+            LuaValue result = new LuaClosure(script.code, environment).call();
             new Conversion(call.reply()).write(result);
         } catch (LuaError e) {
             throw new CommandError(message(e, digest));

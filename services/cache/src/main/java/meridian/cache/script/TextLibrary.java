@@ -29,6 +29,20 @@ final class TextLibrary {
         }
         LuaValue table = globals.get("table");
         table.set("concat", library.join(table.get("concat")));
+        globals.set("load", library.load(globals.get("load")));
+    }
+
+    /** Of a text, as in Lua 5.1: a function could hand over pieces without end. */
+    private VarArgFunction load(LuaValue original) {
+        return new VarArgFunction() {
+            @Override
+            public Varargs invoke(Varargs arguments) {
+                int length = arguments.checkstring(1).length();
+                Limits.requireShortSource(length);
+                limits.text(length);
+                return original.invoke(arguments);
+            }
+        };
     }
 
     private VarArgFunction repeat(LuaValue original) {

@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Set;
+import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /** A client's session with one shard: tells replies from what nobody has asked for, and who waits for which. */
@@ -138,6 +139,7 @@ final class Arm implements Session.Line {
                 question.taker.take(reply, question.missing == 0);
             }
         }
+        incoming.trim();
         owner.run();
     }
 
@@ -185,7 +187,7 @@ final class Arm implements Session.Line {
     }
 
     @Override
-    public void later(long millis, Runnable task) {
-        client.later(millis, task);
+    public Future<?> later(long millis, Runnable task) {
+        return client.later(millis, task);
     }
 }

@@ -1,12 +1,14 @@
 package meridian.cache.spread;
 
 import io.netty.channel.EventLoop;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.IntConsumer;
 import meridian.base.ByteWriter;
 import meridian.base.NodeId;
@@ -36,12 +38,19 @@ final class Copies implements Journal {
     /** The copy has everything now. */
     static final int WHOLE = 3;
 
+    /** In the place of a command, which older nodes skip as unknown: how many of the owner's changes the copy has now. */
+    static final byte[] POSITION = "position".getBytes(StandardCharsets.US_ASCII);
+
     /** An answer: this is not what comes next here. */
     static final byte LOST = 0;
 
     static final byte TAKEN = 1;
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    /** After a message, changes are gathered for so long. One message for each write would cost several times the write. */
+    private static final int LINGER_MILLIS = 2;
+
     private static final int CHUNK = 256 << 10;
     private static final int ENTRIES_AT_ONCE = 200;
     private static final int UNCONFIRMED_MAX = 32 << 20;
@@ -64,6 +73,7 @@ final class Copies implements Journal {
     private long term;
     private long position;
     private int looks;
+    private boolean lingering;
 
     /** Others want to know it, too. */
     private volatile int whole;
@@ -98,13 +108,14 @@ final class Copies implements Journal {
         }
 
         void send(byte[] changes, long upTo) {
-            byte[] message = new ByteWriter(changes.length + 32)
+            ByteWriter out = new ByteWriter(changes.length + 64)
                     .varint(shard)
                     .varint(term)
                     .u8(begun ? GO_ON : BEGIN)
                     .varint(++number)
-                    .raw(changes)
-                    .toArray();
+                    .raw(changes);
+            write(out, 0, upTo, new byte[][] {POSITION});
+            byte[] message = out.toArray();
             begun = true;
             unconfirmed += message.length;
             links.call(node, SERVICE, message, PATIENCE)
@@ -166,6 +177,8 @@ final class Copies implements Journal {
 
     /** Called several times a second while this node owns the cache. */
     void look(Set<NodeId> others, long newTerm) {
+        // Else a copy that becomes whole now would get these commands after the values that they have made.
+        sendNow();
         if (newTerm != term) {
             copies.clear();
             term = newTerm;
@@ -177,7 +190,6 @@ final class Copies implements Journal {
         copies.values().forEach(Copy::goOn);
         if (looks++ % LOOKS_BETWEEN == 0) {
             // Who was started anew has nothing, and would be taken for a copy until something changes.
-            send();
             copies.values().stream()
                     .filter(copy -> !copy.copying && !copy.lost)
                     .forEach(copy -> copy.send(new byte[0], position));
@@ -196,7 +208,7 @@ final class Copies implements Journal {
         whole = 0;
         unconfirmedWrites = 0;
         commands = new ByteWriter(CHUNK);
-        waiters.forEach(waiter -> waiter.answer.accept(0));
+        List.copyOf(waiters).forEach(waiter -> waiter.answer.accept(0));
         waiters.clear();
     }
 
@@ -219,17 +231,34 @@ final class Copies implements Journal {
                 }
             }
         }
-        commands.u8(COMMAND).varint(database.number()).varint(now).varint(words.length);
-        for (byte[] word : words) {
-            commands.bytes(word);
-        }
+        write(commands, database.number(), now, words);
         if (commands.length() > CHUNK) {
-            send();
+            sendNow();
+        }
+    }
+
+    private static void write(ByteWriter out, int database, long now, byte[][] words) {
+        out.u8(COMMAND).varint(database).varint(now).varint(words.length);
+        for (byte[] word : words) {
+            out.bytes(word);
         }
     }
 
     @Override
     public void send() {
+        if (!lingering && commands.length() > 0) {
+            sendNow();
+            lingering = true;
+            loop.schedule(this::endLinger, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void endLinger() {
+        lingering = false;
+        send();
+    }
+
+    void sendNow() {
         if (commands.length() > 0) {
             byte[] all = commands.toArray();
             commands = new ByteWriter(all.length);
@@ -266,10 +295,12 @@ final class Copies implements Journal {
     }
 
     @Override
-    public void await(int wanted, IntConsumer answer) {
-        send();
-        waiters.add(new Waiter(position, wanted, answer));
+    public Runnable await(int wanted, IntConsumer answer) {
+        sendNow();
+        Waiter waiter = new Waiter(position, wanted, answer);
+        waiters.add(waiter);
         tellWaiters();
+        return () -> waiters.remove(waiter);
     }
 
     private void tellWaiters() {

@@ -1,6 +1,7 @@
 package meridian.cache.spread;
 
 import io.netty.channel.EventLoop;
+import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import meridian.base.ByteReader;
@@ -13,7 +14,13 @@ final class Follower {
     private final Cache cache;
     private long newest;
     private long term;
+
+    /** Of the last message. Each copy has its own count. */
     private long number;
+
+    /** How many of the owner's changes are here, by which copies are compared. */
+    private long position;
+
     private boolean whole;
 
     Follower(Cache cache) {
@@ -41,13 +48,13 @@ final class Follower {
     }
 
     ShardMap.Holding holding() {
-        return new ShardMap.Holding(whole, term, number, false);
+        return new ShardMap.Holding(whole, term, position, false);
     }
 
     /** This node was the owner until now, so it has everything. */
-    void inherit(long ownTerm, long position) {
+    void inherit(long ownTerm, long ownPosition) {
         term = ownTerm;
-        number = position;
+        position = ownPosition;
         whole = true;
     }
 
@@ -57,6 +64,7 @@ final class Follower {
             cache.allDatabases().forEach(Database::clear);
             term = 0;
             number = 0;
+            position = 0;
             whole = false;
         }
     }
@@ -75,6 +83,8 @@ final class Follower {
         cache.tick();
         term = theirs;
         number = next;
+        // Unless the owner says more, as older ones do not.
+        position = next;
         while (in.hasMore()) {
             switch (in.u8()) {
                 case Copies.VALUE -> {
@@ -92,7 +102,11 @@ final class Follower {
                     for (int i = 0; i < words.length; i++) {
                         words[i] = in.byteArray();
                     }
-                    cache.repeat(database, now, words);
+                    if (Arrays.equals(words[0], Copies.POSITION)) {
+                        position = now;
+                    } else {
+                        cache.repeat(database, now, words);
+                    }
                 }
             }
         }

@@ -30,6 +30,21 @@ final class Incoming {
         more.release();
     }
 
+    /** When all was read that can be for now: gives back what is not needed, and the direct memory that the whole node shares. */
+    void trim() {
+        if (!bytes.isReadable()) {
+            release();
+        } else if (bytes.isDirect()) {
+            ByteBuf rest = Unpooled.buffer(bytes.readableBytes()).writeBytes(bytes);
+            bytes.release();
+            bytes = rest;
+        }
+    }
+
+    long heldBytes() {
+        return bytes.capacity();
+    }
+
     void release() {
         bytes.release();
         bytes = Unpooled.EMPTY_BUFFER;

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
 import meridian.base.ByteReader;
@@ -43,7 +44,7 @@ final class Relay {
     private final Transport links;
     private final EventLoop loop;
     private final List<Cache> caches;
-    private final int requestMax;
+    private final Spread.Around around;
     private final Map<Long, Passed> passed = new HashMap<>();
     private final Map<Visitor, RemoteLine> visitors = new HashMap<>();
     private IntPredicate isOwner = _ -> false;
@@ -55,11 +56,11 @@ final class Relay {
      * @param loop the cache's thread
      * @param caches one for each shard
      */
-    Relay(Transport links, EventLoop loop, List<Cache> caches, int requestMax) {
+    Relay(Transport links, EventLoop loop, List<Cache> caches, Spread.Around around) {
         this.links = links;
         this.loop = loop;
         this.caches = caches;
-        this.requestMax = requestMax;
+        this.around = around;
     }
 
     /** @param owner does this node own the shard? Else nobody's session with it is opened here */
@@ -209,7 +210,7 @@ final class Relay {
                 int shard = in.number();
                 if (shard < caches.size() && isOwner.test(shard)) {
                     RemoteLine next = new RemoteLine(visitor, shard, in.text(), in.bool());
-                    next.session = new Session(caches.get(shard), next, requestMax, in.text());
+                    next.session = new Session(caches.get(shard), next, around, in.text());
                     visitors.put(visitor, next);
                 } else {
                     links.call(from, BACK, message(visitor.id, CLOSE, 0).toArray(), PATIENCE);
@@ -330,8 +331,8 @@ final class Relay {
         }
 
         @Override
-        public void later(long millis, Runnable task) {
-            loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+        public Future<?> later(long millis, Runnable task) {
+            return loop.schedule(task, millis, TimeUnit.MILLISECONDS);
         }
     }
 

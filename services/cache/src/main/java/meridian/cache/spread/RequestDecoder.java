@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
+import meridian.cache.engine.Words;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class RequestDecoder {
     private static final int LINE_MAX = 64 << 10;
     private static final int WORDS_MAX = 1 << 20;
+    private static final int WORDS_USUAL = 256;
 
     /** Enough for a login. */
     private static final int WORDS_OF_STRANGERS_MAX = 10;
@@ -20,10 +22,11 @@ final class RequestDecoder {
     private static final int WORD_OF_STRANGERS_MAX = 16 << 10;
 
     private final int bytesMax;
-    private final List<byte[]> words = new ArrayList<>();
+    private List<byte[]> words = new ArrayList<>();
     private int missing;
     private int length = -1;
     private long bytes;
+    private long heldBytes;
 
     /** @param bytesMax of one command */
     RequestDecoder(int bytesMax) {
@@ -92,12 +95,28 @@ final class RequestDecoder {
             byte[] word = new byte[length];
             in.readBytes(word).skipBytes(2);
             words.add(word);
+            heldBytes += length + Words.OVERHEAD;
             missing--;
             length = -1;
         }
         byte[][] whole = words.toArray(byte[][]::new);
-        words.clear();
+        heldBytes = 0;
+        if (whole.length > WORDS_USUAL) {
+            words = new ArrayList<>();
+        } else {
+            words.clear();
+        }
         return whole;
+    }
+
+    /** Of the command that is not complete yet. */
+    long heldBytes() {
+        return heldBytes;
+    }
+
+    /** The client is gone, though its connection may linger. */
+    void release() {
+        words = new ArrayList<>();
     }
 
     /** Behind the first letter of a line. Nothing if the line is not there yet. */

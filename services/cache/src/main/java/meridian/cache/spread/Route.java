@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 import meridian.cache.engine.Command;
@@ -34,9 +35,9 @@ sealed interface Route {
         if (keys.length == 0) {
             return withoutKeys(command, words, shards, turn);
         }
-        int slot = Slot.of(words[keys[0]]);
-        if (Arrays.stream(keys).allMatch(key -> Slot.of(words[key]) == slot)) {
-            return new One(Slot.shard(slot, shards));
+        OptionalInt slot = slot(words, keys);
+        if (slot.isPresent()) {
+            return new One(Slot.shard(slot.getAsInt(), shards));
         }
         return switch (command.name()) {
             case "del", "unlink", "exists", "touch" -> split(words, keys, 1, shards, false);
@@ -44,6 +45,17 @@ sealed interface Route {
             case "mset" -> split(words, keys, 2, shards, false);
             default -> new Refused(CROSSES);
         };
+    }
+
+    /** Nothing without keys, or if they are in several. */
+    static OptionalInt slot(byte[][] words, int[] keys) {
+        if (keys.length == 0) {
+            return OptionalInt.empty();
+        }
+        int slot = Slot.of(words[keys[0]]);
+        return Arrays.stream(keys).allMatch(key -> Slot.of(words[key]) == slot)
+                ? OptionalInt.of(slot)
+                : OptionalInt.empty();
     }
 
     private static Route withoutKeys(Command command, byte[][] words, int shards, int turn) {

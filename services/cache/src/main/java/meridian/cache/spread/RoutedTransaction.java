@@ -20,6 +20,7 @@ final class RoutedTransaction {
     private final int shards;
     private final Sender sender;
     private final List<byte[][]> early = new ArrayList<>();
+    private long earlyBytes;
     private int watched = NONE;
     private int slot = NONE;
     private boolean open;
@@ -50,6 +51,10 @@ final class RoutedTransaction {
     /** Does a shard know something of it? */
     boolean holdsSession() {
         return open || watched != NONE;
+    }
+
+    long heldBytes() {
+        return earlyBytes;
     }
 
     void spoil() {
@@ -96,6 +101,7 @@ final class RoutedTransaction {
         int[] keys = command.keys().find(words);
         if (keys.length == 0 && !begun) {
             early.add(words);
+            earlyBytes += Words.bytes(words);
             sender.say("+QUEUED");
             return true;
         }
@@ -145,6 +151,7 @@ final class RoutedTransaction {
 
     void end() {
         early.clear();
+        earlyBytes = 0;
         watched = NONE;
         slot = NONE;
         open = false;

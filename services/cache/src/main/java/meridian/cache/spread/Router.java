@@ -6,14 +6,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -64,10 +64,10 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
     /** What is said in each new session, by what it is about. */
     private final Map<String, byte[][]> habits = new LinkedHashMap<>();
 
-    /** What the client listens to, by how it has said so. */
-    private final Map<String, Set<String>> topics = new LinkedHashMap<>();
-
+    private final Subscriptions topics = new Subscriptions();
     private final RoutedTransaction transaction;
+    private final ClientMemory.Account account;
+    private boolean redirects;
     private String user;
     private boolean third;
     private byte @Nullable [][] postponed;
@@ -88,6 +88,8 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
         this.decoder = new RequestDecoder(spread.around().requestMax());
         this.arms = new ArrayList<>(Arrays.asList(new Arm[spread.caches().size()]));
         this.transaction = new RoutedTransaction(arms.size(), this);
+        this.account = spread.around().clientMemory().open(this, client);
+        this.redirects = spread.redirects();
     }
 
     @Override
@@ -115,6 +117,7 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
             while (again && !ended) {
                 again = false;
                 takeCommands();
+                incoming.trim();
                 for (Arm arm : open()) {
                     again |= arm.sendRequests();
                     again |= arm.resume();
@@ -157,7 +160,7 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
 
     private byte @Nullable [][] next() {
         try {
-            return decoder.next(incoming.bytes(), spread.around().rules().isStranger(user, client.isLocal()));
+            return decoder.next(incoming.bytes(), isStranger());
         } catch (RequestDecoder.Malformed e) {
             say("-ERR Protocol error: " + e.getMessage());
             closing = true;
@@ -186,6 +189,15 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
         if ((closing && answers.isEmpty()) || undelivered > UNDELIVERED_MAX) {
             client.close();
         }
+        account.update(heldBytes());
+    }
+
+    private long heldBytes() {
+        long bytes = incoming.heldBytes() + decoder.heldBytes() + transaction.heldBytes() + topics.heldBytes();
+        for (byte[][] habit : habits.values()) {
+            bytes += Words.bytes(habit);
+        }
+        return bytes + Words.bytes(postponed) + Words.bytes(caching) + undelivered;
     }
 
     @Override
@@ -195,10 +207,7 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
 
     /** The next one that the client gets. */
     private Answer answer(int parts, Replies.Merge merge, Consumer<ByteBuf> then) {
-        Answer answer = new Answer(parts, merge, whole -> {
-            undelivered += whole.readableBytes();
-            then.accept(whole);
-        });
+        Answer answer = new Answer(parts, merge, bytes -> undelivered += bytes, then);
         answers.add(answer);
         return answer;
     }
@@ -298,6 +307,9 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
             transaction.spoil();
             return forward(HOME, words);
         }
+        if (redirects && redirect(command, words)) {
+            return true;
+        }
         return switch (command.name()) {
             case "quit" -> {
                 say("+OK");
@@ -320,6 +332,22 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
                 yield transaction.isOpen() ? transaction.queue(command, words) : route(command, words);
             }
         };
+    }
+
+    /** Returns false if the command is served here. A stranger is told to log in, and not where keys are. */
+    private boolean redirect(Command command, byte[][] words) {
+        OptionalInt slot = Route.slot(words, command.keys().find(words));
+        Optional<String> owner =
+                slot.isPresent() && !isStranger() ? spread.elsewhere(slot.getAsInt()) : Optional.empty();
+        owner.ifPresent(address -> {
+            transaction.spoil();
+            say("-MOVED " + slot.getAsInt() + " " + address);
+        });
+        return owner.isPresent();
+    }
+
+    private boolean isStranger() {
+        return spread.around().rules().isStranger(user, client.isLocal());
     }
 
     private boolean route(Command command, byte[][] words) {
@@ -367,6 +395,7 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
                 topics.clear();
                 transaction.end();
                 third = false;
+                redirects = spread.redirects();
             } else if (name.equals("hello") && words.length > 1) {
                 third = text(words[1]).equals("3");
                 habits.put(name, new byte[][] {words[0], words[1]});
@@ -412,6 +441,11 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
                 say("+OK");
                 yield true;
             }
+            case "no-redirect" -> {
+                redirects = spread.redirects() && options.contains("off");
+                say("+OK");
+                yield true;
+            }
             case "tracking" -> track(words, options);
             case "setname", "setinfo", "no-evict", "no-touch" ->
                 makeHabit(about + (about.equals("setinfo") && words.length > 2 ? options.get(2) : ""), words);
@@ -431,26 +465,16 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
     // Messages.
 
     private boolean subscribe(String name, byte[][] words) {
-        boolean ends = name.contains("un");
-        String kind = name.replace("un", "");
-        Set<String> before = topics.getOrDefault(kind, Set.of());
-        Collection<String> named = ends && words.length == 1
-                ? before
-                : Arrays.stream(words).skip(1).map(Router::text).toList();
+        List<String> named = topics.meant(
+                name, Arrays.stream(words).skip(1).map(Router::text).toList());
         List<String> keyEvents =
                 named.stream().filter(each -> each.startsWith(KEY_EVENTS)).toList();
         if (!keyEvents.isEmpty() && !canAsk(IntStream.range(0, arms.size()))) {
             return false;
         }
-        Set<String> after = new LinkedHashSet<>(before);
-        if (ends) {
-            after.removeAll(named);
-        } else {
-            after.addAll(named);
-        }
         return forwardAlone(words, Math.max(1, named.size()), reply -> {
             if (!Replies.isError(reply)) {
-                topics.put(kind, after);
+                topics.apply(name, named);
                 for (int i = HOME + 1; i < arms.size() && !keyEvents.isEmpty(); i++) {
                     ask(
                             i,
@@ -466,7 +490,7 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
 
     @Override
     public boolean mistakesNews() {
-        return !third && topics.values().stream().anyMatch(each -> !each.isEmpty());
+        return !third && !topics.isEmpty();
     }
 
     @Override
@@ -491,7 +515,7 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
                 && !closing
                 && !habits.containsKey("tracking")
                 && !transaction.holdsSession()
-                && topics.values().stream().allMatch(Set::isEmpty);
+                && topics.isEmpty();
         arms.set(shard, null);
         arm.end();
         if (!free) {
@@ -511,6 +535,10 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
             }
             answers.forEach(Answer::release);
             answers.clear();
+            account.close();
+            transaction.end();
+            topics.clear();
+            decoder.release();
             incoming.release();
         }
     }

@@ -2,6 +2,7 @@ package meridian.cache.spread;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
+import java.util.concurrent.Future;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Client;
 import meridian.cache.engine.Reply;
@@ -18,6 +19,9 @@ public final class Session implements Conversation, Client.Outlet {
 
     private static final int ROOM = 2 << 10;
 
+    /** What a session takes that holds nothing. */
+    private static final int BASE_BYTES = ROOM + (1 << 10);
+
     private static final Logger LOG = LoggerFactory.getLogger(Session.class);
 
     private final Cache cache;
@@ -25,6 +29,7 @@ public final class Session implements Conversation, Client.Outlet {
     private final RequestDecoder decoder;
     private final Client client;
     private final Incoming incoming = new Incoming();
+    private final ClientMemory.Account account;
     private final int repliesMax;
     private ByteBuf outgoing;
     private boolean running;
@@ -53,15 +58,16 @@ public final class Session implements Conversation, Client.Outlet {
         }
 
         /** Does something on the cache's thread, as soon as that has ended what it does. */
-        void later(long millis, Runnable task);
+        Future<?> later(long millis, Runnable task);
     }
 
     /** @param user who the client has proved to be; empty for nobody in particular */
-    public Session(Cache cache, Line line, int requestMax, String user) {
+    Session(Cache cache, Line line, Spread.Around around, String user) {
         this.cache = cache;
         this.line = line;
-        this.decoder = new RequestDecoder(requestMax);
-        this.repliesMax = Math.clamp(2L * requestMax, Reply.BYTES_MAX, Integer.MAX_VALUE);
+        this.decoder = new RequestDecoder(around.requestMax());
+        this.account = around.clientMemory().open(this, line);
+        this.repliesMax = Math.clamp(2L * around.requestMax(), Reply.BYTES_MAX, Integer.MAX_VALUE);
         this.outgoing = fresh();
         this.client = cache.connect(this);
         client.setUser(user);
@@ -102,7 +108,9 @@ public final class Session implements Conversation, Client.Outlet {
                 if (words.length > 0) {
                     cache.run(client, words);
                 }
-                if (outgoing.readableBytes() > TOGETHER_MAX) {
+                if (cache.isFlushDue()) {
+                    cache.flush();
+                } else if (outgoing.readableBytes() > TOGETHER_MAX) {
                     flush();
                 }
             }
@@ -118,6 +126,8 @@ public final class Session implements Conversation, Client.Outlet {
             running = false;
         }
         cache.flush();
+        incoming.trim();
+        account.update(BASE_BYTES + incoming.heldBytes() + decoder.heldBytes() + client.heldBytes());
         line.listen(!ended && !cache.isWaiting(client) && line.isReady());
     }
 
@@ -125,7 +135,10 @@ public final class Session implements Conversation, Client.Outlet {
     public void end() {
         if (!ended) {
             ended = true;
+            account.close();
             cache.disconnect(client);
+            client.end();
+            decoder.release();
             incoming.release();
             outgoing.release();
         }
@@ -163,8 +176,8 @@ public final class Session implements Conversation, Client.Outlet {
     }
 
     @Override
-    public void later(long millis, Runnable task) {
-        line.later(millis, task);
+    public Future<?> later(long millis, Runnable task) {
+        return line.later(millis, task);
     }
 
     @Override

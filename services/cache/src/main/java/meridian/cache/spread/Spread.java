@@ -36,9 +36,18 @@ public final class Spread {
      *
      * @param requestMax the longest command, in bytes
      */
-    public record Around(CommandTable commands, AccessRules rules, int requestMax) {}
+    public record Around(CommandTable commands, AccessRules rules, int requestMax, ClientMemory clientMemory) {}
+
+    /** What a node does with a command about keys that another one owns. */
+    public enum Mode {
+        /** It passes the command on. */
+        PLAIN,
+        /** It answers {@code MOVED}. */
+        CLUSTER
+    }
 
     private record Cluster(
+            Mode mode,
             Placement placement,
             Relay relay,
             List<LocalShard> shards,
@@ -78,7 +87,13 @@ public final class Spread {
      * @param warmStart how old a snapshot may be; zero for none
      */
     public record Layout(
-            Address address, String region, int copies, Regions regions, List<String> durable, Duration warmStart) {}
+            Address address,
+            String region,
+            Mode mode,
+            int copies,
+            Regions regions,
+            List<String> durable,
+            Duration warmStart) {}
 
     /**
      * What others do not have yet of this node's shards.
@@ -95,7 +110,7 @@ public final class Spread {
 
     /** @param caches one for each shard */
     public static Spread over(Around around, List<Cache> caches, Layout layout, Surroundings node) {
-        Relay relay = new Relay(node.links(), node.loop(), caches, around.requestMax());
+        Relay relay = new Relay(node.links(), node.loop(), caches, around);
         List<LocalShard> shards = new ArrayList<>();
         for (int i = 0; i < caches.size(); i++) {
             shards.add(new LocalShard(i, caches.get(i), layout, node.links(), node.loop(), relay));
@@ -124,7 +139,7 @@ public final class Spread {
                 node.loop(),
                 shards.stream().map(LocalShard::follower).toList());
         placement.start();
-        return new Spread(around, caches, new Cluster(placement, relay, shards, snapshots, durable));
+        return new Spread(around, caches, new Cluster(layout.mode(), placement, relay, shards, snapshots, durable));
     }
 
     /** Returns where the shards are to be saved; nowhere without a warm start. */
@@ -211,6 +226,24 @@ public final class Spread {
         return cluster == null || cluster.shards.get(shard).isOwn();
     }
 
+    boolean redirects() {
+        return cluster != null && cluster.mode == Mode.CLUSTER;
+    }
+
+    /** Where clients reach the owner of a slot, if that is another node and serves it now. */
+    Optional<String> elsewhere(int slot) {
+        int shard = Slot.shard(slot, caches.size());
+        if (cluster == null || isHere(shard)) {
+            return Optional.empty();
+        }
+        ShardMap map = cluster.placement.map();
+        return owner(shard)
+                .map(NodeId::name)
+                .filter(map.places()::containsKey)
+                .map(node -> Known.place(map, node))
+                .map(place -> place.host() + ":" + place.port());
+    }
+
     /** The shards that this node owns. */
     public long owned() {
         return IntStream.range(0, caches.size()).filter(this::isHere).count();
@@ -220,7 +253,7 @@ public final class Spread {
         return caches;
     }
 
-    Around around() {
+    public Around around() {
         return around;
     }
 
@@ -230,12 +263,12 @@ public final class Spread {
      * @param user who the client has proved to be; empty for nobody in particular
      */
     public Optional<Conversation> open(Session.Line client, String user) {
-        return caches.size() == 1 ? open(0, client, user) : Optional.of(new Router(this, client, user));
+        return caches.size() == 1 && !redirects() ? open(0, client, user) : Optional.of(new Router(this, client, user));
     }
 
     Optional<Conversation> open(int shard, Session.Line client, String user) {
         if (isHere(shard)) {
-            return Optional.of(new Session(caches.get(shard), client, around.requestMax(), user));
+            return Optional.of(new Session(caches.get(shard), client, around, user));
         }
         return owner(shard)
                 .flatMap(

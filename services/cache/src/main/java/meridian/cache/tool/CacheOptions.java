@@ -36,6 +36,8 @@ final class CacheOptions {
             try {
                 RespClient client = new RespClient(sockets, node);
                 login(client);
+                // Older nodes refuse this, and redirect nobody.
+                client.ask("client", "no-redirect", "on");
                 return client;
             } catch (UncheckedIOException e) {
                 problems.add(node + ": " + Objects.requireNonNull(e.getCause()).getMessage());

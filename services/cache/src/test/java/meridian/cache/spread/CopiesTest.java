@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -52,6 +53,14 @@ class CopiesTest {
     }
 
     @Test
+    void a_wait_that_was_given_up_is_forgotten() {
+        List<Integer> told = new ArrayList<>();
+        copies.await(1, told::add).run();
+        copies.stop();
+        assertThat(told).isEmpty();
+    }
+
+    @Test
     void a_copy_is_the_same_in_the_end() throws Exception {
         Follower.serve(links.of(COPY), loop, List.of(follower));
         owner.write(copies);
@@ -84,8 +93,53 @@ class CopiesTest {
         while (loop.submit(copies::copies).get() == 0) {
             loop.submit(() -> copies.look(Set.of(COPY), 1)).get();
         }
-        loop.submit(owner::flush).get();
+        loop.submit(copies::sendNow).get();
         loop.submit(() -> {}).get();
+    }
+
+    @Test
+    void a_copy_that_began_late_is_as_new_as_one_that_had_more_messages() throws Exception {
+        NodeId other = new NodeId("n3");
+        Follower late = new Follower(cache(3));
+        Follower.serve(links.of(COPY), loop, List.of(follower));
+        Follower.serve(links.of(other), loop, List.of(late));
+        owner.write(copies);
+        Client client = owner.connect(new Nowhere());
+        for (int i = 0; i < 20; i++) {
+            loop.submit(() -> owner.run(client, words("incr", "a"))).get();
+            catchUp();
+        }
+        while (loop.submit(copies::copies).get() < 2) {
+            loop.submit(() -> copies.look(Set.of(COPY, other), 1)).get();
+        }
+        assertThat(loop.submit(late::holding).get())
+                .isEqualTo(loop.submit(follower::holding).get());
+    }
+
+    @Test
+    void writes_of_a_moment_travel_together_and_are_applied_once() throws Exception {
+        Follower.serve(links.of(COPY), loop, List.of(follower));
+        owner.write(copies);
+        Client client = owner.connect(new Nowhere());
+        Runnable many = () -> {
+            for (int i = 0; i < 100; i++) {
+                owner.run(client, words("incr", "a"));
+                owner.flush();
+            }
+        };
+        catchUp();
+        loop.submit(() -> {
+                    many.run();
+                    // The copy begins anew while commands wait to be sent.
+                    copies.look(Set.of(COPY), 2);
+                    many.run();
+                })
+                .get();
+        while (!loop.submit(() -> copies.isComplete(COPY)).get()) {
+            assertThat(Thread.currentThread().isInterrupted()).isFalse();
+        }
+        assertThat(loop.submit(() -> Contents.of(copy)).get())
+                .isEqualTo(loop.submit(() -> Contents.of(owner)).get());
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.netty.channel.DefaultEventLoop;
 import io.netty.channel.EventLoop;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Machine;
 import meridian.base.NodeId;
@@ -38,8 +39,10 @@ class RelayTest {
             AccessRules.NONE,
             Machine.clock(),
             new SeededRandomness(1));
-    private final Relay there = new Relay(links.of(OWNER), loop, List.of(cache), 1 << 20);
-    private final Relay here = new Relay(links.of(OTHER), loop, List.of(cache), 1 << 20);
+    private final Spread.Around around =
+            new Spread.Around(cache.commands(), AccessRules.NONE, 1 << 20, new ClientMemory(64 << 20));
+    private final Relay there = new Relay(links.of(OWNER), loop, List.of(cache), around);
+    private final Relay here = new Relay(links.of(OTHER), loop, List.of(cache), around);
     private final Reader client = new Reader();
 
     /** Reads all it gets, and sends only while somebody listens. */
@@ -79,8 +82,8 @@ class RelayTest {
         }
 
         @Override
-        public void later(long millis, Runnable task) {
-            loop.schedule(task, millis, TimeUnit.MILLISECONDS);
+        public Future<?> later(long millis, Runnable task) {
+            return loop.schedule(task, millis, TimeUnit.MILLISECONDS);
         }
     }
 

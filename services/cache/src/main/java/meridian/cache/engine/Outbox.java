@@ -1,0 +1,59 @@
+package meridian.cache.engine;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The clients for whom something was written and not sent yet. */
+final class Outbox {
+    /** Each subscriber gets its own copy of a message, in the direct memory that the whole node needs. */
+    private static final long PUSHED_MAX = 40 << 20;
+
+    private static final long PUSHED_DUE = 1 << 20;
+    private static final int FRAMING = 48;
+
+    private final List<Client> unsent = new ArrayList<>();
+    private long pushed;
+
+    void add(Client client) {
+        if (!client.isUnsent()) {
+            client.setUnsent(true);
+            unsent.add(client);
+        }
+    }
+
+    /** Where to write so many bytes that the client has not asked for. Nothing if there is no room: it is disconnected then. */
+    @Nullable
+    Reply push(Client client, long bytes) {
+        add(client);
+        if (pushed + bytes > PUSHED_MAX) {
+            client.close();
+        }
+        if (client.isClosing()) {
+            return null;
+        }
+        pushed += bytes + FRAMING;
+        return client.reply();
+    }
+
+    /** Should it be flushed before the next command? */
+    boolean isDue() {
+        return pushed > PUSHED_DUE;
+    }
+
+    void forget(Client client) {
+        unsent.remove(client);
+    }
+
+    void flush() {
+        pushed = 0;
+        if (!unsent.isEmpty()) {
+            List<Client> ready = List.copyOf(unsent);
+            unsent.clear();
+            for (Client client : ready) {
+                client.setUnsent(false);
+                client.outlet().flush();
+            }
+        }
+    }
+}
