@@ -18,11 +18,16 @@ import meridian.testkit.StalenessChecker;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads of bounded age in a simulated group, whose nodes are cut off, lose messages one way, and stand still. */
+/**
+ * Reads of bounded age in a simulated group of five voters in three regions. Whole regions are cut off, are not heard by others, or
+ * stand still, and their clocks jump.
+ */
 class StalenessTest {
     private static final Bytes KEY = Bytes.utf8("k");
     private static final RangeQuery QUERY = RangeQuery.of(KeyRange.single(KEY));
     private static final Duration MAX_AGE = Duration.ofSeconds(1);
+    private static final int NODES = 5;
+    private static final int REGIONS = 3;
 
     @TempDir
     Path folder;
@@ -33,6 +38,18 @@ class StalenessTest {
             StalenessChecker checker = run(seed, store -> store.readRecent(QUERY, MAX_AGE));
             checker.require();
             assertThat(checker.reads()).anyMatch(read -> read.age().isPositive());
+        });
+    }
+
+    @Test
+    void a_linearizable_read_lacks_nothing_that_was_acknowledged() {
+        Seeds.forEach(Seeds.of(2), seed -> {
+            StalenessChecker checker = run(
+                    seed,
+                    store -> store.read(QUERY)
+                            .thenApply(reply -> reply.map(read -> new Store.RecentRead(read, Duration.ZERO))));
+            checker.require();
+            assertThat(checker.reads()).isNotEmpty();
         });
     }
 
@@ -48,7 +65,7 @@ class StalenessTest {
     private StalenessChecker run(long seed, Function<Store, CompletableFuture<Reply<Store.RecentRead>>> reading) {
         StalenessChecker checker = new StalenessChecker();
         SeededRandomness random = new SeededRandomness(seed);
-        try (StoreGroup stores = new StoreGroup(folder.resolve("seed" + seed), 3, StoreConfig.DEFAULT, seed)) {
+        try (StoreGroup stores = new StoreGroup(folder.resolve("seed" + seed), NODES, StoreConfig.DEFAULT, seed)) {
             List<NodeId> nodes = stores.group().nodes();
             for (int step = 0; step < 1000; step++) {
                 if (step % 100 == 50) {
@@ -83,14 +100,25 @@ class StalenessTest {
     private static void harm(SimulatedGroup group, SeededRandomness random) {
         group.nodes().forEach(group::heal);
         group.nodes().forEach(group::resume);
-        NodeId victim = random.pick(group.nodes());
+        List<NodeId> nodes = group.nodes();
+        int region = random.nextInt(REGIONS);
+        List<NodeId> inside = nodes.stream()
+                .filter(node -> nodes.indexOf(node) % REGIONS == region)
+                .toList();
+        List<NodeId> outside =
+                nodes.stream().filter(node -> !inside.contains(node)).toList();
+        inside.forEach(node -> group.clock(node).jump(Duration.ofSeconds(random.nextInt(120) - 60L)));
         switch (random.nextInt(3)) {
-            case 0 -> group.isolate(victim);
-            case 1 ->
-                group.nodes().stream()
-                        .filter(other -> !other.equals(victim))
-                        .forEach(other -> group.cut(other, victim));
-            default -> group.pause(victim);
+            case 0 -> {
+                cut(group, inside, outside);
+                cut(group, outside, inside);
+            }
+            case 1 -> cut(group, outside, inside);
+            default -> inside.forEach(group::pause);
         }
+    }
+
+    private static void cut(SimulatedGroup group, List<NodeId> senders, List<NodeId> receivers) {
+        senders.forEach(from -> receivers.forEach(to -> group.cut(from, to)));
     }
 }
