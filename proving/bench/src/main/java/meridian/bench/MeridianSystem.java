@@ -21,8 +21,8 @@ public final class MeridianSystem implements SystemUnderTest {
 
     private static final int CLUSTER_NODES = 3;
 
-    /** What {@code up} makes of its base port: three ports in a row per node, nodes ten apart. */
-    private static final int PORTS_PER_NODE = 3;
+    /** What {@code up} makes of its base port: nine ports in a row per node, nodes ten apart. */
+    private static final int PORTS_PER_NODE = 9;
 
     private static final int PORTS_BETWEEN_NODES = 10;
     private static final Duration COMMAND_WAIT_MAX = Duration.ofSeconds(60);

@@ -136,6 +136,7 @@ final class Turn {
                 switch (measure.quantity()) {
                     case OPERATIONS_PER_SECOND -> figures.operationsPerSecond();
                     case MEDIAN_MILLIS -> figures.p50Millis();
+                    case TAIL_MILLIS -> figures.p999Millis();
                     case CPU_MICROS -> figures.serverMicrosPerOperation();
                     case SECONDS, KILOBYTES ->
                         throw new IllegalArgumentException(measure.name() + " is not measured under load");

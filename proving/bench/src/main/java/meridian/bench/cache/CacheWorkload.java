@@ -8,7 +8,12 @@ import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import meridian.base.Address;
 import meridian.base.Ticker;
 import meridian.bench.BenchFailure;
@@ -21,20 +26,26 @@ import meridian.bench.report.Measure;
  * Clients that read or write keys of the same length.
  *
  * @param pipeline so many commands are sent together, and answered before the next ones
+ * @param rate requests a second, whose latency counts from when they are due; 0 for as many as are answered
  */
-record CacheWorkload(Measure measure, RedisProtocol protocol, boolean writes, int pipeline) implements Workload {
-    static final int KEYS = 100_000;
+record CacheWorkload(Measure measure, RedisProtocol protocol, int keys, boolean writes, int pipeline, int rate)
+        implements Workload {
     static final int VALUE_BYTES = 100;
     private static final int CLIENTS = 50;
     private static final int BUFFER = 64 << 10;
+    private static final String KEY = "$10\r\nk:00000000";
+    private static final byte[] GET = ("*2\r\n$3\r\nGET\r\n" + KEY + "\r\n").getBytes(StandardCharsets.US_ASCII);
+    private static final byte[] SET = ("*3\r\n$3\r\nSET\r\n" + KEY + "\r\n$" + VALUE_BYTES + "\r\n"
+                    + "x".repeat(VALUE_BYTES) + "\r\n")
+            .getBytes(StandardCharsets.US_ASCII);
+    private static final int KEY_END = GET.length - 2;
 
     static byte[] command(boolean writes, int key) {
-        String name = String.format("key:%06d", key);
-        String text = writes
-                ? "*3\r\n$3\r\nSET\r\n$10\r\n" + name + "\r\n$" + VALUE_BYTES + "\r\n" + "x".repeat(VALUE_BYTES)
-                        + "\r\n"
-                : "*2\r\n$3\r\nGET\r\n$10\r\n" + name + "\r\n";
-        return text.getBytes(StandardCharsets.US_ASCII);
+        byte[] command = (writes ? SET : GET).clone();
+        for (int left = key, at = KEY_END - 1; left > 0; left /= 10, at--) {
+            command[at] = (byte) ('0' + left % 10);
+        }
+        return command;
     }
 
     /** All replies have this length, since all keys are there. */
@@ -50,6 +61,8 @@ record CacheWorkload(Measure measure, RedisProtocol protocol, boolean writes, in
     private static final class Load extends LocalTraffic {
         private final CacheWorkload workload;
         private final Address cache;
+        private final Deque<Client> idle = new ArrayDeque<>();
+        private long due;
 
         Load(Address cache, CacheWorkload workload, Ticker ticker) {
             super("bench-cache", ticker);
@@ -76,13 +89,21 @@ record CacheWorkload(Measure measure, RedisProtocol protocol, boolean writes, in
                     SocketChannel channel = SocketChannel.open(new InetSocketAddress(cache.host(), cache.port()));
                     channel.setOption(StandardSocketOptions.TCP_NODELAY, true);
                     channel.configureBlocking(false);
-                    Client client = new Client(channel, i * (KEYS / CLIENTS));
+                    Client client = new Client(channel, i * (workload.keys / CLIENTS));
                     channel.register(selector, SelectionKey.OP_READ, client);
-                    send(client);
+                    idle.add(client);
                 }
                 ByteBuffer replies = ByteBuffer.allocateDirect(BUFFER);
+                Consumer<SelectionKey> receive = ready -> receive((Client) ready.attachment(), replies);
+                due = now();
                 while (isWanted()) {
-                    selector.select(ready -> receive((Client) ready.attachment(), replies), 100);
+                    sendDue();
+                    if (workload.rate == 0) {
+                        selector.select(receive, 100);
+                    } else if (selector.selectNow(receive) == 0) {
+                        // A selector cannot wait for less than a millisecond.
+                        LockSupport.parkNanos(1);
+                    }
                 }
                 for (SelectionKey each : selector.keys()) {
                     each.channel().close();
@@ -92,16 +113,23 @@ record CacheWorkload(Measure measure, RedisProtocol protocol, boolean writes, in
             }
         }
 
-        private void send(Client client) throws IOException {
+        private void sendDue() throws IOException {
+            while (!idle.isEmpty() && due <= now()) {
+                send(idle.remove(), workload.rate == 0 ? now() : due);
+                due += workload.rate == 0 ? 0 : TimeUnit.SECONDS.toNanos(1) / workload.rate;
+            }
+        }
+
+        private void send(Client client, long begin) throws IOException {
             ByteBuffer request = ByteBuffer.allocate(workload.pipeline * (VALUE_BYTES + 64));
             for (int i = 0; i < workload.pipeline; i++) {
                 // Far from each other, but every key at some time.
-                client.key = (client.key + 7919) % KEYS;
+                client.key = (client.key + 7919) % workload.keys;
                 request.put(command(workload.writes, client.key));
             }
             request.flip();
             client.missing = workload.pipeline * replyLength(workload.writes);
-            client.sent = now();
+            client.sent = begin;
             while (request.hasRemaining()) {
                 client.channel.write(request);
             }
@@ -117,7 +145,8 @@ record CacheWorkload(Measure measure, RedisProtocol protocol, boolean writes, in
                 client.missing -= length;
                 if (client.missing == 0) {
                     ended(client.sent, workload.pipeline);
-                    send(client);
+                    idle.add(client);
+                    sendDue();
                 } else if (client.missing < 0) {
                     throw new BenchFailure("The cache answers more than it was asked.");
                 }

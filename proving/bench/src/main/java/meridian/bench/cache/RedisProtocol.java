@@ -1,6 +1,9 @@
 package meridian.bench.cache;
 
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
@@ -8,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.base.Address;
 import meridian.base.Ticker;
+import meridian.bench.BenchFailure;
 import meridian.bench.FirstWrite;
 import meridian.bench.Protocol;
 import meridian.bench.RunningSystem;
@@ -18,32 +22,61 @@ import meridian.bench.RunningSystem;
  * @param offset how far behind a system's endpoints the cache's port is
  */
 record RedisProtocol(int offset, Ticker ticker) implements Protocol {
-    private static final int SILENCE_MAX = 2000;
+    private static final int SILENCE_MAX = 20_000;
 
+    Address cache(Address endpoint) {
+        return new Address(endpoint.host(), endpoint.port() + offset);
+    }
+
+    /** Of the node that owns the keys. */
     Address cache(List<Address> endpoints) {
-        Address first = endpoints.getFirst();
-        return new Address(first.host(), first.port() + offset);
+        return cache(leader(endpoints));
     }
 
     @Override
     public void awaitFirstWrite(RunningSystem running) {
-        Address cache = cache(running.endpoints());
-        FirstWrite.await(running, cache, () -> attempt(cache), ticker);
+        Address cache = cache(running.endpoints().getFirst());
+        FirstWrite.await(running, cache, () -> attempt(cache, CacheWorkload.command(true, 0), "+OK"), ticker);
     }
 
-    private static Optional<String> attempt(Address cache) {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), cache.port())) {
-            socket.setSoTimeout(SILENCE_MAX);
-            socket.getOutputStream().write("SET first 1\r\n".getBytes(StandardCharsets.US_ASCII));
-            int answer = socket.getInputStream().read();
-            return answer == '+' ? Optional.empty() : Optional.of("it answered with " + (char) answer);
+    /** Returns what went wrong, if the reply does not begin with this line. */
+    static Optional<String> attempt(Address cache, byte[] command, String expected) {
+        try (Socket socket = connect(cache)) {
+            String answer = ask(socket, command).readLine();
+            return expected.equals(answer) ? Optional.empty() : Optional.of("it answered with " + answer);
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 
+    static Socket connect(Address cache) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), cache.port());
+        socket.setSoTimeout(SILENCE_MAX);
+        return socket;
+    }
+
+    private static BufferedReader ask(Socket socket, byte[] command) throws IOException {
+        socket.getOutputStream().write(command);
+        return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
+    }
+
     @Override
     public Address leader(List<Address> endpoints) {
-        return endpoints.getFirst();
+        Address first = endpoints.getFirst();
+        if (endpoints.size() == 1) {
+            return first;
+        }
+        try (Socket socket = connect(cache(first))) {
+            // The numbers are the first slot, the last one, and the port of their owner.
+            String port = ask(socket, "CLUSTER SLOTS\r\n".getBytes(StandardCharsets.US_ASCII))
+                    .lines()
+                    .filter(line -> line.startsWith(":"))
+                    .skip(2)
+                    .findFirst()
+                    .orElseThrow();
+            return new Address(first.host(), Integer.parseInt(port.substring(1)) - offset);
+        } catch (IOException | UncheckedIOException e) {
+            throw new BenchFailure("The cache does not tell who owns it: " + e.getMessage(), e);
+        }
     }
 }

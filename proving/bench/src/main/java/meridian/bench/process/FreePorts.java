@@ -13,6 +13,11 @@ import meridian.bench.BenchFailure;
 public final class FreePorts {
     private static final int ATTEMPTS_MAX = 100;
 
+    /** Below the ports of outgoing connections: a client that waits for a starting server might else take the server's own. */
+    private static final int PATTERNS_FROM = 30_100;
+
+    private static final int PATTERNS_RANGE = 2_500;
+
     private FreePorts() {}
 
     /** All of them are held open until the last one is found, so that no two are the same. */
@@ -36,7 +41,7 @@ public final class FreePorts {
     /** Addresses at these distances from one base port. */
     public static List<Address> findPattern(List<Integer> offsets) {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
-            int base = find(1).getFirst().port();
+            int base = PATTERNS_FROM + find(1).getFirst().port() % PATTERNS_RANGE;
             if (offsets.stream().allMatch(offset -> isFree(base + offset))) {
                 return offsets.stream()
                         .map(offset ->

@@ -21,6 +21,7 @@ public record Measure(String name, Quantity quantity, Goal goal, Map<String, Goa
     public enum Quantity {
         OPERATIONS_PER_SECOND("operations per second"),
         MEDIAN_MILLIS("median latency in ms"),
+        TAIL_MILLIS("99.9th percentile in ms"),
         CPU_MICROS("CPU µs per operation"),
         KILOBYTES("KiB per connection"),
         SECONDS("seconds");
