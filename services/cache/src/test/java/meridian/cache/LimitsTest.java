@@ -194,6 +194,20 @@ class LimitsTest {
     }
 
     @Test
+    void an_invalidation_never_lands_within_a_reply() {
+        try (RespClient client = client()) {
+            client.ask("hello", "3");
+            client.ask("client", "tracking", "on");
+            client.ask("get", "k");
+            client.ask("multi");
+            client.ask("set", "k", "new");
+            client.ask("ping");
+            assertThat(client.ask("exec")).isEqualTo(List.of("+OK", "+PONG"));
+            assertThat(client.read()).isEqualTo(List.of("$invalidate", List.of("$k")));
+        }
+    }
+
+    @Test
     void of_many_who_do_not_read_the_first_is_disconnected() throws IOException {
         byte[] request = (String.join(" ", timesK(50)) + "\r\n").getBytes(StandardCharsets.US_ASCII);
         List<Socket> deaf = new ArrayList<>();

@@ -282,8 +282,10 @@ public final class Cache {
         }
         if (!external.take(this, client, command, words)) {
             int length = client.reply().length();
+            client.beginReply();
             run(client, command, words, client.reply(), Call.Frame.OWN);
             client.reply().refuseOverflow(length);
+            client.endReply();
             serveWaiting();
         }
     }
@@ -426,8 +428,11 @@ public final class Cache {
     private void tryAgain(Waiter waiter) {
         Client client = waiter.client();
         int length = client.reply().length();
+        client.beginReply();
         run(client, waiter.command(), waiter.words(), client.reply(), Call.Frame.AGAIN);
-        if (client.reply().length() > length) {
+        boolean served = client.reply().length() > length;
+        client.endReply();
+        if (served) {
             waiting.remove(client);
             outbox.add(client);
             client.outlet().resume();

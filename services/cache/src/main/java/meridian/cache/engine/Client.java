@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
+import java.util.function.Consumer;
 import meridian.base.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -43,9 +44,11 @@ public final class Client {
     private @Nullable Tracking tracking;
     private boolean closing;
     private boolean unsent;
+    private boolean replying;
     private @Nullable Boolean keeps;
 
     private final Map<Bytes, Long> watchedRevisions = new HashMap<>();
+    private final ArrayList<Consumer<Reply>> deferred = new ArrayList<>();
     final Set<Waiting.Watched> watched = new HashSet<>();
     private final Map<Topics.Kind, Set<Topics.Topic>> topics = new EnumMap<>(Topics.Kind.class);
 
@@ -110,6 +113,28 @@ public final class Client {
     /** Where the next reply goes. */
     public Reply reply() {
         return reply;
+    }
+
+    /** Until {@link #endReply} messages are held back: within a reply they would pass for a part of it. */
+    void beginReply() {
+        replying = true;
+    }
+
+    void endReply() {
+        replying = false;
+        if (!deferred.isEmpty()) {
+            deferred.forEach(this::push);
+            deferred.clear();
+            deferred.trimToSize();
+        }
+    }
+
+    void push(Consumer<Reply> message) {
+        if (replying) {
+            deferred.add(message);
+        } else {
+            message.accept(reply);
+        }
     }
 
     /** The connection has another buffer, or the client speaks another version. */

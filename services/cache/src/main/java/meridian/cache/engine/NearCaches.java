@@ -113,14 +113,13 @@ final class NearCaches {
     /** @param key nothing for all keys */
     private void push(Client client, Tracking tracking, byte @Nullable [] key) {
         Client to = tracking.redirect() == 0 ? client : cache.client(tracking.redirect());
-        if (to == null) {
-            return;
+        if (to != null && (to.isThird() || to != client)) {
+            outbox.push(to, key == null ? 0 : key.length, reply -> write(reply, key));
         }
-        Reply reply = to.isThird() || to != client ? outbox.push(to, key == null ? 0 : key.length) : null;
-        if (reply == null) {
-            return;
-        }
-        if (to.isThird()) {
+    }
+
+    private static void write(Reply reply, byte @Nullable [] key) {
+        if (reply.isThird()) {
             reply.push(2);
             reply.bulk("invalidate");
         } else {

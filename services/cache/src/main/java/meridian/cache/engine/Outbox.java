@@ -2,7 +2,7 @@ package meridian.cache.engine;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Consumer;
 
 /** The clients for whom something was written and not sent yet. */
 final class Outbox {
@@ -22,18 +22,18 @@ final class Outbox {
         }
     }
 
-    /** Where to write so many bytes that the client has not asked for. Nothing if there is no room: it is disconnected then. */
-    @Nullable
-    Reply push(Client client, long bytes) {
+    /** Writes what the client has not asked for. Returns false if there is no room for so many bytes: it is disconnected then. */
+    boolean push(Client client, long bytes, Consumer<Reply> message) {
         add(client);
         if (pushed + bytes > PUSHED_MAX) {
             client.close();
         }
         if (client.isClosing()) {
-            return null;
+            return false;
         }
         pushed += bytes + FRAMING;
-        return client.reply();
+        client.push(message);
+        return true;
     }
 
     /** Should it be flushed before the next command? */

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 
 /** Who wants to be told what is published where. */
 public final class Topics {
@@ -136,17 +137,16 @@ public final class Topics {
     private int tell(Set<Client> clients, Kind kind, byte[]... parts) {
         String what = kind.letter + "message";
         long bytes = Words.bytes(parts);
+        Consumer<Reply> message = reply -> {
+            reply.push(1 + parts.length);
+            reply.bulk(what);
+            for (byte[] part : parts) {
+                reply.bulk(part);
+            }
+        };
         int told = 0;
         for (Client client : clients) {
-            Reply reply = outbox.push(client, bytes);
-            if (reply != null) {
-                reply.push(1 + parts.length);
-                reply.bulk(what);
-                for (byte[] part : parts) {
-                    reply.bulk(part);
-                }
-                told++;
-            }
+            told += outbox.push(client, bytes, message) ? 1 : 0;
         }
         return told;
     }
