@@ -83,10 +83,13 @@ class ConsoleTest {
     @Test
     void whoever_is_on_the_machine_sees_and_changes_all_while_access_control_is_off() throws Exception {
         assertThat(get("session").path("accessControl").asBoolean()).isFalse();
+        // The node's first look at itself may be older than its election.
         JsonNode cluster = get("cluster");
+        while (!cluster.at("/answer/text").asText().contains("There is only this one")) {
+            cluster = get("cluster");
+        }
         assertThat(cluster.at("/nodes/0/id").asText()).isEqualTo("n1");
         assertThat(cluster.at("/nodes/0/state").asText()).isEqualTo("up");
-        assertThat(cluster.at("/answer/text").asText()).contains("There is only this one");
         assertThat(terminal.execute(home, "ui", "--no-open")).isEqualTo(ExitCode.OK);
         assertThat(terminal.out().strip()).isEqualTo(address + "/");
 
