@@ -26,6 +26,7 @@ final class LocalShard {
     private final Optional<RegionSync> sync;
     private ShardMap.Shard now = ShardMap.Shard.NOBODYS;
     private Optional<NodeId> owner = Optional.empty();
+    private long positionAtTakeover;
 
     LocalShard(int number, Cache cache, Spread.Layout layout, Transport links, EventLoop loop, Relay relay) {
         this.number = number;
@@ -75,6 +76,9 @@ final class LocalShard {
             sync.ifPresent(RegionSync::stop);
         }
         now = next;
+        if (moved) {
+            positionAtTakeover = copies.position();
+        }
         if (moved && isMine() && !follower.holding().whole()) {
             // Half a copy has values that were changed since, and keys without their states.
             follower.forget();
@@ -114,6 +118,13 @@ final class LocalShard {
     Spread.Lag lag() {
         RegionSync.Figures regions = sync.map(RegionSync::figures).orElseGet(() -> new RegionSync.Figures(0, 0));
         return new Spread.Lag(copies.unconfirmedWrites(), regions.backlog(), regions.forgotten());
+    }
+
+    /** The newest snapshot counts. That of a shard which began empty and was not written to would displace one that has the keys. */
+    boolean isWorthSaving() {
+        boolean hasKeys =
+                cache.databases().stream().anyMatch(each -> each.keys().size() > 0);
+        return holding().whole() && (hasKeys || copies.position() > positionAtTakeover);
     }
 
     ShardMap.Holding holding() {

@@ -152,6 +152,9 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
                     alive.keySet().stream()
                             .sorted()
                             .max(knowledge.thenComparingLong(node -> -owned(node)))
+                            // Rather a moment later than empty.
+                            .filter(best -> holding(best, shard).orElseThrow().whole()
+                                    || now.copies().stream().noneMatch(silent::contains))
                             .ifPresent(best -> after.set(shard, now.ownedBy(best, term)));
                 } else if (!now.successor().isEmpty()) {
                     if (!alive.containsKey(now.successor())) {

@@ -161,7 +161,7 @@ public final class Spread {
     /** For a warm start. Called when the cache's thread has ended. */
     public void save() {
         for (int i = 0; cluster != null && i < cluster.snapshots.size(); i++) {
-            if (cluster.shards.get(i).holding().whole()) {
+            if (cluster.shards.get(i).isWorthSaving()) {
                 cluster.snapshots.get(i).save(caches.get(i));
             }
         }

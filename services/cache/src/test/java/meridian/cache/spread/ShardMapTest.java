@@ -134,6 +134,20 @@ class ShardMapTest {
     }
 
     @Test
+    void a_slow_copy_is_waited_for_when_its_owner_ends() {
+        Set<String> all = Set.of("n1", "n2", "n3");
+        step(all, Set.of());
+        Shard shard = map.shards().getFirst();
+        String copy = shard.copies().getFirst();
+        of(copy).set(0, new Holding(true, shard.term(), 1, false));
+        String third = all.stream().filter(node -> !shard.isOn(node)).findAny().orElseThrow();
+
+        step(Set.of(third), Set.of(copy));
+        step(Set.of(third, copy), Set.of());
+        assertThat(map.shards().getFirst().owner()).isEqualTo(copy);
+    }
+
+    @Test
     void it_is_the_same_on_the_other_side_of_a_link() {
         step(Set.of("n1", "n2", "n3"), Set.of());
         ByteWriter out = new ByteWriter(16);
