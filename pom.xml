@@ -88,6 +88,7 @@
     <jspecify.version>1.0.0</jspecify.version>
 
     <test.parallel>true</test.parallel>
+    <test.parallelism>6</test.parallelism>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <h2spec.version>0.6</h2spec.version>
@@ -644,8 +645,8 @@
               junit.jupiter.execution.parallel.enabled = ${test.parallel}
               junit.jupiter.execution.parallel.mode.classes.default = concurrent
               junit.jupiter.execution.parallel.config.strategy = fixed
-              junit.jupiter.execution.parallel.config.fixed.parallelism = 6
-              junit.jupiter.execution.parallel.config.fixed.max-pool-size = 6
+              junit.jupiter.execution.parallel.config.fixed.parallelism = ${test.parallelism}
+              junit.jupiter.execution.parallel.config.fixed.max-pool-size = ${test.parallelism}
             </configurationParameters>
           </properties>
         </configuration>

@@ -12,6 +12,8 @@
   <description>The meridian command</description>
 
   <properties>
+    <!-- Most of its test classes run three nodes, which miss their deadlines when they starve. -->
+    <test.parallelism>3</test.parallelism>
     <!-- What this module needs at run time is what an installation has in it. -->
     <sbom.skip>false</sbom.skip>
   </properties>

@@ -147,7 +147,8 @@ class ConsolePagesTest {
         browser.awaitText("version 2");
         browser.press("Changes");
         browser.awaitText("1 line added, 1 removed");
-        browser.press("Close");
+        // It goes by itself, on a busy machine before this line.
+        browser.await("!document.querySelector('.toast')");
         keep("keys");
     }
 
