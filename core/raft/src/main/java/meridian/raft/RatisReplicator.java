@@ -27,6 +27,7 @@ import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.util.LifeCycle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,6 +41,8 @@ public final class RatisReplicator implements Replicator {
     private static final Duration REMOVAL_PERIOD = Duration.ofSeconds(1);
     private static final Duration DISTANCE_PERIOD = Duration.ofSeconds(1);
     private static final Duration DISTANT = Duration.ofMillis(30);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration CLOSE_PERIOD = Duration.ofMillis(10);
     private static final int CHECKS_EXCLUDED_MAX = 5;
 
     private final RaftConfig config;
@@ -412,12 +415,27 @@ public final class RatisReplicator implements Replicator {
         timer.shutdownNow();
         try {
             server.close();
+            awaitClosed();
             new LogCheck(disk, config.groupFolder()).afterStop();
         } catch (IOException | RuntimeException e) {
             LOG.warn("the log did not close cleanly: it is scanned at the next start", e);
         }
         serve.close();
         fetch.close();
+    }
+
+    /**
+     * After a failure Ratis closes the group's part on a thread of its own, and the server does not wait for that. The
+     * open segment is cut to its length last of all: a seal made before would take that for damage.
+     */
+    private void awaitClosed() throws IOException {
+        long deadline = ticker.nanos() + CLOSE_TIMEOUT.toNanos();
+        while (division.getInfo().getLifeCycleState() != LifeCycle.State.CLOSED) {
+            if (ticker.nanos() - deadline > 0) {
+                throw new IOException("the log is still open after " + CLOSE_TIMEOUT);
+            }
+            LockSupport.parkNanos(CLOSE_PERIOD.toNanos());
+        }
     }
 
     private final class Events implements RaftEvents {

@@ -23,6 +23,7 @@ final class Ledger implements StateMachine {
     private Role role = Role.FOLLOWER;
     private int snapshots;
     private boolean persists = true;
+    private boolean broken;
     private volatile int featureLevel = 1;
 
     Ledger(Path folder) {
@@ -40,6 +41,9 @@ final class Ledger implements StateMachine {
 
     @Override
     public synchronized List<Bytes> apply(Entry entry) {
+        if (broken) {
+            throw new IllegalStateException("No space left on device");
+        }
         List<Bytes> results = new ArrayList<>();
         for (Command command : entry.commands()) {
             lines.add(command.body());
@@ -77,6 +81,11 @@ final class Ledger implements StateMachine {
     @Override
     public synchronized Position durable() {
         return durable;
+    }
+
+    /** From now on, as on a full disk. */
+    synchronized void failToApply() {
+        broken = true;
     }
 
     /** From now on; so its node keeps the whole log. */

@@ -17,6 +17,8 @@ import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.base.Urgency;
 import meridian.raft.Cluster.Node;
+import org.apache.ratis.server.DivisionInfo;
+import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -172,6 +174,24 @@ class RatisReplicatorTest {
             cluster.start("n1");
             cluster.awaitSame();
             assertThat(cluster.leader().ledger.lines()).hasSize(10);
+        }
+    }
+
+    @Test
+    void a_node_that_stops_while_ratis_closes_the_log_by_itself_starts_again() {
+        try (Cluster cluster = Cluster.started(folder, 1)) {
+            Node node = cluster.leader();
+            cluster.write(node, "first");
+            node.ledger.failToApply();
+            node.replicator.submit(Command.sessionless(Bytes.utf8("second")));
+            DivisionInfo part = node.replicator.division.getInfo();
+            Cluster.await("Ratis begins to close", () -> !part.isAlive());
+            cluster.stop(node);
+            Cluster.await("Ratis has closed", () -> part.getLifeCycleState() == LifeCycle.State.CLOSED);
+
+            cluster.start("n1");
+            cluster.awaitSame();
+            assertThat(cluster.leader().ledger.lines()).containsExactly("first", "second");
         }
     }
 
