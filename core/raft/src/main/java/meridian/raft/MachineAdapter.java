@@ -5,7 +5,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.Bytes;
@@ -13,6 +12,7 @@ import meridian.base.Durations;
 import meridian.base.HybridClock;
 import meridian.base.Invariant;
 import meridian.base.NodeId;
+import meridian.base.OnDemandThread;
 import meridian.base.Ticker;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -46,8 +46,7 @@ final class MachineAdapter extends BaseStateMachine {
     private final AppliedIndex applied;
     private final SnapshotFetch fetch;
     private final RaftEvents events;
-    private final ExecutorService persister = Executors.newSingleThreadExecutor(
-            Thread.ofPlatform().daemon().name("raft-persist").factory());
+    private final ExecutorService persister = OnDemandThread.named("raft-persist");
     private final AtomicBoolean persisting = new AtomicBoolean();
     private final AtomicLong bytesUnpersisted = new AtomicLong();
     private final Durations applies = new Durations();

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Disk;
 import meridian.base.NodeId;
+import meridian.base.OnDemandThread;
 import meridian.net.Service;
 import meridian.net.Transport;
 import org.slf4j.Logger;
@@ -35,8 +35,7 @@ final class SnapshotFetch implements AutoCloseable {
     private final Disk disk;
     private final Path gathering;
     private final Path complete;
-    private final ExecutorService puller = Executors.newSingleThreadExecutor(
-            Thread.ofPlatform().daemon().name("raft-snapshot-fetch").factory());
+    private final ExecutorService puller = OnDemandThread.named("raft-snapshot-fetch");
 
     SnapshotFetch(Transport transport, Disk disk, Path folder) {
         this.transport = transport;

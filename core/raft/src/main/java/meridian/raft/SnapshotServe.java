@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.function.Supplier;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Disk;
+import meridian.base.OnDemandThread;
 import meridian.base.Ticker;
 import meridian.net.Transport;
 import org.slf4j.Logger;
@@ -26,8 +26,7 @@ final class SnapshotServe implements AutoCloseable {
     private final StateMachine machine;
     private final Disk disk;
     private final Ticker ticker;
-    private final ExecutorService reader = Executors.newSingleThreadExecutor(
-            Thread.ofPlatform().daemon().name("raft-snapshot-serve").factory());
+    private final ExecutorService reader = OnDemandThread.named("raft-snapshot-serve");
 
     /** Only the reader thread changes what follows. */
     private final Map<Long, Open> open = new ConcurrentHashMap<>();

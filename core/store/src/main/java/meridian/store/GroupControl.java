@@ -69,11 +69,6 @@ public final class GroupControl {
                                 common == 0 ? "a member does not answer" : "a member still runs an older version")));
     }
 
-    /** For a further group, which never chooses a level: see {@link #adoptFeatureLevel}. */
-    public void leaveFeatureLevel() {
-        engine.housekeeper.leaveFeatureLevel();
-    }
-
     /** One that all members are known to know, such as the first group's. */
     public CompletableFuture<Reply<Long>> adoptFeatureLevel(int level) {
         return store.submit(new StoreCommand.RaiseFeatureLevel(level), AnswerCodec.NUMBER);

@@ -3,31 +3,33 @@ package meridian.store;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import meridian.base.OnDemandThread;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Real threads. They are platform threads because most of what they do is calling RocksDB, and a virtual thread in
- * native code holds on to its carrier.
+ * Real threads. Readers and hub are platform threads because most of what they do is calling RocksDB, and a virtual
+ * thread in native code holds on to its carrier.
  */
 final class MachineThreads implements Threads {
     private static final Logger LOG = LoggerFactory.getLogger(MachineThreads.class);
     private static final long IDLE_SECONDS = 30;
 
-    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, named("store-timer"));
+    private final ScheduledThreadPoolExecutor timer;
     private final ThreadPoolExecutor readers;
 
     /** Its queue has no bound of its own: the hub asks for one run at a time. */
-    private final ThreadPoolExecutor hub =
-            new ThreadPoolExecutor(1, 1, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named("store-watch-hub"));
+    private final ExecutorService hub = OnDemandThread.named("store-watch-hub");
 
-    MachineThreads(StoreConfig.Reads limits) {
+    /** @param timerThread never ends, since it looks at leases several times a second */
+    MachineThreads(StoreConfig.Reads limits, Thread.Builder timerThread) {
+        timer = new ScheduledThreadPoolExecutor(
+                1, timerThread.name("store-timer").factory());
         timer.setRemoveOnCancelPolicy(true);
         readers = new ThreadPoolExecutor(
                 limits.threads(),
@@ -35,13 +37,8 @@ final class MachineThreads implements Threads {
                 IDLE_SECONDS,
                 TimeUnit.SECONDS,
                 new ArrayBlockingQueue<>(limits.waitingMax()),
-                named("store-reader-"));
+                Thread.ofPlatform().daemon().name("store-reader-", 0).factory());
         readers.allowCoreThreadTimeOut(true);
-    }
-
-    private static ThreadFactory named(String name) {
-        Thread.Builder.OfPlatform builder = Thread.ofPlatform().daemon();
-        return (name.endsWith("-") ? builder.name(name, 0) : builder.name(name)).factory();
     }
 
     @Override

@@ -14,6 +14,7 @@ import meridian.base.Bytes;
 import meridian.base.Clock;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
+import meridian.base.Ports;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
 import meridian.base.Urgency;
@@ -78,9 +79,23 @@ public final class ReplicatedStore implements Store {
             Clock clock,
             Ticker ticker,
             Randomness randomness) {
-        Threads threads = new MachineThreads(config.reads());
+        Threads threads = new MachineThreads(config.reads(), Thread.ofPlatform().daemon());
         ReplicatedStore store =
                 new ReplicatedStore(machine, replicator, config, access, clock, ticker, randomness, threads);
+        store.start();
+        return store;
+    }
+
+    /**
+     * As above, for a further group. A node may have many, so its timer is a virtual thread. It never chooses a feature
+     * level: see {@link GroupControl#adoptFeatureLevel}.
+     */
+    public static ReplicatedStore openSecondary(
+            StoreMachine machine, Replicator replicator, StoreConfig config, AccessConfig access, Ports ports) {
+        Threads threads = new MachineThreads(config.reads(), Thread.ofVirtual());
+        ReplicatedStore store = new ReplicatedStore(
+                machine, replicator, config, access, ports.clock(), ports.ticker(), ports.randomness(), threads);
+        store.engine.housekeeper.leaveFeatureLevel();
         store.start();
         return store;
     }

@@ -38,7 +38,8 @@ class ReaderTest {
         reader = new Reader(
                 machine,
                 replicator,
-                new MachineThreads(StoreConfig.DEFAULT.reads()),
+                new MachineThreads(
+                        StoreConfig.DEFAULT.reads(), Thread.ofPlatform().daemon()),
                 StoreConfig.DEFAULT.reads(),
                 () -> nanos);
     }

@@ -51,17 +51,10 @@ final class Replica implements AutoCloseable {
                     });
             closers.push(log::close);
 
-            ReplicatedStore store = ReplicatedStore.open(
-                    machine,
-                    log,
-                    first.limits(space),
-                    first.access(),
-                    ports.clock(),
-                    ports.ticker(),
-                    ports.randomness());
+            ReplicatedStore store =
+                    ReplicatedStore.openSecondary(machine, log, first.limits(space), first.access(), ports);
             closers.push(store::close);
             control = store.control();
-            control.leaveFeatureLevel();
         } catch (RuntimeException | InterruptedException e) {
             close();
             throw e;

@@ -1,11 +1,13 @@
 package meridian.store.state;
 
 import java.util.Arrays;
-import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.Bytes;
+import meridian.base.OnDemandThread;
 import meridian.store.WatchEvent;
 import meridian.store.rocks.BatchBuilder;
 import meridian.store.rocks.ColumnFamily;
@@ -27,23 +29,21 @@ final class HistoryCompactor implements AutoCloseable {
     private static final byte[] PROGRESS_KEY = {'w'};
 
     private final Database database;
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
-    private final Thread thread;
-    private long target;
-    private boolean closed;
+    private final ExecutorService sweeper = OnDemandThread.named("store-sweeper");
+    private final AtomicLong target = new AtomicLong();
+    private final AtomicBoolean queued = new AtomicBoolean();
+    private final CountDownLatch closed = new CountDownLatch(1);
 
-    /** Holds the database until it is closed. */
-    HistoryCompactor(Database database, long compacted) {
+    private HistoryCompactor(Database database) {
         this.database = database;
-        this.target = compacted;
-        // A thread of its own: it spends its time in native code, which would block a virtual thread's carrier.
-        this.thread = Thread.ofPlatform().daemon().name("store-sweeper").unstarted(this::run);
     }
 
+    /** Holds the database until it is closed. */
     static HistoryCompactor start(Database database, long compacted) {
-        HistoryCompactor compactor = new HistoryCompactor(database, compacted);
-        compactor.thread.start();
+        HistoryCompactor compactor = new HistoryCompactor(database);
+        if (compacted > 0) {
+            compactor.sweepBefore(compacted);
+        }
         return compactor;
     }
 
@@ -55,46 +55,25 @@ final class HistoryCompactor implements AutoCloseable {
     }
 
     /** Everything before the revision may go. */
-    void sweepBefore(long revision) {
-        lock.lock();
-        try {
-            target = Math.max(target, revision);
-            changed.signalAll();
-        } finally {
-            lock.unlock();
+    synchronized void sweepBefore(long revision) {
+        target.accumulateAndGet(revision, Math::max);
+        if (closed.getCount() > 0 && queued.compareAndSet(false, true)) {
+            sweeper.execute(this::run);
         }
     }
 
     private void run() {
+        queued.set(false);
         try (Stored stored = Stored.newest(database)) {
             byte[] from = stored.row(ColumnFamily.META, PROGRESS_KEY).orElse(new byte[0]);
-            Optional<byte[]> end = awaitWork(from);
-            while (end.isPresent()) {
-                from = step(stored, from, end.get());
-                end = awaitWork(from);
+            byte[] end = Rows.changeKey(target.get(), 0);
+            while (Arrays.compareUnsigned(from, end) < 0 && !closed.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
+                from = step(stored, from, end);
             }
-        } catch (RuntimeException e) {
-            LOG.error("Compacted history is no longer removed from the disk until this node restarts", e);
-        }
-    }
-
-    /** Waits until there is something to remove from {@code from} on; nothing when closed. */
-    private Optional<byte[]> awaitWork(byte[] from) {
-        lock.lock();
-        try {
-            long pause = TimeUnit.MILLISECONDS.toNanos(PAUSE_MILLIS);
-            while (!closed && pause > 0) {
-                pause = changed.awaitNanos(pause);
-            }
-            while (!closed && Arrays.compareUnsigned(from, Rows.changeKey(target, 0)) >= 0) {
-                changed.await();
-            }
-            return closed ? Optional.empty() : Optional.of(Rows.changeKey(target, 0));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return Optional.empty();
-        } finally {
-            lock.unlock();
+        } catch (RuntimeException e) {
+            LOG.error("Compacted history stays on the disk until the next compaction", e);
         }
     }
 
@@ -128,23 +107,9 @@ final class HistoryCompactor implements AutoCloseable {
 
     @Override
     public void close() {
-        lock.lock();
-        try {
-            closed = true;
-            changed.signalAll();
-        } finally {
-            lock.unlock();
+        synchronized (this) {
+            closed.countDown();
         }
-        boolean interrupted = false;
-        while (thread.isAlive()) {
-            try {
-                thread.join();
-            } catch (InterruptedException e) {
-                interrupted = true;
-            }
-        }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
-        }
+        sweeper.close();
     }
 }
