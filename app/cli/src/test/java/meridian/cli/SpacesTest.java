@@ -35,7 +35,7 @@ class SpacesTest extends ClusterCommands {
             keysStayInTheirSpace(cluster);
             itOutlivesItsHome(cluster);
             aLostReplicaComesBack(cluster);
-            itsNameCanBeUsedAgain();
+            itsNameCanBeUsedAgain(cluster);
             rolesGrantEachSpaceByItself(cluster);
         }
     }
@@ -81,10 +81,13 @@ class SpacesTest extends ClusterCommands {
         assertThat(done("kv get k --endpoints 127.0.0.1:" + (port + 10))).contains("later");
     }
 
-    private void itsNameCanBeUsedAgain() {
+    private void itsNameCanBeUsedAgain(RunningCluster cluster) {
+        cluster.cut(1, true);
         until("space delete orders", "Deleted|no space");
         await(false, () -> Machine.disk().exists(home.resolve("data/n1/spaces/1")));
-        until("space create orders --home eu --survive none", "orders");
+        until("space create orders --home eu --survive none", "may still be served by \\[n2]");
+        cluster.cut(1, false);
+        until("space create orders --home eu --survive none", "(?m)^orders |orders already");
         assertThat(done("kv get k --space orders")).isEmpty();
         until("space show orders", "n1 +eu +leader +yes");
     }

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
@@ -15,9 +16,22 @@ import meridian.raft.Member;
  *
  * @param home of the default space; empty if its leader may be anywhere
  * @param lastNumber of the space that was made last
+ * @param deletions of spaces whose names are not free yet
  */
-record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spaces) {
+record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spaces, List<Deletion> deletions) {
     private static final int FORMAT = 1;
+
+    /**
+     * A node that has not heard of a deletion goes on serving the space, and a region that is cut off may have its majority.
+     * So the name stays taken until every member has let go: else two groups would answer for the same keys.
+     *
+     * @param holders have not said yet that they have deleted their replica
+     */
+    record Deletion(int number, String name, List<NodeId> holders) {}
+
+    Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spaces) {
+        this(home, lastNumber, sites, spaces, List.of());
+    }
 
     Optional<Space> space(String name) {
         return spaces.stream().filter(each -> each.name().equals(name)).findFirst();
@@ -52,26 +66,53 @@ record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spac
         List<Site> next = new ArrayList<>(sitesOf(members));
         next.removeIf(each -> each.node().equals(site.node()));
         next.add(site);
-        return new Catalogue(home, lastNumber, next, spaces);
+        return new Catalogue(home, lastNumber, next, spaces, deletions);
     }
 
     Catalogue with(Space space) {
-        List<Space> next = new ArrayList<>(without(space).spaces);
+        List<Space> next = new ArrayList<>(others(space));
         next.add(space);
         next.sort(Comparator.comparing(Space::name));
-        return new Catalogue(home, Math.max(lastNumber, space.number()), sites, next);
+        return new Catalogue(home, Math.max(lastNumber, space.number()), sites, next, deletions);
     }
 
-    Catalogue without(Space space) {
-        return new Catalogue(
-                home,
-                lastNumber,
-                sites,
-                spaces.stream().filter(each -> each.number() != space.number()).toList());
+    private List<Space> others(Space space) {
+        return spaces.stream().filter(each -> each.number() != space.number()).toList();
+    }
+
+    Catalogue deleting(Space space, List<NodeId> holders) {
+        List<Deletion> next = new ArrayList<>(deletions);
+        next.add(new Deletion(space.number(), space.name(), holders));
+        return new Catalogue(home, lastNumber, sites, others(space), next);
+    }
+
+    /** The members that may still serve a deleted space of this name. */
+    List<NodeId> holders(String name, List<NodeId> members) {
+        return deletions.stream()
+                .filter(each -> each.name.equals(name))
+                .flatMap(each -> each.holders.stream())
+                .filter(members::contains)
+                .distinct()
+                .toList();
+    }
+
+    /** The node holds these groups no more, and neither does who is no member. */
+    Catalogue releasing(NodeId node, Set<Integer> numbers, List<NodeId> members) {
+        List<Deletion> next = new ArrayList<>();
+        for (Deletion each : deletions) {
+            List<NodeId> left = each.holders.stream()
+                    .filter(holder ->
+                            members.contains(holder) && !(holder.equals(node) && numbers.contains(each.number)))
+                    .toList();
+            if (!left.isEmpty()) {
+                next.add(new Deletion(each.number, each.name, left));
+            }
+        }
+        return new Catalogue(home, lastNumber, sites, spaces, next);
     }
 
     Catalogue withHome(String region) {
-        return new Catalogue(region, lastNumber, sites, spaces);
+        return new Catalogue(region, lastNumber, sites, spaces, deletions);
     }
 
     Bytes encode() {
@@ -80,6 +121,9 @@ record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spac
         sites.forEach(site -> out.text(site.node().name()).text(site.region()).text(site.zone()));
         out.varint(spaces.size());
         spaces.forEach(space -> space.write(out));
+        out.list(
+                deletions,
+                each -> out.varint(each.number).text(each.name).list(each.holders, node -> out.text(node.name())));
         return Bytes.wrap(out.toArray());
     }
 
@@ -95,7 +139,12 @@ record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spac
                 in.text(),
                 in.number(),
                 in.list(() -> new Site(new NodeId(in.text()), in.text(), in.text())),
-                in.list(() -> Space.read(in)));
+                in.list(() -> Space.read(in)),
+                in.hasMore() ? in.list(() -> deletion(in)) : List.of());
+    }
+
+    private static Deletion deletion(ByteReader in) {
+        return new Deletion(in.number(), in.text(), in.list(() -> new NodeId(in.text())));
     }
 
     List<Space> ofClients() {

@@ -4,6 +4,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
@@ -142,6 +143,11 @@ record CatalogueChanges(FirstGroup first, SpacesConfig config) {
         require(
                 !name.equals(Spaces.DEFAULT) && catalogue.space(name).isEmpty(),
                 "there is a space " + name + " already");
+        List<NodeId> holders = catalogue.holders(name, first.nodes());
+        require(
+                holders.isEmpty(),
+                "the deleted space " + name + " may still be served by " + holders
+                        + ": try again when they have heard of it, or remove those that are gone for good");
         require(catalogue.spaces().size() < config.max(), "spaces.max allows " + config.max() + " spaces");
         require(List.of("", "raft", "paxos").contains(request.getKind()), "a space is of the kind raft or paxos");
         require(
@@ -176,7 +182,18 @@ record CatalogueChanges(FirstGroup first, SpacesConfig config) {
     }
 
     CompletableFuture<Reply<Boolean>> delete(String name) {
-        return change(catalogue -> catalogue.without(find(name, catalogue)), ATTEMPTS_MAX);
+        return change(catalogue -> catalogue.deleting(find(name, catalogue), first.nodes()), ATTEMPTS_MAX);
+    }
+
+    /** Says that this node has deleted its replicas of these groups, if anybody waits for that. */
+    CompletableFuture<?> release(Set<Integer> deleted) {
+        Set<Integer> numbers = Set.copyOf(deleted);
+        UnaryOperator<Catalogue> release =
+                catalogue -> catalogue.releasing(first.raft().self().node(), numbers, first.nodes());
+        Catalogue known = first.catalogue();
+        return release.apply(known).equals(known)
+                ? CompletableFuture.completedFuture(true)
+                : change(release, ATTEMPTS_MAX);
     }
 
     /** @param members of the space's group */

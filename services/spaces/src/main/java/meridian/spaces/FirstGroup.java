@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import meridian.access.AccessConfig;
+import meridian.base.NodeId;
 import meridian.raft.Member;
 import meridian.raft.RaftConfig;
 import meridian.store.GroupControl;
@@ -18,6 +19,10 @@ public record FirstGroup(GroupControl control, RaftConfig raft, StoreConfig stor
 
     List<Member> members() {
         return control.store().group().members();
+    }
+
+    List<NodeId> nodes() {
+        return members().stream().map(Member::node).distinct().toList();
     }
 
     /** Nodes that share a host keep the distance that their ports for the default space have. */

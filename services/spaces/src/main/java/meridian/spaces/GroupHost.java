@@ -30,6 +30,7 @@ final class GroupHost implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
     private static final Duration STEP = Duration.ofSeconds(1);
     private static final Duration OPENING_MAX = Duration.ofSeconds(3);
+    private static final Duration RELEASE_MAX = Duration.ofSeconds(5);
     private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
 
     private final FirstGroup first;
@@ -148,8 +149,11 @@ final class GroupHost implements AutoCloseable {
                 threads.values().removeIf(thread -> !thread.isAlive());
                 for (int number = 1; number <= catalogue.lastNumber(); number++) {
                     if (catalogue.isDeleted(number) && hasEnded(number) && deleted.add(number)) {
-                        SpaceFolder.delete(node, number);
+                        SpaceFolder.retire(first, node, number);
                     }
+                }
+                if (announcement.isDone()) {
+                    announcement = new CatalogueChanges(first, config).release(deleted);
                 }
                 catalogue
                         .spaces()
@@ -158,6 +162,24 @@ final class GroupHost implements AutoCloseable {
         } catch (InterruptedException | RuntimeException e) {
             fail("spaces cannot be kept", e);
         }
+    }
+
+    /** Completes when no member holds a deleted space of this name any more, or after a while. Who runs lets go within it. */
+    CompletableFuture<?> released(String name) {
+        long begin = node.ports().ticker().nanos();
+        return CompletableFuture.runAsync(
+                () -> {
+                    try {
+                        while (!first.catalogue().holders(name, first.nodes()).isEmpty()
+                                && node.ports().ticker().since(begin).compareTo(RELEASE_MAX) < 0
+                                && pause()) {
+                            LOG.debug("the name {} is not free yet", name);
+                        }
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    }
+                },
+                Thread::startVirtualThread);
     }
 
     /** One that waits for others to have the space would wait for ever. */

@@ -119,7 +119,13 @@ final class RunningSpaces implements Spaces, RunningComponent {
         if (isRestoring()) {
             return CompletableFuture.completedFuture(Reply.notApplied(Outcome.Refusal.INVALID, RESTORING));
         }
-        return host.census().take().thenCompose(heard -> changes.create(request, heard));
+        return first.control()
+                .catchUp()
+                .thenCompose(current -> current instanceof Reply.Done<Boolean>
+                        ? host.released(request.getName())
+                                .thenCompose(_ -> host.census().take())
+                                .thenCompose(heard -> changes.create(request, heard))
+                        : CompletableFuture.completedFuture(current));
     }
 
     private boolean isRestoring() {

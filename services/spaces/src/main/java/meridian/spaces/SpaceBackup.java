@@ -1,6 +1,7 @@
 package meridian.spaces;
 
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -128,8 +129,17 @@ public final class SpaceBackup {
         } else if (file.toString().endsWith(REGISTERS)) {
             loadRegisters(file, folder, disk);
         } else {
-            Catalogue.decode(Bytes.wrap(disk.read(file)));
+            catalogue(file, disk);
         }
+    }
+
+    /** Without the number behind it. */
+    private static Catalogue catalogue(Path file, Disk disk) {
+        byte[] bytes = disk.read(file);
+        if (bytes.length <= Long.BYTES) {
+            throw new ByteReader.Malformed(file + " is too short for a catalogue");
+        }
+        return Catalogue.decode(Bytes.wrap(Arrays.copyOf(bytes, bytes.length - Long.BYTES)));
     }
 
     private static void loadRegisters(Path file, Path folder, Disk disk) {
@@ -184,6 +194,6 @@ public final class SpaceBackup {
         Disk disk = node.ports().disk();
         return Optional.of(placed(node.folder()).resolve(CATALOGUE))
                 .filter(file -> current.lastNumber() == 0 && disk.exists(file))
-                .map(file -> Catalogue.decode(Bytes.wrap(disk.read(file))));
+                .map(file -> catalogue(file, disk));
     }
 }

@@ -45,6 +45,19 @@ final class SpaceFolder {
         }
     }
 
+    /** For a deleted space. After a crash the catalogue may have it again for a while: this node never founds it then. */
+    static void retire(FirstGroup first, NodeContext node, int number) {
+        Disk disk = node.ports().disk();
+        if (!disk.exists(begun(first, number))) {
+            disk.replace(begun(first, number), new byte[0]);
+        }
+        delete(node, number);
+    }
+
+    private static Path begun(FirstGroup first, int number) {
+        return first.raft().folder().resolve("space-" + number);
+    }
+
     /**
      * A founder begins with its node's incarnation, and only once: that is noted beside the first group's log. Whoever has lost the
      * folder afterwards is another member.
@@ -54,7 +67,7 @@ final class SpaceFolder {
     static long incarnation(Space space, FirstGroup first, Path folder, Ports ports, Runnable furnish) {
         Disk disk = ports.disk();
         Path file = folder.resolve(INCARNATION);
-        Path begun = first.raft().folder().resolve("space-" + space.number());
+        Path begun = begun(first, space.number());
         Path backup = SpaceBackup.placed(space, folder);
         if (!disk.exists(file)) {
             Member node = first.raft().self();
