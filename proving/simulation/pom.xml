@@ -28,6 +28,10 @@
       <groupId>io.meridian</groupId>
       <artifactId>meridian-coordination</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-spaces</artifactId>
+    </dependency>
     <!-- The scenarios are tests of their rooms and stay beside them. -->
     <dependency>
       <groupId>io.meridian</groupId>

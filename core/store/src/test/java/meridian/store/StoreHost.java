@@ -3,6 +3,7 @@ package meridian.store;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.base.NodeId;
@@ -16,20 +17,20 @@ final class StoreHost implements Host {
     private static final StorageConfig CONFIG = new StorageConfig(1 << 20, 1 << 20, 64 << 10, 1);
 
     private final Path root;
-    private final Truth truth;
+    private final BiConsumer<NodeId, StoreMachine> opened;
     private final Disk disk = Machine.disk();
     private final Map<NodeId, Integer> lives = new TreeMap<>();
     private int copies;
 
-    StoreHost(Path root, Truth truth) {
+    StoreHost(Path root, BiConsumer<NodeId, StoreMachine> opened) {
         this.root = root;
-        this.truth = truth;
+        this.opened = opened;
     }
 
     @Override
     public StateMachine open(NodeId node) {
         StoreMachine machine = StoreMachine.open(folder(node), CONFIG, disk);
-        truth.follow(node, machine);
+        opened.accept(node, machine);
         return machine;
     }
 

@@ -39,7 +39,7 @@ final class StoreWorld implements AutoCloseable {
         this.simulation = new Simulation(seed);
         this.truth = new Truth(simulation);
         this.flaws = flaws;
-        this.group = new SimulatedGroup(simulation, new StoreHost(folder, truth), NODES, flaws.group());
+        this.group = new SimulatedGroup(simulation, new StoreHost(folder, truth::follow), NODES, flaws.group());
         this.randomness = simulation.fork();
         this.config = config(randomness.chance(0.3) ? Duration.ofSeconds(5) : Duration.ZERO);
         group.faults(Faults.harsh());

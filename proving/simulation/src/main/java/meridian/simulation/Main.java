@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import meridian.base.Machine;
 import meridian.coordination.CoordinationScenarios;
 import meridian.paxos.PaxosScenarios;
+import meridian.spaces.SpacesScenarios;
 import meridian.store.StoreScenarios;
 import meridian.testkit.Canary;
 import meridian.testkit.Logbook;
@@ -47,14 +48,16 @@ public final class Main implements Callable<Integer> {
             StoreScenarios.TRANSACTIONS,
             CoordinationScenarios.LOCK,
             CoordinationScenarios.RECIPES,
-            PaxosScenarios.PAXOS);
+            PaxosScenarios.PAXOS,
+            SpacesScenarios.REGIONS);
 
     static final List<Canary> CANARIES = Stream.of(
                     StoreScenarios.storeCanaries(),
                     StoreScenarios.transactionCanaries(),
                     CoordinationScenarios.lockCanaries(),
                     CoordinationScenarios.recipeCanaries(),
-                    PaxosScenarios.canaries())
+                    PaxosScenarios.canaries(),
+                    SpacesScenarios.canaries())
             .flatMap(List::stream)
             .toList();
 

@@ -32,6 +32,7 @@ class MainTest {
                         "transactions ",
                         "lock ",
                         "recipes ",
+                        "regions ",
                         "crash",
                         "link cut one way");
     }

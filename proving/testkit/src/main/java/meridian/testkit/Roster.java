@@ -22,6 +22,12 @@ record Roster(NavigableMap<NodeId, Member> byNode) {
         return new Roster(members);
     }
 
+    static Roster of(List<Member> members) {
+        NavigableMap<NodeId, Member> byNode = new TreeMap<>();
+        members.forEach(each -> byNode.put(each.node(), each));
+        return new Roster(byNode);
+    }
+
     List<NodeId> nodes() {
         return List.copyOf(byNode.keySet());
     }

@@ -24,7 +24,7 @@ import meridian.raft.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One to five replicas in a {@link Simulation} that agree on a log kept in memory. It stands in for the real log: what
+ * Replicas in a {@link Simulation} that agree on a log kept in memory. It stands in for the real log: what
  * is below the port is not simulated (votes, terms of single messages, files), what can be seen above it is: late and
  * lost answers, commands that arrive twice or after their sender gave up, leaders that were replaced and do not know
  * it yet, entries of a replaced leader that are committed after all or vanish, lagging followers, restarts from what
@@ -57,14 +57,23 @@ public final class SimulatedGroup {
 
     /** A group with a mistake in it, for tests that must find it. */
     public SimulatedGroup(Simulation simulation, Host host, int size, Flaw flaw) {
+        this(simulation, host, Roster.of(size), flaw);
         Invariant.check(size >= 1 && size <= 5, "a simulated group of %d nodes", size);
+        roster.nodes().forEach(this::start);
+    }
+
+    /** A group of these voters and learners, none of which runs yet. */
+    public SimulatedGroup(Simulation simulation, Host host, List<Member> members) {
+        this(simulation, host, Roster.of(members), Flaw.NONE);
+    }
+
+    private SimulatedGroup(Simulation simulation, Host host, Roster roster, Flaw flaw) {
         this.simulation = simulation;
         this.network = new SimulatedNetwork(simulation);
         this.randomness = simulation.fork();
         this.host = host;
         this.flaw = flaw;
-        this.roster = Roster.of(size);
-        roster.nodes().forEach(this::start);
+        this.roster = roster;
         simulation.afterEachEvent(() -> invariants.check(this, replicas.values()));
     }
 

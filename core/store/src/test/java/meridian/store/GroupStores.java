@@ -1,0 +1,78 @@
+package meridian.store;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import meridian.access.AccessConfig;
+import meridian.base.NodeId;
+import meridian.raft.Member;
+import meridian.store.state.StoreMachine;
+import meridian.testkit.SimulatedGroup;
+import meridian.testkit.SimulatedReplicator;
+import meridian.testkit.Simulation;
+
+/** The stores of one group, in a simulation that may have others. Each node's is opened, killed and closed by itself. */
+public final class GroupStores implements AutoCloseable {
+    private final Simulation simulation;
+    private final SimulatedGroup group;
+    private final Map<NodeId, Life> running = new TreeMap<>();
+
+    private record Life(ReplicatedStore store, SimulatedThreads threads, SimulatedReplicator replicator) {}
+
+    public GroupStores(Simulation simulation, Path folder, List<Member> members) {
+        this.simulation = simulation;
+        this.group = new SimulatedGroup(simulation, new StoreHost(folder, (_, _) -> {}), members);
+    }
+
+    public SimulatedGroup group() {
+        return group;
+    }
+
+    /** Nothing if it is not open there. */
+    public Optional<GroupControl> at(NodeId node) {
+        return Optional.ofNullable(running.get(node)).map(life -> life.store.control());
+    }
+
+    /** Unless it is open there. */
+    public void open(NodeId node) {
+        if (!running.containsKey(node)) {
+            SimulatedReplicator replicator = group.start(node);
+            SimulatedThreads threads = new SimulatedThreads(simulation);
+            ReplicatedStore store = new ReplicatedStore(
+                    (StoreMachine) replicator.machine(),
+                    replicator,
+                    StoreConfig.DEFAULT,
+                    AccessConfig.DEFAULT,
+                    group.clock(node),
+                    simulation.ticker(),
+                    simulation.fork(),
+                    threads);
+            running.put(node, new Life(store, threads, replicator));
+            store.start();
+        }
+    }
+
+    public void crash(NodeId node) {
+        Life life = running.remove(node);
+        if (life != null) {
+            life.threads.close();
+            group.crash(node);
+        }
+    }
+
+    public void close(NodeId node) {
+        Life life = running.remove(node);
+        if (life != null) {
+            life.store.close();
+            life.replicator.close();
+            ((StoreMachine) life.replicator.machine()).close();
+        }
+    }
+
+    @Override
+    public void close() {
+        List.copyOf(running.keySet()).forEach(this::close);
+    }
+}

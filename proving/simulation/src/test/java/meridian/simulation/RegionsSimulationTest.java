@@ -1,0 +1,39 @@
+package meridian.simulation;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import java.util.List;
+import meridian.spaces.SpacesScenarios;
+import meridian.testkit.Scenario;
+import meridian.testkit.Seeds;
+import meridian.testkit.Trial;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Several groups in regions that fail, seed by seed. More seeds: {@code ./meridian simulate --only regions}. */
+class RegionsSimulationTest {
+    @TempDir
+    Path folder;
+
+    @Test
+    void each_space_is_linearizable_no_older_than_it_says_and_in_one_group() {
+        Trial.Report report = Seeds.of(3).stream()
+                .map(trial(SpacesScenarios.REGIONS)::run)
+                .reduce(Trial.Report.NOTHING, Trial.Report::plus);
+        assertThat(report.traffic().operations() - report.traffic().unknown()).isGreaterThan(100);
+        if (Seeds.asked().isEmpty()) {
+            assertThat(report.faults().keySet())
+                    .containsAll(List.of("region lost", "region cut off", "region cut one way"));
+        }
+    }
+
+    @Test
+    void the_known_mistakes_are_found() {
+        SpacesScenarios.canaries().forEach(canary -> canary.require(trial(canary.scenario())));
+    }
+
+    private Trial trial(Scenario scenario) {
+        return new Trial(scenario, folder, Path.of("target", "simulation"));
+    }
+}
