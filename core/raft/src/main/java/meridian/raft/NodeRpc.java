@@ -3,6 +3,7 @@ package meridian.raft;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.RaftServerRpc;
+import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 import org.jspecify.annotations.Nullable;
@@ -64,7 +66,7 @@ final class NodeRpc implements RaftServerRpc {
     public void start() {
         transport.serve(RaftServices.APPEND, (from, request) -> handleAppend(request));
         transport.serve(RaftServices.HEARTBEAT, (from, request) -> handleAppend(request));
-        transport.serve(RaftServices.VOTE, (from, request) -> controlled(() -> handleVote(request)));
+        transport.serve(RaftServices.VOTE, (from, request) -> handleVote(request));
         transport.serve(RaftServices.NOTIFY_SNAPSHOT, (from, request) -> controlled(() -> handleSnapshot(request)));
         transport.serve(RaftServices.START_ELECTION, (from, request) -> controlled(() -> handleElection(request)));
     }
@@ -95,10 +97,30 @@ final class NodeRpc implements RaftServerRpc {
         return appends.written();
     }
 
-    private byte[] handleVote(byte[] bytes) throws IOException {
-        RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(bytes);
-        requireAddressedToUs(request.getServerRequest());
-        return server.requestVote(request).toByteArray();
+    private CompletableFuture<byte[]> handleVote(byte[] bytes) {
+        try {
+            RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(bytes);
+            requireAddressedToUs(request.getServerRequest());
+            Duration delay = isRival(request) ? config.timeouts().electionMin().dividedBy(2) : Duration.ZERO;
+            return controlled(delay, () -> server.requestVote(request).toByteArray());
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /**
+     * Two candidates with the same log grant each other's pre-vote, and then each votes for itself. Between distant regions
+     * such a split vote comes again and again. So the one whose name comes first lets the other's pre-vote wait, until its own
+     * request for a vote is there. It does not refuse: the other may be the only one who can reach a majority.
+     */
+    private boolean isRival(RequestVoteRequestProto request) throws IOException {
+        RaftServer.Division division = server.getDivision(Peers.groupId(config.cluster()));
+        NodeId other = Peers.node(RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
+        return request.getPreVote()
+                && division.getInfo().isCandidate()
+                && transport.self().compareTo(other) < 0
+                && TermIndex.valueOf(request.getCandidateLastEntry())
+                        .equals(division.getRaftLog().getLastEntryTermIndex());
     }
 
     private byte[] handleSnapshot(byte[] bytes) throws IOException {
@@ -153,14 +175,21 @@ final class NodeRpc implements RaftServerRpc {
     }
 
     private CompletableFuture<byte[]> controlled(Handling handling) {
+        return controlled(Duration.ZERO, handling);
+    }
+
+    private CompletableFuture<byte[]> controlled(Duration delay, Handling handling) {
         CompletableFuture<byte[]> reply = new CompletableFuture<>();
-        control.execute(() -> {
-            try {
-                reply.complete(handling.handle());
-            } catch (IOException | RuntimeException e) {
-                reply.completeExceptionally(e);
-            }
-        });
+        control.schedule(
+                () -> {
+                    try {
+                        reply.complete(handling.handle());
+                    } catch (IOException | RuntimeException e) {
+                        reply.completeExceptionally(e);
+                    }
+                },
+                delay.toNanos(),
+                TimeUnit.NANOSECONDS);
         return reply;
     }
 

@@ -181,6 +181,19 @@ final class Cluster implements AutoCloseable {
                 TIMEOUTS.newsDelay());
     }
 
+    /** An election takes seconds, and a request for a vote does not fail meanwhile. */
+    void electsSlowly() {
+        timeouts = new RaftConfig.Timeouts(
+                Duration.ofSeconds(3),
+                Duration.ofSeconds(4),
+                PATIENCE,
+                TIMEOUTS.leader(),
+                TIMEOUTS.staging(),
+                TIMEOUTS.lingerMax(),
+                TIMEOUTS.companyDelay(),
+                TIMEOUTS.newsDelay());
+    }
+
     /** No timeout gives this cluster a leader. */
     void nobodyCallsElections() {
         nobodyCallsElections = true;
