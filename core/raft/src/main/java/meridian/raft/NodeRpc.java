@@ -63,7 +63,8 @@ final class NodeRpc implements RaftServerRpc {
     }
 
     @Override
-    public void start() {
+    public void start() throws IOException {
+        LearnerTimer.stop(server.getDivision(Peers.groupId(config.cluster())));
         transport.serve(RaftServices.APPEND, (from, request) -> handleAppend(request));
         transport.serve(RaftServices.HEARTBEAT, (from, request) -> handleAppend(request));
         transport.serve(RaftServices.VOTE, (from, request) -> handleVote(request));

@@ -9,6 +9,7 @@ import java.util.concurrent.locks.LockSupport;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.raft.Cluster.Node;
+import org.apache.ratis.server.RaftServer;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -139,6 +140,46 @@ class MembershipTest {
             cluster.awaitSame();
             assertThat(added.replicator.status().role()).isEqualTo(Role.LEARNER);
             assertThat(cluster.failures).isEmpty();
+        }
+    }
+
+    /** The timer wants the lock that the promotion holds, and Ratis waits for the timer's end without letting go. */
+    @Test
+    void a_learner_is_promoted_just_when_its_election_timer_wakes() {
+        try (Cluster cluster = Cluster.started(folder, 3)) {
+            Node added = cluster.join("n4", true);
+            cluster.awaitSame();
+            RaftServer.Division division = added.replicator.division;
+            cluster.switchboard.intercept(added.member.node(), RaftServices.APPEND, handler -> (from, request) -> {
+                synchronized (division) {
+                    if (division.getInfo().isListener()) {
+                        // Longer than any election timeout.
+                        LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+                    }
+                    return handler.handle(from, request);
+                }
+            });
+
+            Replicator.MemberChange promotion = new Replicator.MemberChange.Promote(added.member.node());
+            assertThat(Cluster.get(cluster.leader().replicator.change(promotion)))
+                    .isInstanceOf(Outcome.Applied.class);
+
+            cluster.write(cluster.leader(), "with four votes");
+            cluster.awaitSame();
+            Cluster.await("it has a vote", () -> added.replicator.status().role() != Role.LEARNER);
+        }
+    }
+
+    @Test
+    void a_learner_that_was_promoted_stands_for_election_when_nobody_is_heard_of() {
+        try (Cluster cluster = Cluster.started(folder, 1)) {
+            Node added = cluster.join("n2", true);
+            cluster.awaitSame();
+            assertThat(Cluster.get(added.replicator.change(new Replicator.MemberChange.Promote(new NodeId("n2")))))
+                    .isInstanceOf(Outcome.Applied.class);
+            cluster.write(added, "together");
+            cluster.switchboard.isolate(added.member.node());
+            Cluster.await("it stands", () -> added.replicator.status().role() == Role.CANDIDATE);
         }
     }
 

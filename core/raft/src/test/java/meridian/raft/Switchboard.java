@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -14,6 +15,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.UnaryOperator;
 import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.net.LinkStatus;
@@ -63,6 +65,11 @@ final class Switchboard {
     /** Whoever waits for an answer to these goes on waiting, whatever timeout it named. */
     void holdTheLineFor(Service... services) {
         held.addAll(Set.of(services));
+    }
+
+    /** Puts something around what a node does with the requests to this service. */
+    void intercept(NodeId node, Service service, UnaryOperator<Transport.Handler> around) {
+        Objects.requireNonNull(lines.get(node)).handlers.compute(service.number(), (_, was) -> around.apply(was));
     }
 
     /** How many wait like that, or have. */
