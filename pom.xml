@@ -639,6 +639,8 @@
           <trimStackTrace>false</trimStackTrace>
           <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xmx2g</argLine>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
+          <!-- A deadlock ignores a test's own time limit. This ends it, with a thread dump in surefire-reports. -->
+          <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
           <!-- Classes run side by side, since most of them wait for something; those that cannot are @Isolated. -->
           <properties>
             <configurationParameters>

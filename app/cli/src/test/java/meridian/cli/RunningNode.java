@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import meridian.cli.local.LocalNode;
 import meridian.node.NodeProcess;
 
 /** A node that runs within the test. */
 public record RunningNode(NodeProcess process, CompletableFuture<Integer> result) implements AutoCloseable {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+    private static final Duration STOP_MAX = Duration.ofMinutes(2);
 
     /** Returns when it answers; the test's own time limit interrupts it. */
     public static RunningNode start(LocalNode node) {
@@ -33,6 +35,8 @@ public record RunningNode(NodeProcess process, CompletableFuture<Integer> result
     @Override
     public void close() {
         process.stop();
-        assertThat(result.join()).isZero();
+        // Not interruptible: a test that has run out of time still waits for its node.
+        assertThat(result.orTimeout(STOP_MAX.toSeconds(), TimeUnit.SECONDS).join())
+                .isZero();
     }
 }
