@@ -144,6 +144,28 @@ class RatisReplicatorTest {
     }
 
     @Test
+    void the_tie_break_does_not_keep_the_only_one_who_reaches_a_majority_from_winning() {
+        try (Cluster cluster = Cluster.started(folder, 3)) {
+            Node gone = cluster.leader();
+            cluster.write(gone, "line");
+            cluster.awaitSame();
+            Node first = cluster.follower();
+            Node second = cluster.thirdBeside(gone, first);
+
+            // The first can answer, but its own requests for a vote get no answer.
+            cluster.switchboard.intercept(
+                    second.member.node(), RaftServices.VOTE, _ -> (_, _) -> new CompletableFuture<>());
+            cluster.switchboard.lose(RaftServices.VOTE);
+            cluster.switchboard.isolate(gone.member.node());
+            Cluster.await("the first stands", () -> first.replicator.status().role() == Role.CANDIDATE);
+            cluster.stop(gone);
+            cluster.switchboard.heal();
+
+            assertThat(cluster.leader().member).isEqualTo(second.member);
+        }
+    }
+
+    @Test
     void nobody_goes_on_waiting_for_a_leader_when_another_leads() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
             Node old = cluster.leader();
