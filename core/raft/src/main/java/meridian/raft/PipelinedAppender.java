@@ -1,9 +1,8 @@
 package meridian.raft;
 
-import static java.util.concurrent.TimeUnit.MILLISECONDS;
-
 import java.io.IOException;
 import java.util.Comparator;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -16,6 +15,7 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppenderBase;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.LifeCycle;
 import org.apache.ratis.util.Timestamp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,7 +48,9 @@ final class PipelinedAppender extends LogAppenderBase {
 
     private final int appendsInFlightMax;
     private final AtomicLong callIds = new AtomicLong();
-    private final Signal signal = new Signal();
+
+    /** In place of the thread that Ratis would start for each follower of each group. */
+    private final PooledLoop loop = new PooledLoop(this::turn);
 
     /** Guards the fields below together with the follower's next index. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -61,8 +63,11 @@ final class PipelinedAppender extends LogAppenderBase {
     private Timestamp newsAsked = Timestamp.currentTime().addTimeMs(-EAGER_MILLIS);
     private int errorsInARow;
 
-    /** What the follower has, as far as it said so when it was told to take a snapshot. Of the appender's own thread. */
+    /** What the follower has, as far as it said so when it was told to take a snapshot. Of the loop alone. */
     private long stateEnd = RaftLog.INVALID_LOG_INDEX;
+
+    /** Until then the loop sends nothing, whoever wakes it. Of the loop alone. */
+    private Timestamp pauseEnd = Timestamp.currentTime();
 
     PipelinedAppender(
             RaftServer.Division server, LeaderState leaderState, FollowerInfo follower, int appendsInFlightMax) {
@@ -101,18 +106,47 @@ final class PipelinedAppender extends LogAppenderBase {
     }
 
     @Override
-    public void run() throws InterruptedException, IOException {
-        while (isRunning()) {
-            TermIndex firstAvailable = shouldSendAppendEntries() ? shouldNotifyToInstallSnapshot() : null;
-            if (firstAvailable != null) {
-                notifySnapshot(firstAvailable);
-            } else {
-                sendDue();
+    public void start() {
+        loop.start();
+    }
+
+    @Override
+    public CompletableFuture<LifeCycle.State> stopAsync() {
+        return super.stopAsync().thenCombine(loop.stop(), (state, _) -> state);
+    }
+
+    /** Returns the milliseconds until the next one. */
+    private long turn() {
+        try {
+            if (!isRunning()) {
+                loop.stop();
+            } else if (pauseLeftMillis() <= 0) {
+                run();
+                return Math.max(pauseLeftMillis(), waitMillis());
             }
-            getLeaderState().checkHealth(getFollower());
-            pauseAfterErrors();
-            signal.await(waitMillis());
+        } catch (IOException | RuntimeException | Error e) {
+            loop.stop();
+            if (isRunning()) {
+                LOG.warn("the appender for {} failed, and starts anew", getFollowerId(), e);
+                getLeaderState().restart(this);
+            }
         }
+        return pauseLeftMillis();
+    }
+
+    /** Sends what is due now. Unlike Ratis' own appenders it does not wait for more. */
+    @Override
+    public void run() throws IOException {
+        long pause = 0;
+        TermIndex firstAvailable = shouldSendAppendEntries() ? shouldNotifyToInstallSnapshot() : null;
+        if (firstAvailable != null) {
+            notifySnapshot(firstAvailable);
+            pause = SNAPSHOT_PAUSE_MILLIS;
+        } else {
+            sendDue();
+        }
+        getLeaderState().checkHealth(getFollower());
+        pauseEnd = Timestamp.currentTime().addTimeMs(pause + errorPauseMillis());
     }
 
     private void sendDue() throws IOException {
@@ -194,7 +228,7 @@ final class PipelinedAppender extends LogAppenderBase {
         });
     }
 
-    /** After a reply: there may be room for more. The next heartbeat needs no signal. */
+    /** After a reply: there may be room for more. The next heartbeat needs no wake-up. */
     private void goOn() {
         if (mayAppend() || isCommitNews()) {
             notifyLogAppender();
@@ -304,7 +338,7 @@ final class PipelinedAppender extends LogAppenderBase {
                 && next >= start;
     }
 
-    private void notifySnapshot(TermIndex firstAvailable) throws InterruptedException {
+    private void notifySnapshot(TermIndex firstAvailable) {
         InstallSnapshotReplyProto reply = null;
         try {
             getFollower().updateLastRpcSendTime(false);
@@ -316,7 +350,6 @@ final class PipelinedAppender extends LogAppenderBase {
             getFollower().updateLastRpcResponseTime();
             handle(reply, firstAvailable.getIndex());
         }
-        MILLISECONDS.sleep(SNAPSHOT_PAUSE_MILLIS);
     }
 
     private void handle(InstallSnapshotReplyProto reply, long firstAvailable) {
@@ -357,33 +390,28 @@ final class PipelinedAppender extends LogAppenderBase {
         getLeaderState().onFollowerCommitIndex(getFollower(), index);
     }
 
-    private void pauseAfterErrors() throws InterruptedException {
-        int errors;
-        lock.lock();
-        try {
-            errors = errorsInARow;
-        } finally {
-            lock.unlock();
-        }
-        if (errors > 0) {
-            long pause = ERROR_PAUSE_MILLIS_MIN << Math.min(errors - 1, 10);
-            MILLISECONDS.sleep(Math.min(pause, ERROR_PAUSE_MILLIS_MAX));
-        }
+    private long errorPauseMillis() {
+        int errors = locked(() -> errorsInARow);
+        return errors == 0 ? 0 : Math.min(ERROR_PAUSE_MILLIS_MIN << Math.min(errors - 1, 10), ERROR_PAUSE_MILLIS_MAX);
     }
 
-    /** Entries that could not be read just now are tried again soon; everything else signals or is the next heartbeat. */
+    private long pauseLeftMillis() {
+        return -pauseEnd.elapsedTimeMs();
+    }
+
+    /** Entries that could not be read just now are tried again soon; everything else wakes the loop or is the next heartbeat. */
     private long waitMillis() {
         return mayAppend() ? 1 : Math.max(1, getHeartbeatWaitTimeMs());
     }
 
     /**
      * There is something to send. To a follower that keeps up it goes at once on the thread that brings it, which saves a
-     * wake-up on the way of every entry; anything else is left to this appender's own thread.
+     * wake-up on the way of every entry; anything else is left to the loop.
      */
     @Override
     public void notifyLogAppender() {
         if (!sendsAtOnce()) {
-            signal.raise();
+            loop.wake();
         }
     }
 

@@ -43,6 +43,27 @@ class MembershipTest {
     }
 
     @Test
+    void a_further_member_costs_its_leader_no_thread() {
+        try (Cluster cluster = Cluster.started(folder, 1)) {
+            Node leader = cluster.leader();
+            cluster.write(leader, "alone");
+            long alone = threadsOf(leader);
+            assertThat(alone).isPositive();
+            List.of("n2", "n3", "n4").forEach(name -> cluster.join(name, true));
+            cluster.awaitSame();
+            Cluster.await("it has no more threads than alone", () -> threadsOf(leader) <= alone);
+        }
+    }
+
+    /** Those that Ratis has named after it. */
+    private static long threadsOf(Node node) {
+        String name = node.replicator.division.getMemberId().toString();
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> thread.getName().startsWith(name))
+                .count();
+    }
+
+    @Test
     void nobody_comes_in_who_was_not_added_or_takes_the_name_of_a_member() {
         try (Cluster cluster = Cluster.started(folder, 1)) {
             Node leader = cluster.leader();
