@@ -67,14 +67,21 @@ public final class FailedLogins {
             return false;
         }
         Origin origin = new Origin(user, client);
-        count(origin, free);
-        count(origin.ofAllUsers(), FREE_OF_ALL_USERS);
+        pause(origin, 1, free);
+        pause(origin.ofAllUsers(), 1, FREE_OF_ALL_USERS);
         return true;
     }
 
-    private void count(Origin origin, int allowed) {
+    /** Restarts the pause of an admitted attempt, which a slow password check would otherwise have used up. */
+    public synchronized void failed(String user, AddressBlock client) {
+        Origin origin = new Origin(user, client);
+        pause(origin, 0, free);
+        pause(origin.ofAllUsers(), 0, FREE_OF_ALL_USERS);
+    }
+
+    private void pause(Origin origin, int newFailures, int allowed) {
         Failures known = failures.get(origin);
-        int count = known == null ? 1 : known.count + 1;
+        int count = (known == null ? 0 : known.count) + newFailures;
         Duration pause = FIRST_PAUSE.multipliedBy(1L << Math.clamp(count - (long) allowed, 0, DOUBLINGS_MAX));
         Duration limited = pause.compareTo(pauseMax) < 0 ? pause : pauseMax;
         failures.put(origin, new Failures(count, ticker.nanos() + limited.toNanos()));

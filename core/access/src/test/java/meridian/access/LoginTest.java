@@ -186,6 +186,20 @@ class LoginTest {
     }
 
     @Test
+    void a_slow_password_check_does_not_use_up_the_pause() {
+        FailedLogins failures = new FailedLogins(config, () -> nanos);
+        for (int i = 0; i < 3; i++) {
+            assertThat(failures.admits("anna", CLIENT)).isTrue();
+            pass(Duration.ofSeconds(2));
+            failures.failed("anna", CLIENT);
+        }
+        assertThat(failures.isLockedOut("anna", CLIENT)).isTrue();
+
+        pass(Duration.ofSeconds(1));
+        assertThat(failures.isLockedOut("anna", CLIENT)).isFalse();
+    }
+
+    @Test
     void the_pause_has_a_limit() {
         FailedLogins failures = new FailedLogins(config, () -> nanos);
         for (int i = 0; i < 50; i++) {

@@ -95,6 +95,7 @@ final class Logins implements AutoCloseable {
         }
         Optional<Access.User> user = access.user(attempt.name);
         if (!Passwords.matches(attempt.password, user.map(Access.User::hash).orElse("")) || user.isEmpty()) {
+            failures.failed(attempt.name, client);
             return new Reply.Refused<>(new StoreError.AccessRefused(AccessProblem.LOGIN_FAILED));
         }
         failures.succeeded(attempt.name, client);
