@@ -31,21 +31,25 @@
     <module>core/command</module>
     <module>core/s3</module>
     <module>core/component</module>
+    <module>core/node</module>
+    <module>proving/cluster</module>
     <module>services/time</module>
     <module>services/coordination</module>
     <module>services/edge</module>
-    <module>services/log</module>
-    <module>services/cache</module>
     <module>services/spaces</module>
-    <module>services/files</module>
     <module>services/backup</module>
     <module>faces/etcd</module>
     <module>app/console</module>
-    <module>app/node</module>
     <module>app/cli</module>
+    <module>proving/terminal</module>
+    <module>services/cache</module>
+    <module>services/files</module>
+    <module>services/log</module>
+    <module>app/main</module>
     <module>proving/chaos</module>
     <module>proving/bench</module>
     <module>proving/simulation</module>
+    <module>proving/analysis</module>
   </modules>
 
   <properties>
@@ -87,6 +91,8 @@
     <curator.version>5.9.0</curator.version>
     <jspecify.version>1.0.0</jspecify.version>
 
+    <!-- Most test JVMs end before the optimising compiler pays off. -->
+    <test.jit>-XX:TieredStopAtLevel=1</test.jit>
     <test.parallel>true</test.parallel>
     <test.parallelism>6</test.parallelism>
     <junit.version>6.1.3</junit.version>
@@ -256,6 +262,21 @@
       <dependency>
         <groupId>io.meridian</groupId>
         <artifactId>meridian-testkit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
+        <artifactId>meridian-main</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
+        <artifactId>meridian-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
+        <artifactId>meridian-terminal</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -531,16 +552,6 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <dependency>
-      <groupId>org.junit.jupiter</groupId>
-      <artifactId>junit-jupiter</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.assertj</groupId>
-      <artifactId>assertj-core</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -608,28 +619,8 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <showWarnings>true</showWarnings>
+          <!-- Warnings, Error Prone and NullAway are checked by proving/analysis. -->
           <parameters>true</parameters>
-          <compilerArgs>
-            <arg>-Xlint:all,-processing,-classfile,-serial</arg>
-            <arg>-Werror</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
-            <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-            <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -XepOpt:NullAway:HandleTestAssertionLibraries=true -Xep:FutureReturnValueIgnored:OFF -Xep:AnnotateFormatMethod:OFF -Xep:MissingSummary:OFF -XepDisableWarningsInGeneratedCode</arg>
-          </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>${errorprone.version}</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>${nullaway.version}</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
       </plugin>
       <plugin>
@@ -637,7 +628,7 @@
         <version>3.6.1</version>
         <configuration>
           <trimStackTrace>false</trimStackTrace>
-          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xmx2g</argLine>
+          <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+EnableDynamicAgentLoading -XX:+UseSerialGC -Xmx2g ${test.jit}</argLine>
           <redirectTestOutputToFile>true</redirectTestOutputToFile>
           <!-- A deadlock ignores a test's own time limit. This ends it, with a thread dump in surefire-reports. -->
           <forkedProcessTimeoutInSeconds>1800</forkedProcessTimeoutInSeconds>
@@ -680,6 +671,27 @@
   </build>
 
   <profiles>
+    <!-- Each module has its test dependencies in such a profile, so that the launcher neither downloads nor builds them. -->
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>org.junit.jupiter</groupId>
+          <artifactId>junit-jupiter</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.assertj</groupId>
+          <artifactId>assertj-core</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
     <!-- What `./meridian package` adds. -->
     <profile>
       <id>packages</id>

@@ -58,14 +58,6 @@
           </execution>
         </executions>
       </plugin>
-      <!-- All code of this module is generated, and none of it is held to the house's rules. -->
-      <plugin>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs combine.self="override"/>
-          <annotationProcessorPaths combine.self="override"/>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
 </project>

@@ -11,13 +11,6 @@
   <name>app/cli</name>
   <description>The meridian command</description>
 
-  <properties>
-    <!-- Most of its test classes run three nodes, which miss their deadlines when they starve. -->
-    <test.parallelism>3</test.parallelism>
-    <!-- What this module needs at run time is what an installation has in it. -->
-    <sbom.skip>false</sbom.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>io.meridian</groupId>
@@ -41,19 +34,23 @@
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
-      <artifactId>meridian-time</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.meridian</groupId>
       <artifactId>meridian-node</artifactId>
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
-      <artifactId>meridian-edge</artifactId>
+      <artifactId>meridian-store</artifactId>
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
-      <artifactId>meridian-store</artifactId>
+      <artifactId>meridian-etcd</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-spaces</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
+      <artifactId>meridian-backup</artifactId>
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
@@ -87,82 +84,23 @@
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
     </dependency>
-    <!-- Whose laws are tested here like those of all rooms. -->
-    <dependency>
-      <groupId>io.meridian</groupId>
-      <artifactId>meridian-client</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.kafka</groupId>
-      <artifactId>kafka-streams</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.lettuce</groupId>
-      <artifactId>lettuce-core</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>redis.clients</groupId>
-      <artifactId>jedis</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.redisson</groupId>
-      <artifactId>redisson</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.springframework.data</groupId>
-      <artifactId>spring-data-redis</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.meridian</groupId>
-      <artifactId>meridian-testkit</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Says what Kubernetes would say to packaging/kubernetes. -->
-    <dependency>
-      <groupId>io.kubernetes</groupId>
-      <artifactId>client-java-api</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>com.tngtech.archunit</groupId>
-      <artifactId>archunit</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
-  <build>
-    <plugins>
-      <!-- The launcher runs this room from target/lib: its own jar and everything it needs. -->
-      <plugin>
-        <artifactId>maven-jar-plugin</artifactId>
-        <configuration>
-          <outputDirectory>${project.build.directory}/lib</outputDirectory>
-        </configuration>
-      </plugin>
-      <plugin>
-        <artifactId>maven-dependency-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>class-path</id>
-            <phase>package</phase>
-            <goals>
-              <goal>copy-dependencies</goal>
-            </goals>
-            <configuration>
-              <includeScope>runtime</includeScope>
-              <silent>true</silent>
-              <overWriteSnapshots>true</overWriteSnapshots>
-              <outputDirectory>${project.build.directory}/lib</outputDirectory>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-    </plugins>
-  </build>
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.meridian</groupId>
+          <artifactId>meridian-testkit</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

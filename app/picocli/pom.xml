@@ -47,8 +47,6 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <showWarnings>false</showWarnings>
-          <compilerArgs combine.self="override"/>
-          <annotationProcessorPaths combine.self="override"/>
         </configuration>
       </plugin>
     </plugins>

@@ -24,16 +24,11 @@
     <!-- What is tormented: the processes run from this module's class path. -->
     <dependency>
       <groupId>io.meridian</groupId>
-      <artifactId>meridian-cli</artifactId>
+      <artifactId>meridian-main</artifactId>
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
       <artifactId>meridian-testkit</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.meridian</groupId>
-      <artifactId>meridian-client</artifactId>
-      <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.etcd</groupId>
@@ -59,28 +54,6 @@
 
   <build>
     <plugins>
-      <!-- The product as a user has it, for the processes that the tests start. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>product</id>
-            <phase>process-test-classes</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <executable>${project.basedir}/../../meridian</executable>
-              <arguments>
-                <argument>assemble</argument>
-                <argument>${project.build.directory}/product</argument>
-              </arguments>
-              <skip>${maven.test.skip}</skip>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
       <!-- As root the tests get networks and mounts of their own: see the script. -->
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
@@ -119,4 +92,22 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.meridian</groupId>
+          <artifactId>meridian-client</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+  </profiles>
 </project>

@@ -40,17 +40,13 @@ final class Commands implements CommandContext {
     private final List<String> arguments;
     private final List<String> words;
 
-    /**
-     * @param components which may bring commands of their own
-     * @param arguments what was typed; with none, all commands are built
-     */
+    /** @param arguments what was typed; with none, all commands are built */
     Commands(
             Installation installation,
             Screen screen,
             InputStream input,
             Disk disk,
             Function<String, Optional<String>> environment,
-            List<Component<?>> components,
             List<String> arguments) {
         this.installation = installation;
         this.screen = screen;
@@ -58,7 +54,7 @@ final class Commands implements CommandContext {
         this.disk = disk;
         this.environment = environment;
         this.passwords = new PasswordSource(environment, input);
-        this.components = components;
+        this.components = installation.components();
         this.arguments = arguments;
         this.words =
                 arguments.stream().filter(argument -> !argument.startsWith("-")).toList();
@@ -107,7 +103,7 @@ final class Commands implements CommandContext {
                 CommandEntry.group("config", "Checks and documents the configuration.", this::configuration),
                 CommandEntry.of("completion", () -> new CompletionCommand(screen, this::everything)),
                 CommandEntry.of("version", () -> new VersionCommand(screen)),
-                CommandEntry.of("rehearse", () -> new RehearseCommand(installation, screen, disk)));
+                CommandEntry.of("aot-train", () -> new AotTrainCommand(installation, screen, disk)));
     }
 
     private List<CommandEntry> access() {
@@ -213,13 +209,13 @@ final class Commands implements CommandContext {
 
     private List<CommandEntry> configuration() {
         return List.of(
-                CommandEntry.of("check", () -> new ConfigCheckCommand(screen, disk)),
-                CommandEntry.of("schema", () -> new ConfigSchemaCommand(screen)),
+                CommandEntry.of("check", () -> new ConfigCheckCommand(components, screen, disk)),
+                CommandEntry.of("schema", () -> new ConfigSchemaCommand(components, screen)),
                 CommandEntry.of("docs", () -> new ConfigDocsCommand(installation, screen, disk)));
     }
 
     private CommandLine everything() {
-        return Main.commandLine(installation, screen, input, disk, environment, components);
+        return Cli.commandLine(installation, screen, input, disk, environment);
     }
 
     @Override

@@ -1,10 +1,12 @@
 package meridian.cli;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.Callable;
 import meridian.base.Disk;
 import meridian.command.ExitCode;
 import meridian.command.Screen;
+import meridian.component.Component;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -16,17 +18,19 @@ final class ConfigCheckCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "FILE", description = "The file.")
     private Path file = Path.of("");
 
+    private final List<Component<?>> components;
     private final Screen screen;
     private final Disk disk;
 
-    ConfigCheckCommand(Screen screen, Disk disk) {
+    ConfigCheckCommand(List<Component<?>> components, Screen screen, Disk disk) {
+        this.components = components;
         this.screen = screen;
         this.disk = disk;
     }
 
     @Override
     public Integer call() {
-        ConfigFile checked = ConfigFile.read(file.toAbsolutePath().normalize(), disk);
+        ConfigFile checked = ConfigFile.read(file.toAbsolutePath().normalize(), components, disk);
         screen.say(checked.path() + " is fine.");
         return ExitCode.OK;
     }

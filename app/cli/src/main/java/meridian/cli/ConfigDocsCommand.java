@@ -28,7 +28,7 @@ final class ConfigDocsCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         Path guide = installation.home().resolve("docs/guides/configuration.md");
-        disk.replace(guide, ConfigGuide.markdown().getBytes(StandardCharsets.UTF_8));
+        disk.replace(guide, ConfigGuide.markdown(installation.components()).getBytes(StandardCharsets.UTF_8));
         screen.say("Wrote " + guide + ".");
         return ExitCode.OK;
     }

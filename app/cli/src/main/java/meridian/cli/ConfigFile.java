@@ -2,20 +2,22 @@ package meridian.cli;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import meridian.base.Disk;
 import meridian.command.Failure;
+import meridian.component.Component;
 import meridian.node.NodeConfig;
 import meridian.server.config.BadConfig;
 
 /** A configuration file that an operator wrote; it has been checked. */
 public record ConfigFile(Path path, String yaml) {
-    public static ConfigFile read(Path path, Disk disk) {
+    public static ConfigFile read(Path path, List<Component<?>> components, Disk disk) {
         if (!disk.exists(path)) {
             throw new Failure("There is no configuration file " + path + ".");
         }
         String yaml = new String(disk.read(path), StandardCharsets.UTF_8);
         try {
-            NodeConfig.read(yaml, path.resolveSibling(""));
+            NodeConfig.read(yaml, path.resolveSibling(""), components);
         } catch (BadConfig e) {
             throw new Failure(ConfigProblems.describe(path, e));
         }

@@ -1,8 +1,10 @@
 package meridian.cli;
 
+import java.util.List;
 import java.util.concurrent.Callable;
 import meridian.command.ExitCode;
 import meridian.command.Screen;
+import meridian.component.Component;
 import meridian.node.ConfigGuide;
 import picocli.CommandLine.Command;
 
@@ -11,15 +13,17 @@ import picocli.CommandLine.Command;
         description = "Shows what may stand in a node's configuration, as a JSON schema for editors.",
         footer = {"", "Examples:", "  meridian config schema > meridian.schema.json"})
 final class ConfigSchemaCommand implements Callable<Integer> {
+    private final List<Component<?>> components;
     private final Screen screen;
 
-    ConfigSchemaCommand(Screen screen) {
+    ConfigSchemaCommand(List<Component<?>> components, Screen screen) {
+        this.components = components;
         this.screen = screen;
     }
 
     @Override
     public Integer call() {
-        screen.json(ConfigGuide.schema());
+        screen.json(ConfigGuide.schema(components));
         return ExitCode.OK;
     }
 }

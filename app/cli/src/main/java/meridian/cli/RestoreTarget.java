@@ -8,13 +8,13 @@ import meridian.cli.local.ClusterPlan;
 import meridian.cli.local.Installation;
 import meridian.cli.local.LocalCluster;
 import meridian.cli.local.LocalNode;
+import meridian.cli.restore.Restoration;
+import meridian.cli.restore.SnapshotFile;
 import meridian.command.Failure;
 import meridian.command.OutputFormat;
 import meridian.command.ProgressBar;
 import meridian.command.Screen;
 import meridian.node.NodeConfig;
-import meridian.node.Restoration;
-import meridian.node.SnapshotFile;
 import picocli.CommandLine.Mixin;
 
 /** The new nodes that a snapshot or a backup is restored into, to be mixed into a command. */
@@ -38,7 +38,8 @@ final class RestoreTarget {
 
     /** Are there members that another call has to restore? */
     boolean isPartOfCluster() {
-        return cluster.namesNode(disk) && node().cluster().members().size() > 1;
+        return cluster.namesNode(installation, disk)
+                && node().cluster().members().size() > 1;
     }
 
     private NodeConfig node() {
@@ -47,7 +48,7 @@ final class RestoreTarget {
 
     /** On the disk that the data go to. */
     Path scratch() {
-        Path folder = cluster.namesNode(disk) ? node().node().data() : cluster.folder(installation);
+        Path folder = cluster.namesNode(installation, disk) ? node().node().data() : cluster.folder(installation);
         return folder.resolve("backup-download");
     }
 
@@ -62,7 +63,7 @@ final class RestoreTarget {
             created.deleteFiles();
             throw e;
         }
-        screen.say((cluster.namesNode(disk)
+        screen.say((cluster.namesNode(installation, disk)
                         ? "Restored " + node().node().data() + ". When all nodes are, start their services, or"
                         : "Restored " + nodes.size() + " nodes in " + created.folder() + ". Start them")
                 + ": ./meridian up" + cluster.asArguments(installation, disk));
@@ -81,12 +82,13 @@ final class RestoreTarget {
         if (isUnfinished) {
             found.clear();
         }
-        if (cluster.namesNode(disk)) {
+        if (cluster.namesNode(installation, disk)) {
             return found;
         }
         if (!found.isEmpty() && !isUnfinished) {
             throw new Failure(folder + " holds a cluster already: restore into another folder (--data DIR).");
         }
-        return LocalCluster.create(folder, cluster.settings(disk), plan.places(false), disk);
+        return LocalCluster.create(
+                folder, cluster.settings(installation, disk), plan.places(false), installation.components(), disk);
     }
 }

@@ -3,10 +3,10 @@ package meridian.cli;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import meridian.base.Disk;
+import meridian.cli.restore.SnapshotFile;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.Screen;
-import meridian.node.SnapshotFile;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 

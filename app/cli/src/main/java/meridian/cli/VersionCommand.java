@@ -1,9 +1,10 @@
 package meridian.cli;
 
 import java.util.concurrent.Callable;
+import meridian.base.Version;
 import meridian.command.ExitCode;
 import meridian.command.Screen;
-import meridian.node.Version;
+import meridian.etcd.EtcdServer;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -19,7 +20,7 @@ final class VersionCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        screen.say("meridian " + Version.MERIDIAN + " (speaks the API of etcd " + Version.ETCD + "), Java "
+        screen.say("meridian " + Version.MERIDIAN + " (speaks the API of etcd " + EtcdServer.ETCD_VERSION + "), Java "
                 + Runtime.version());
         return ExitCode.OK;
     }

@@ -6,11 +6,13 @@ import java.nio.file.Path;
 import java.util.stream.LongStream;
 import meridian.testkit.Canary;
 import meridian.testkit.Trial;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class PaxosSimulationTest {
     @Test
+    @Tag("long")
     void ten_thousand_histories_are_linearizable(@TempDir Path folder) {
         Trial trial = new Trial(PaxosScenarios.PAXOS, folder, Path.of("target", "simulation"));
         Trial.Report report =

@@ -21,6 +21,7 @@ import meridian.testkit.SeededRandomness;
 import meridian.testkit.SimulatedDisk;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -85,6 +86,7 @@ class CrashSweepTest {
     }
 
     @Test
+    @Tag("long")
     void whichever_change_is_the_last_the_store_comes_back_and_reaches_the_same_end() {
         for (int changes = 0; changes < CHANGES_MAX; changes++) {
             Path copy = temporary.resolve("copy" + changes);

@@ -7,6 +7,7 @@ import meridian.testkit.Canary;
 import meridian.testkit.Scenario;
 import meridian.testkit.Seeds;
 import meridian.testkit.Trial;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -29,6 +30,7 @@ class StoreSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void no_transaction_sees_half_of_another() {
         smoke(StoreScenarios.TRANSACTIONS);
     }

@@ -2,6 +2,7 @@ package meridian.etcd;
 
 import java.util.Optional;
 import meridian.base.Address;
+import meridian.component.ClientPort;
 import meridian.etcd.http.HttpLimits;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
@@ -10,7 +11,8 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /** The port for etcd clients: the section {@code client}. Port 0 takes a free one. */
-public record EtcdConfig(PortConfig port, boolean allowInsecure, EtcdLimits limits, EtcdTimes times, HttpLimits http) {
+public record EtcdConfig(PortConfig port, boolean allowInsecure, EtcdLimits limits, EtcdTimes times, HttpLimits http)
+        implements ClientPort {
     private static final EtcdConfig DEFAULT = Description.defaults(EtcdConfig::read);
 
     public EtcdConfig {

@@ -1,12 +1,16 @@
 package meridian.etcd;
 
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import meridian.base.Version;
 import meridian.component.RunningComponent;
 import meridian.coordination.Coordination;
+import meridian.server.HttpAnswer;
+import meridian.server.HttpPage;
 import meridian.spaces.Spaces;
 import meridian.store.Store;
 
@@ -37,6 +41,21 @@ final class ServedSpaces implements Spaces.Listener, RunningComponent {
     @Override
     public synchronized void closing(String name) {
         Optional.ofNullable(endings.remove(name)).ifPresent(Runnable::run);
+    }
+
+    @Override
+    public Map<String, HttpPage> pagesByPath() {
+        return Map.of("GET /version", HttpPage.of(ServedSpaces::version));
+    }
+
+    private static HttpAnswer version() {
+        return HttpAnswer.json(
+                HttpAnswer.OK,
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("etcdserver", EtcdServer.ETCD_VERSION)
+                        .put("etcdcluster", EtcdServer.ETCD_VERSION)
+                        .put("meridian", Version.MERIDIAN));
     }
 
     @Override

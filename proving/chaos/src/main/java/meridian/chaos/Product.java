@@ -8,6 +8,7 @@ import java.util.Optional;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.host.Mechanisms;
 import meridian.cli.local.Installation;
+import meridian.main.Components;
 
 /**
  * The product as a user has it, whose processes are tormented.
@@ -22,7 +23,7 @@ record Product(Path home, Path build) {
     /** Several nodes share a small machine with other work. */
     private static final List<String> SMALL = List.of("-Xms32m", "-Xmx192m", "-XX:TieredStopAtLevel=1");
 
-    /** As the launcher says; or else, in tests, what their build assembled for them. */
+    /** As the launcher says; or else its newest build, which {@code ./meridian test} brings up to date first. */
     static Product installed() {
         Path start = Path.of(System.getProperty("meridian.home", "")).toAbsolutePath();
         for (Path folder = start; folder != null; folder = folder.getParent()) {
@@ -31,7 +32,7 @@ record Product(Path home, Path build) {
                         folder,
                         Optional.ofNullable(System.getProperty("meridian.build"))
                                 .map(Path::of)
-                                .orElse(folder.resolve(OWN).resolve("product")));
+                                .orElse(folder.resolve("target/builds/current")));
             }
         }
         throw new ChaosFailure("There is no launcher '" + LAUNCHER + "' in " + start
@@ -46,13 +47,13 @@ record Product(Path home, Path build) {
 
     /** How the product's own command is started. */
     List<String> command(List<String> arguments) {
-        return new Installation(home, build).command(arguments);
+        return new Installation(home, build, Components.ALL).command(arguments);
     }
 
     /** @param scratch where the process may put temporary files */
     List<String> node(Path configuration, Path scratch) {
         List<String> options = new ArrayList<>(SMALL);
         options.add("-Djava.io.tmpdir=" + scratch);
-        return new Installation(home, build).node(options, configuration);
+        return new Installation(home, build, Components.ALL).node(options, configuration);
     }
 }

@@ -8,6 +8,7 @@ import meridian.spaces.SpacesScenarios;
 import meridian.testkit.Scenario;
 import meridian.testkit.Seeds;
 import meridian.testkit.Trial;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ class RegionsSimulationTest {
     Path folder;
 
     @Test
+    @Tag("long")
     void each_space_is_linearizable_no_older_than_it_says_and_in_one_group() {
         Trial.Report report = Seeds.of(3).stream()
                 .map(trial(SpacesScenarios.REGIONS)::run)
@@ -29,6 +31,7 @@ class RegionsSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void the_known_mistakes_are_found() {
         SpacesScenarios.canaries().forEach(canary -> canary.require(trial(canary.scenario())));
     }

@@ -3,43 +3,66 @@ package meridian.testkit;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Ports that nobody uses, for tests that have to know them before they listen. They lie below those that the system gives to
- * outgoing connections, and no two tests get the same.
+ * Unused ports, for tests that must know them before they listen. They are below the ephemeral range, and no two tests get the
+ * same, even in different processes: a process reserves a block of ports by listening on its first one until it exits.
  */
 public final class FreePorts {
-    private static final int FIRST = 10_000;
-    private static final int COUNT = 20_000;
+    private static final int FIRST = 13_000;
+    private static final int BLOCK = 200;
+    private static final int BLOCKS = 90;
 
-    /** Tests run in several processes at a time. */
-    private static final int PER_PROCESS = 400;
+    private static final Deque<ServerSocket> RESERVED = new ArrayDeque<>();
 
-    private static final AtomicInteger TAKEN =
-            new AtomicInteger((int) (ProcessHandle.current().pid() * PER_PROCESS % COUNT));
+    /** Of the newest reserved block. */
+    private static final AtomicInteger USED = new AtomicInteger(BLOCK);
 
     private FreePorts() {}
 
-    /** The first of so many in a row. */
-    public static int take(int count) {
-        for (int tried = 0; tried < COUNT; tried += count) {
-            int first = FIRST + TAKEN.getAndAdd(count) % COUNT;
+    /** Returns the first of so many consecutive ports. */
+    public static synchronized int take(int count) {
+        if (count >= BLOCK) {
+            throw new IllegalArgumentException("Cannot take " + count + " ports; a block has " + (BLOCK - 1));
+        }
+        while (true) {
+            if (USED.get() + count > BLOCK) {
+                RESERVED.add(reserveBlock());
+                USED.set(1);
+            }
+            int first = RESERVED.getLast().getLocalPort() + USED.getAndAdd(count);
             if (areFree(first, count)) {
                 return first;
             }
         }
-        throw new IllegalStateException("found no " + count + " free ports in a row");
+    }
+
+    private static ServerSocket reserveBlock() {
+        for (int block = 0; block < BLOCKS; block++) {
+            try {
+                return listen(FIRST + block * BLOCK);
+            } catch (IOException _) {
+                // This or another process has reserved it.
+            }
+        }
+        throw new IllegalStateException("All " + BLOCKS + " blocks of test ports are reserved");
     }
 
     private static boolean areFree(int first, int count) {
         for (int port = first; port < first + count; port++) {
-            try (ServerSocket _ = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+            try (ServerSocket _ = listen(port)) {
                 // It is free.
             } catch (IOException _) {
                 return false;
             }
         }
         return true;
+    }
+
+    private static ServerSocket listen(int port) throws IOException {
+        return new ServerSocket(port, 1, InetAddress.getLoopbackAddress());
     }
 }

@@ -86,6 +86,7 @@ class ClientMemoryTest {
     }
 
     @Test
+    @Tag("long")
     void a_million_subscriptions() {
         int each = 50_000;
         someAreDisconnected(20, (client, number) -> {

@@ -75,6 +75,7 @@ class LimitsTest {
     }
 
     @Test
+    @Tag("long")
     void what_is_used_stays_when_memory_is_short() {
         try (RespClient client = client()) {
             String value = "x".repeat(1000);

@@ -5,6 +5,7 @@ import meridian.testkit.Canary;
 import meridian.testkit.Scenario;
 import meridian.testkit.Seeds;
 import meridian.testkit.Trial;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -20,6 +21,7 @@ class LockSimulationTest {
     Path folder;
 
     @Test
+    @Tag("long")
     void fences_grow_and_only_the_holder_writes() {
         trial(CoordinationScenarios.LOCK).smoke(Seeds.known(CoordinationScenarios.class, "lock"), FRESH_EVENTS);
     }

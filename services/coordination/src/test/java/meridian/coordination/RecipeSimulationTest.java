@@ -5,6 +5,7 @@ import meridian.testkit.Canary;
 import meridian.testkit.Scenario;
 import meridian.testkit.Seeds;
 import meridian.testkit.Trial;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -19,12 +20,14 @@ class RecipeSimulationTest {
     Path folder;
 
     @Test
+    @Tag("long")
     void nobody_is_told_what_is_not_so_and_all_can_be_had_when_the_trouble_is_over() {
         trial(CoordinationScenarios.RECIPES).smoke(Seeds.known(CoordinationScenarios.class, "recipes"), FRESH_EVENTS);
     }
 
     /** The others take more seeds: {@code ./meridian simulate --canaries}. */
     @Test
+    @Tag("long")
     void numbers_written_without_a_condition_and_permits_counted_as_one_are_found() {
         for (Canary canary : CoordinationScenarios.recipeCanaries().subList(0, 2)) {
             canary.require(trial(canary.scenario()));

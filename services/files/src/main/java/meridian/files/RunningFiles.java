@@ -33,7 +33,6 @@ import meridian.s3.Xml;
 import meridian.server.HttpPage;
 import meridian.server.Refusal;
 import meridian.server.Sockets;
-import meridian.spaces.FirstGroup;
 import meridian.spaces.Spaces;
 import meridian.store.GroupControl;
 import org.slf4j.Logger;
@@ -66,7 +65,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 .map(file -> Refusal.unlessReadable(
                         "files.master-key", file, node.ports().disk(), RunningFiles::masterKey))
                 .orElse("");
-        first = node.use(FirstGroup.class).control();
+        first = node.use(GroupControl.class);
         spaces = node.use(Spaces.class);
         metadata = new MetadataSpace(spaces);
         volumes = new Volumes(node.folder().resolve("files"), node.ports().disk(), config.diskReserve());

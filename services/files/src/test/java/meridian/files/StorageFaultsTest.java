@@ -36,6 +36,7 @@ import meridian.s3.ObjectName;
 import meridian.store.Transaction;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -63,6 +64,7 @@ class StorageFaultsTest extends WithFiles {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
+    @Tag("long")
     void what_was_acknowledged_stays_and_nothing_else_does(long seed) throws IOException {
         SeededRandomness random = new SeededRandomness(Seeds.asked().orElse(seed));
         for (int round = 0; round < 12; round++) {

@@ -22,6 +22,7 @@ import meridian.s3.S3Client;
 import meridian.s3.S3Error;
 import meridian.s3.SigV4;
 import meridian.s3.Xml;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,6 +81,7 @@ class StrangersTest extends WithFiles {
         "true, true, true, STREAMING-AWS4-HMAC-SHA256-PAYLOAD-TRAILER",
         "false, true, true, STREAMING-UNSIGNED-PAYLOAD-TRAILER"
     })
+    @Tag("long")
     void no_byte_of_a_signed_request_can_be_changed(boolean payload, boolean chunked, boolean checksum, String form)
             throws IOException {
         String request = signed(payload, chunked, checksum);

@@ -12,7 +12,7 @@ import meridian.store.GroupControl;
 import meridian.store.StoreConfig;
 
 /** The group that all nodes belong to, which has the default space and the catalogue. Further groups take after it. */
-public record FirstGroup(GroupControl control, RaftConfig raft, StoreConfig store, AccessConfig access) {
+record FirstGroup(GroupControl control, RaftConfig raft, StoreConfig store, AccessConfig access) {
     Catalogue catalogue() {
         return Catalogue.decode(control.catalogue());
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import meridian.access.AccessConfig;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.command.Json;
@@ -21,13 +22,16 @@ import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.SpaceStatus;
 import meridian.protocol.SurveyResponse;
 import meridian.raft.Member;
+import meridian.raft.RaftConfig;
 import meridian.raft.Replicator;
 import meridian.server.HttpAnswer;
 import meridian.server.HttpPage;
 import meridian.server.Metrics;
 import meridian.server.Refusal;
+import meridian.store.GroupControl;
 import meridian.store.Reply;
 import meridian.store.Store;
+import meridian.store.StoreConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +49,11 @@ final class RunningSpaces implements Spaces, RunningComponent {
     private final NodeContext node;
 
     RunningSpaces(SpacesConfig config, NodeContext node) {
-        this.first = node.use(FirstGroup.class);
+        this.first = new FirstGroup(
+                node.use(GroupControl.class),
+                node.use(RaftConfig.class),
+                node.use(StoreConfig.class),
+                node.use(AccessConfig.class));
         this.host = new GroupHost(first, config, node);
         this.changes = new CatalogueChanges(first, config);
         this.node = node;

@@ -12,6 +12,7 @@ import meridian.time.PtpWorld.Machine;
 import meridian.time.ptp.Announce;
 import meridian.time.ptp.PortIdentity;
 import meridian.time.ptp.PtpPort.State;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -31,6 +32,7 @@ class PtpSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void another_clock_takes_over_when_the_best_one_dies() {
         Property.forAll(WORLDS, PtpSimulationTest::world, world -> {
             settle(world);
@@ -43,6 +45,7 @@ class PtpSimulationTest {
     }
 
     @Test
+    @Tag("long")
     void machines_that_come_and_go_and_sleep() {
         Property.forAll(WORLDS, PtpSimulationTest::world, world -> {
             for (int i = 0; i < 20; i++) {

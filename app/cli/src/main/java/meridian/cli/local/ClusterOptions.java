@@ -31,8 +31,8 @@ public final class ClusterOptions {
     }
 
     /** The settings for all nodes that {@code --config} gives; none if it describes one particular node. */
-    public String settings(Disk disk) {
-        return config().map(file -> ConfigFile.read(file, disk))
+    public String settings(Installation installation, Disk disk) {
+        return config().map(file -> ConfigFile.read(file, installation.components(), disk))
                 .filter(file -> !file.namesNode())
                 .map(ConfigFile::yaml)
                 .orElse("");
@@ -44,13 +44,15 @@ public final class ClusterOptions {
     }
 
     /** Does {@code --config} describe one particular node? */
-    public boolean namesNode(Disk disk) {
-        return config().filter(file -> ConfigFile.read(file, disk).namesNode()).isPresent();
+    public boolean namesNode(Installation installation, Disk disk) {
+        return config().filter(file ->
+                        ConfigFile.read(file, installation.components(), disk).namesNode())
+                .isPresent();
     }
 
     /** What a command has to be told to be about the same nodes. */
     public String asArguments(Installation installation, Disk disk) {
-        if (namesNode(disk)) {
+        if (namesNode(installation, disk)) {
             return " --config " + config().orElseThrow();
         }
         Path folder = folder(installation);
@@ -59,8 +61,8 @@ public final class ClusterOptions {
 
     /** The nodes: the one that {@code --config} names, or all in the folder. */
     public LocalCluster cluster(Installation installation, Disk disk) {
-        return namesNode(disk)
-                ? LocalCluster.of(config().orElseThrow(), disk)
-                : LocalCluster.in(folder(installation), disk);
+        return namesNode(installation, disk)
+                ? LocalCluster.of(config().orElseThrow(), installation.components(), disk)
+                : LocalCluster.in(folder(installation), installation.components(), disk);
     }
 }

@@ -4,8 +4,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.base.Machine;
-import meridian.cli.Main;
 import meridian.command.Screen;
+import meridian.component.Component;
 
 /**
  * A build of Meridian and how Java is started from it; the launcher says by system properties which one this process is.
@@ -13,25 +13,28 @@ import meridian.command.Screen;
  * @param home the folder that holds what is kept by default: the project's, or one of the user's
  * @param build the folder that the launcher assembled the build in
  * @param data where clusters of this machine are, unless a command is told otherwise
+ * @param components what its nodes run
  */
-public record Installation(Path home, Path build, Path data) {
+public record Installation(Path home, Path build, Path data, List<Component<?>> components) {
     static final String DATA = "MERIDIAN_DATA";
     private static final String HOME = "meridian.home";
     private static final String BUILD = "meridian.build";
     private static final String COMMAND = "meridian.command";
     private static final String NODE = "node";
     private static final String TOOL = "tool";
+    private static final String NODE_MAIN = "meridian.main.NodeMain";
+    private static final String TOOL_MAIN = "meridian.main.Main";
 
-    public Installation(Path home, Path build) {
-        this(home, build, home.resolve("data"));
+    public Installation(Path home, Path build, List<Component<?>> components) {
+        this(home, build, home.resolve("data"), components);
     }
 
-    public static Installation current() {
-        Installation usual = new Installation(folder(HOME), folder(BUILD));
+    public static Installation current(List<Component<?>> components) {
+        Installation usual = new Installation(folder(HOME), folder(BUILD), components);
         return Machine.variable(DATA)
                 .filter(data -> !data.isEmpty())
                 .map(data ->
-                        new Installation(usual.home, usual.build, Path.of(data).toAbsolutePath()))
+                        new Installation(usual.home, usual.build, Path.of(data).toAbsolutePath(), components))
                 .orElse(usual);
     }
 
@@ -46,17 +49,17 @@ public record Installation(Path home, Path build, Path data) {
 
     /** The command line of a node. What {@code options} say wins over what is usual. */
     public List<String> node(List<String> options, Path configuration) {
-        return java(NODE, cached(NODE, options), meridian.node.Main.class, List.of(configuration.toString()));
+        return java(NODE, cached(NODE, options), NODE_MAIN, List.of(configuration.toString()));
     }
 
     /** The command line of a command. */
     public List<String> command(List<String> arguments) {
-        return java(TOOL, cached(TOOL, List.of()), Main.class, arguments);
+        return java(TOOL, cached(TOOL, List.of()), TOOL_MAIN, arguments);
     }
 
-    /** As above, and it writes down what Java loads for it, which makes later ones quick. */
+    /** As above, as an AOT training run. {@code launch.sh} renames the cache when it is complete. */
     public List<String> recordedCommand(List<String> arguments) {
-        return java(TOOL, List.of("-XX:AOTCacheOutput=" + cache(TOOL)), Main.class, arguments);
+        return java(TOOL, List.of("-XX:AOTCacheOutput=" + cache(TOOL) + ".new"), TOOL_MAIN, arguments);
     }
 
     private Path cache(String kind) {
@@ -71,7 +74,7 @@ public record Installation(Path home, Path build, Path data) {
         return all;
     }
 
-    private List<String> java(String kind, List<String> options, Class<?> main, List<String> arguments) {
+    private List<String> java(String kind, List<String> options, String main, List<String> arguments) {
         List<String> command = new ArrayList<>();
         command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         command.addAll(
@@ -81,7 +84,7 @@ public record Installation(Path home, Path build, Path data) {
         command.add("-D" + BUILD + "=" + build);
         command.add("@" + build.resolve(kind + ".options"));
         command.addAll(options);
-        command.add(main.getName());
+        command.add(main);
         command.addAll(arguments);
         return command;
     }

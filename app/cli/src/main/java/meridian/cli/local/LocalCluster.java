@@ -16,6 +16,7 @@ import meridian.base.Randomness;
 import meridian.cli.ConfigProblems;
 import meridian.cli.certificate.Certificates;
 import meridian.command.Failure;
+import meridian.component.Component;
 import meridian.node.DataFolder;
 import meridian.node.FolderLock;
 import meridian.node.NodeConfig;
@@ -39,10 +40,10 @@ public final class LocalCluster {
         this.nodes = List.copyOf(nodes);
     }
 
-    public static LocalCluster in(Path folder, Disk disk) {
+    public static LocalCluster in(Path folder, List<Component<?>> components, Disk disk) {
         List<LocalNode> nodes = disk.list(folder).stream()
                 .filter(file -> file.toString().endsWith(SUFFIX))
-                .map(file -> load(file, disk))
+                .map(file -> load(file, components, disk))
                 .sorted(Comparator.comparing(node -> node.config().node().id()))
                 .toList();
         return new LocalCluster(folder, disk, true, nodes);
@@ -63,16 +64,16 @@ public final class LocalCluster {
     }
 
     /** A node whose configuration file lies anywhere. */
-    static LocalCluster of(Path file, Disk disk) {
+    static LocalCluster of(Path file, List<Component<?>> components, Disk disk) {
         Path absolute = file.toAbsolutePath();
-        return new LocalCluster(absolute.resolveSibling(""), disk, false, List.of(load(absolute, disk)));
+        return new LocalCluster(absolute.resolveSibling(""), disk, false, List.of(load(absolute, components, disk)));
     }
 
-    static LocalNode load(Path file, Disk disk) {
+    private static LocalNode load(Path file, List<Component<?>> components, Disk disk) {
         String yaml = new String(disk.read(file), StandardCharsets.UTF_8);
         try {
             return new LocalNode(
-                    file, NodeConfig.read(yaml, file.toAbsolutePath().resolveSibling("")));
+                    file, NodeConfig.read(yaml, file.toAbsolutePath().resolveSibling(""), components));
         } catch (BadConfig e) {
             throw new Failure(ConfigProblems.describe(file, e));
         }
@@ -108,7 +109,7 @@ public final class LocalCluster {
 
     /** Forgets a node's data; its configuration stays. */
     void wipe(LocalNode node) {
-        DataFolder.delete(node.config().node().data(), disk);
+        DataFolder.delete(node.config(), disk);
     }
 
     /** Forgets all data; of the configuration files those that were written here. */
@@ -139,8 +140,9 @@ public final class LocalCluster {
     }
 
     /** As below, in plain text. */
-    public static LocalCluster create(Path folder, String settings, List<NodeFile.Place> places, Disk disk) {
-        return create(folder, settings, places, Optional.empty(), disk);
+    public static LocalCluster create(
+            Path folder, String settings, List<NodeFile.Place> places, List<Component<?>> components, Disk disk) {
+        return create(folder, settings, places, Optional.empty(), components, disk);
     }
 
     /**
@@ -150,7 +152,12 @@ public final class LocalCluster {
      * @param certificates those that the nodes are to use; none for plain text
      */
     public static LocalCluster create(
-            Path folder, String settings, List<NodeFile.Place> places, Optional<Certificates> certificates, Disk disk) {
+            Path folder,
+            String settings,
+            List<NodeFile.Place> places,
+            Optional<Certificates> certificates,
+            List<Component<?>> components,
+            Disk disk) {
         if (certificates.isEmpty()) {
             makeSecret(folder, disk);
         }
@@ -165,7 +172,9 @@ public final class LocalCluster {
                 folder,
                 disk,
                 true,
-                files.keySet().stream().map(file -> load(file, disk)).toList());
+                files.keySet().stream()
+                        .map(file -> load(file, components, disk))
+                        .toList());
     }
 
     /** What keeps other users of this machine from passing for a node. Its folder is hidden before there is anything in it. */

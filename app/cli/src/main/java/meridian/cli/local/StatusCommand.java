@@ -130,7 +130,7 @@ public final class StatusCommand implements Callable<Integer> {
         List<Seen> seen = local.nodes().stream().map(Seen::look).toList();
         boolean allHere =
                 seen.stream().allMatch(each -> each.status.path("members").size() <= seen.size());
-        return allHere || cluster.namesNode(disk) ? seen : members();
+        return allHere || cluster.namesNode(installation, disk) ? seen : members();
     }
 
     private List<Seen> members() {

@@ -112,7 +112,7 @@ public final class UpCommand implements Callable<Integer> {
 
     /** Writes the nodes' files where they are not yet, or are to have other settings. */
     private LocalCluster configure(LocalCluster found) {
-        String settings = cluster.settings(disk);
+        String settings = cluster.settings(installation, disk);
         if (!found.isEmpty() && settings.isEmpty()) {
             return found;
         }
@@ -120,7 +120,8 @@ public final class UpCommand implements Callable<Integer> {
                 ? plan.places(foreground)
                 : found.nodes().stream().map(NodeFile.Place::of).toList();
         Path folder = cluster.folder(installation);
-        return LocalCluster.create(folder, settings, places, certificates(folder, found, places), disk);
+        return LocalCluster.create(
+                folder, settings, places, certificates(folder, found, places), installation.components(), disk);
     }
 
     /** Those that a cluster is to use: new ones, or those it used before. */

@@ -1,9 +1,9 @@
 package meridian.etcd.http;
 
 import meridian.access.AuditTrail;
+import meridian.component.HealthCheck;
 import meridian.etcd.RequestObserver;
 import meridian.etcd.UnfinishedRequests;
-import meridian.etcd.service.HealthCheck;
 
 /**
  * What serves requests that come as HTTP/1.1.

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import meridian.testkit.SeededRandomness;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class KeyspaceTest {
@@ -36,6 +37,7 @@ class KeyspaceTest {
     }
 
     @Test
+    @Tag("long")
     void it_agrees_with_a_map_and_gives_memory_back() {
         SeededRandomness random = new SeededRandomness(17);
         for (int i = 0; i < 1_000_000; i++) {

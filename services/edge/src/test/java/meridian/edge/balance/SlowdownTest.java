@@ -7,6 +7,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import meridian.testkit.Seeds;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -21,6 +22,7 @@ class SlowdownTest {
 
     @ParameterizedTest
     @ValueSource(ints = {200, 1_200})
+    @Tag("long")
     void adaptive_is_hardly_slowed_by_one_slow_origin_and_no_other_algorithm_does_better(int requestsPerSecond) {
         Seeds.forEach(Seeds.of(2), seed -> {
             Map<Algorithm, Double> p99 = new EnumMap<>(Algorithm.class);
@@ -37,6 +39,7 @@ class SlowdownTest {
 
     @ParameterizedTest
     @CsvSource({"ADAPTIVE, 400", "PEAK_EWMA, 600", "LEAST_REQUESTS, 1000", "TWO_CHOICES, 1500", "NEAREST, 400"})
+    @Tag("long")
     void one_that_turns_ten_times_slower_soon_gets_hardly_any_requests(Algorithm algorithm, int requests) {
         Seeds.forEach(
                 Seeds.of(3),

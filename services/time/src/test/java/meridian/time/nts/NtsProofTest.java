@@ -12,6 +12,7 @@ import meridian.time.TimeConfig;
 import meridian.time.ntp.NtpPacket;
 import meridian.time.ntp.Question;
 import meridian.time.ntp.Reply;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NtsProofTest {
@@ -109,6 +110,7 @@ class NtsProofTest {
     }
 
     @Test
+    @Tag("long")
     void a_million_packets_of_any_kind_do_not_break_it() {
         SeededRandomness randomness = new SeededRandomness(3);
         Question question = question(grant);

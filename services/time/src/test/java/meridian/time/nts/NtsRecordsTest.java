@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import meridian.base.Address;
 import meridian.testkit.SeededRandomness;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class NtsRecordsTest {
@@ -72,6 +73,7 @@ class NtsRecordsTest {
     }
 
     @Test
+    @Tag("long")
     void a_million_answers_of_any_kind_do_not_break_it() {
         SeededRandomness randomness = new SeededRandomness(4);
         byte[] model = HexFormat.of().parseHex(NTP + SIV + COOKIE + "800600016e" + "800700020400" + END);

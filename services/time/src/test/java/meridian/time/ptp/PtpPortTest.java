@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.base.Network;
 import meridian.testkit.SeededRandomness;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class PtpPortTest {
@@ -400,6 +401,7 @@ class PtpPortTest {
     }
 
     @Test
+    @Tag("long")
     void a_million_packets_of_any_kind_neither_break_it_nor_fill_the_memory() {
         for (boolean transmits : List.of(true, false)) {
             port = port(transmits);

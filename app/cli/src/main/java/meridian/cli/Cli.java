@@ -1,0 +1,157 @@
+package meridian.cli;
+
+import java.io.InputStream;
+import java.io.PrintWriter;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import meridian.base.Disk;
+import meridian.base.Machine;
+import meridian.base.Spelling;
+import meridian.base.Version;
+import meridian.cli.local.Installation;
+import meridian.command.ExitCode;
+import meridian.command.Failure;
+import meridian.command.Screen;
+import meridian.server.Refusal;
+import meridian.store.rocks.BrokenSnapshot;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
+import picocli.CommandLine.UnmatchedArgumentException;
+
+/** The {@code meridian} command. */
+@Command(
+        name = "meridian",
+        version = "meridian " + Version.MERIDIAN,
+        description = "Runs a Meridian cluster on this machine, and talks to clusters anywhere.",
+        synopsisSubcommandLabel = "COMMAND",
+        footerHeading = "%nExamples:%n",
+        footer = {
+            "  meridian up                    start three nodes",
+            "  meridian kv put hello world    write a key",
+            "  meridian kv get hello          read it",
+            "  meridian status                see how the nodes are",
+            "  meridian down                  stop them"
+        })
+public final class Cli implements Runnable {
+    @Option(names = "--verbose", description = "Show the whole trace of an error.", scope = ScopeType.INHERIT)
+    private boolean verbose;
+
+    @Spec
+    private @Nullable CommandSpec spec;
+
+    private Cli() {}
+
+    /** Runs a command on this process's standard streams, and returns its exit code. */
+    public static int execute(Installation installation, String... arguments) {
+        PrintWriter out = new PrintWriter(System.out, false, StandardCharsets.UTF_8);
+        PrintWriter err = new PrintWriter(System.err, false, StandardCharsets.UTF_8);
+        Screen screen = new Screen(out, err, Installation.calledAs());
+        return commandLine(installation, screen, System.in, Machine.disk(), arguments)
+                .execute(arguments);
+    }
+
+    @Override
+    public void run() {
+        throw new ParameterException(
+                Objects.requireNonNull(spec, "picocli sets it").commandLine(), "Say what to do.");
+    }
+
+    /** The command that the arguments call, wired; with no arguments, all commands. */
+    static CommandLine commandLine(
+            Installation installation, Screen screen, InputStream input, Disk disk, String... arguments) {
+        return commandLine(installation, screen, input, disk, Machine::variable, arguments);
+    }
+
+    /** As above, with the given environment variables. */
+    public static CommandLine commandLine(
+            Installation installation,
+            Screen screen,
+            InputStream input,
+            Disk disk,
+            Function<String, Optional<String>> environment,
+            String... arguments) {
+        Cli cli = new Cli();
+        CommandLine root = new CommandLine(cli);
+        new Commands(installation, screen, input, disk, environment, List.of(arguments)).addTo(root);
+        return configure(root, cli, screen);
+    }
+
+    private static CommandLine configure(CommandLine root, Cli cli, Screen screen) {
+        addHelp(root);
+        root.getCommandSpec()
+                .addOption(OptionSpec.builder("--version")
+                        .versionHelp(true)
+                        .description("Show the version.")
+                        .build());
+        return root.setOut(screen.out())
+                .setErr(screen.err())
+                .setCaseInsensitiveEnumValuesAllowed(true)
+                .setParameterExceptionHandler((bad, _) -> complain(bad, screen))
+                .setExecutionExceptionHandler((trouble, _, _) -> explain(trouble, cli.verbose, screen));
+    }
+
+    private static void addHelp(CommandLine command) {
+        command.getCommandSpec()
+                .addOption(OptionSpec.builder("-h", "--help")
+                        .usageHelp(true)
+                        .description("Show this help.")
+                        .build());
+        command.getSubcommands().values().forEach(Cli::addHelp);
+    }
+
+    private static int complain(ParameterException bad, Screen screen) {
+        screen.remark(String.valueOf(bad.getMessage()));
+        meant(bad).ifPresent(command -> screen.remark("Did you mean ./" + command + "?"));
+        screen.remark("See ./" + bad.getCommandLine().getCommandSpec().qualifiedName() + " --help");
+        return ExitCode.USAGE;
+    }
+
+    /** The command whose name was mistyped, or that stands elsewhere: get for kv get. */
+    private static Optional<String> meant(ParameterException bad) {
+        if (!(bad instanceof UnmatchedArgumentException unknown)
+                || unknown.getUnmatched().isEmpty()) {
+            return Optional.empty();
+        }
+        String word = unknown.getUnmatched().getFirst();
+        Map<String, String> byName = new TreeMap<>();
+        collect(bad.getCommandLine(), byName);
+        return Spelling.closest(word, byName.keySet()).map(byName::get);
+    }
+
+    /** Those that are nearer the top go first. */
+    private static void collect(CommandLine command, Map<String, String> byName) {
+        command.getSubcommands().values().stream()
+                .filter(below -> !below.getCommandSpec().usageMessage().hidden())
+                .forEach(below -> byName.putIfAbsent(
+                        below.getCommandName(), below.getCommandSpec().qualifiedName()));
+        command.getSubcommands().values().forEach(below -> collect(below, byName));
+    }
+
+    private static int explain(Exception trouble, boolean verbose, Screen screen) {
+        boolean expected = trouble instanceof Failure
+                || trouble instanceof Refusal
+                || trouble instanceof BrokenSnapshot
+                || trouble instanceof UncheckedIOException;
+        screen.remark(expected ? String.valueOf(trouble.getMessage()) : "Unexpected: " + trouble);
+        if (verbose) {
+            trouble.printStackTrace(screen.err());
+        } else if (!expected) {
+            screen.remark("With --verbose there is more to read.");
+        }
+        screen.err().flush();
+        return ExitCode.FAILED;
+    }
+}

@@ -1,0 +1,75 @@
+package meridian.cli.restore;
+
+import java.nio.file.Path;
+import meridian.base.Disk;
+import meridian.etcd.snapshot.EtcdSnapshot;
+import meridian.etcd.snapshot.EtcdSnapshotWriter;
+import meridian.store.rocks.BrokenSnapshot;
+import meridian.store.rocks.SnapshotArchive;
+import meridian.store.rocks.StorageConfig;
+import meridian.store.state.ContentImport;
+import meridian.store.state.StoreMachine;
+
+/** A snapshot as a file: Meridian's own archive, or one that etcd made. */
+public final class SnapshotFile {
+    private final Disk disk;
+    private final Path file;
+
+    public SnapshotFile(Disk disk, Path file) {
+        this.disk = disk;
+        this.file = file;
+    }
+
+    public boolean isFromEtcd() {
+        return EtcdSnapshot.isOne(disk, file);
+    }
+
+    /** Reads all of it. Throws unless it is what was written. */
+    public void check() {
+        if (isFromEtcd()) {
+            new EtcdSnapshot(disk, file).check();
+        } else {
+            new SnapshotArchive(disk).check(file);
+        }
+    }
+
+    /** What etcd's snapshot holds. Reads all of it. */
+    public SnapshotContent etcdContent() {
+        SnapshotContent content = new SnapshotContent();
+        new EtcdSnapshot(disk, file).read(content);
+        return content;
+    }
+
+    /**
+     * Fills a state that is still empty.
+     *
+     * @param scratch a folder that does not exist yet, and will not exist afterwards
+     */
+    void into(StoreMachine machine, Path scratch) {
+        if (isFromEtcd()) {
+            try {
+                new EtcdSnapshot(disk, file).read(new ContentImport(machine));
+            } catch (ContentImport.Contradiction e) {
+                throw new BrokenSnapshot(file, String.valueOf(e.getMessage()));
+            }
+        } else {
+            new SnapshotArchive(disk).extract(file, scratch);
+            machine.install(scratch);
+        }
+    }
+
+    /** Writes what is in it as a snapshot that {@code etcdctl snapshot restore} takes. */
+    public void exportForEtcd(Path target) {
+        Path folder = target.resolveSibling(target.getFileName() + ".state");
+        disk.delete(folder);
+        disk.makeFolders(folder);
+        disk.hide(folder);
+        try (StoreMachine machine = StoreMachine.open(folder.resolve("store"), StorageConfig.DEFAULT, disk);
+                EtcdSnapshotWriter writer = new EtcdSnapshotWriter(disk, target)) {
+            into(machine, folder.resolve("extracted"));
+            machine.export(writer);
+        } finally {
+            disk.delete(folder);
+        }
+    }
+}

@@ -1,0 +1,34 @@
+package meridian.main;
+
+import java.util.List;
+import meridian.backup.BackupComponent;
+import meridian.cache.CacheComponent;
+import meridian.component.Component;
+import meridian.console.ConsoleComponent;
+import meridian.coordination.CoordinationComponent;
+import meridian.edge.GatewayComponent;
+import meridian.etcd.EtcdComponent;
+import meridian.files.FilesComponent;
+import meridian.log.LogComponent;
+import meridian.spaces.SpacesComponent;
+import meridian.time.TimeComponent;
+
+/**
+ * All components, in the order in which a node starts them. It stops them in the reverse order.
+ */
+public final class Components {
+    public static final List<Component<?>> ALL = List.of(
+            new TimeComponent(),
+            new CoordinationComponent(),
+            new TracingComponent(),
+            new SpacesComponent(),
+            new EtcdComponent(),
+            new GatewayComponent(),
+            new LogComponent(),
+            new CacheComponent(),
+            new FilesComponent(),
+            new BackupComponent(),
+            new ConsoleComponent());
+
+    private Components() {}
+}

@@ -1,0 +1,47 @@
+package meridian.main;
+
+import java.util.Map;
+import java.util.Optional;
+import meridian.component.Component;
+import meridian.component.NodeContext;
+import meridian.component.NodePlace;
+import meridian.component.RunningComponent;
+import meridian.server.config.Fields;
+import meridian.server.trace.Tracer;
+import meridian.server.trace.TracingConfig;
+
+/** Offers a {@link Tracer} to the components behind it, if there is a collector. */
+final class TracingComponent implements Component<TracingConfig> {
+    @Override
+    public String name() {
+        return "tracing";
+    }
+
+    @Override
+    public String meaning() {
+        return "Traces of requests, by OpenTelemetry.";
+    }
+
+    @Override
+    public TracingConfig configure(Fields section) {
+        return TracingConfig.read(section);
+    }
+
+    @Override
+    public RunningComponent start(TracingConfig config, NodeContext node) {
+        NodePlace place = node.use(NodePlace.class);
+        Optional<Tracer> tracer = config.open(
+                Map.of(
+                        "service.name",
+                        "meridian",
+                        "service.namespace",
+                        node.cluster(),
+                        "service.instance.id",
+                        place.id(),
+                        "cloud.region",
+                        place.region()),
+                node.ports());
+        tracer.ifPresent(each -> node.offer(Tracer.class, each));
+        return () -> tracer.ifPresent(Tracer::close);
+    }
+}

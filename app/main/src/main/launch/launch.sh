@@ -1,0 +1,29 @@
+# Becomes a command, a node in the foreground or a gateway. Sourced by the launchers of a clone and of a package, which set
+# $build (the folder of a build), $java, $home (where clusters are kept by default) and $command (what users type).
+
+# RocksDB asks a shell at each start which C library this is.
+[ -n "${ROCKSDB_MUSL_LIBC-}" ] || ls /lib/ld-musl-* >/dev/null 2>&1 || export ROCKSDB_MUSL_LIBC=false
+
+# A node in the foreground and a gateway are this very process, so that whoever starts them can stop them by a signal.
+settings=tool options=
+case " $* " in
+  " edge run "*) settings=edge ;;
+  " aot-train "* | *" --foreground "*) settings=node ;;
+esac
+[ $settings = tool ] || options=${MERIDIAN_JAVA_OPTIONS-}
+cache=$build/node.aot
+[ $settings != tool ] || cache=$build/tool.aot
+set -- meridian.main.Main "$@"
+run=exec
+if [ "$2" = aot-train ]; then
+  run=
+  set -- -XX:AOTCacheOutput="$cache.new" "$@"
+elif [ -f "$cache" ]; then
+  set -- -XX:AOTCache="$cache" "$@"
+fi
+# One jar names all others: a list of them would have to name their folder, and the AOT cache identifies them by their order.
+$run "$java" -cp "$build/lib/meridian.jar" -Djava.library.path="$build/native" -Dmeridian.home="$home" \
+  -Dmeridian.build="$build" -Dmeridian.command="$command" "@$build/$settings.options" $options "$@" || exit
+
+# Only a training run gets here. Other processes start meanwhile, and must not read an incomplete cache.
+mv "$build/tool.aot.new" "$build/tool.aot" && mv "$cache.new" "$cache"

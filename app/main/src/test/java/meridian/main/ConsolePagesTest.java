@@ -1,0 +1,172 @@
+package meridian.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
+import static org.junit.jupiter.api.Assumptions.abort;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import meridian.command.ExitCode;
+import meridian.terminal.Terminal;
+import meridian.testcluster.TestCluster;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Uses the console of a real cluster in a real browser. With {@code -Dmeridian.pictures=FOLDER} it leaves there the pictures of
+ * the guide.
+ */
+@Tag("process")
+@Timeout(300)
+class ConsolePagesTest {
+    private static final String MARKUP = "<img src=x onerror=\"document.title='broken'\"><b>bold";
+
+    private final Terminal terminal = new Terminal(Components.ALL);
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init") // JUnit sets it.
+    private Path home;
+
+    @AutoClose
+    @SuppressWarnings("NullAway.Init") // Set before each test.
+    private TestCluster cluster;
+
+    @SuppressWarnings("NullAway.Init") // As above, before each test.
+    private Browser browser;
+
+    @BeforeEach
+    void start() throws IOException, InterruptedException {
+        if (ConsolePagesTest.class.getResource("/META-INF/console/index.html") == null) {
+            giveUp("this build has no console: it was made without Node.js, or with -DskipConsole");
+        }
+        Optional<Path> chromium = Browser.find();
+        if (chromium.isEmpty()) {
+            giveUp("there is no Chromium here (on Debian: apt install chromium)");
+        }
+        cluster = TestCluster.inRegions("eu", "us", "ap").with(Components.ALL).start();
+        browser = new Browser(chromium.orElseThrow(), Files.createDirectory(home.resolve("chromium")));
+        browser.size(1280, 950);
+    }
+
+    /** A test that is skipped everywhere tests nothing. */
+    private static void giveUp(String reason) {
+        if (System.getenv("CI") != null) {
+            fail(reason);
+        }
+        abort(reason);
+    }
+
+    @AfterEach
+    void stop() {
+        // There is none if the test was given up.
+        Optional.ofNullable(browser).ifPresent(Browser::close);
+    }
+
+    private void open(String page) {
+        browser.open("http://127.0.0.1:" + cluster.port(0, "metrics") + "/console/#/" + page);
+    }
+
+    private String command(String... words) {
+        terminal.clear();
+        assertThat(terminal.execute(cluster.home(), words)).as(terminal::err).isEqualTo(ExitCode.OK);
+        return terminal.out();
+    }
+
+    private void keep(String name) throws IOException {
+        String folder = System.getProperty("meridian.pictures");
+        if (folder != null) {
+            Files.write(Files.createDirectories(Path.of(folder)).resolve(name + ".png"), browser.picture());
+        }
+    }
+
+    @Test
+    void operators_see_the_cluster_change_and_change_its_keys() throws IOException, InterruptedException {
+        browser.open("http://127.0.0.1:" + cluster.port(0, "metrics") + "/");
+        browser.awaitText("3 of 3 up");
+
+        writesAKey();
+        followsWhatOthersWrite();
+        showsMarkupAsItIs();
+        everyPageOpens();
+        uploadsAFile();
+        assertThat(browser.complaints()).isEmpty();
+
+        cluster.stop(2);
+        open("");
+        browser.awaitText("2 of 3 up");
+        browser.awaitText("down since");
+        browser.await("document.querySelector('.trace')");
+        keep("overview");
+    }
+
+    private void writesAKey() throws InterruptedException {
+        command("kv", "put", "config/currencies.json", "{\"EUR\": 2, \"JPY\": 0}");
+        command("kv", "put", "config/features/search", "on");
+        open("keys");
+        browser.press("New key");
+        browser.type("Name", "config/limits.yaml");
+        browser.type("Value", "daily: 5000\nsingle: 2500\nreview-above: 1000\n");
+        browser.press("Write…");
+        browser.awaitText("Write config/limits.yaml?");
+        browser.press("Write it");
+        browser.awaitText("version 1");
+        assertThat(command("kv", "get", "config/limits.yaml")).contains("daily: 5000");
+    }
+
+    private void followsWhatOthersWrite() throws IOException, InterruptedException {
+        terminal.type("daily: 7500\nsingle: 2500\nreview-above: 1000\n");
+        command("kv", "put", "config/limits.yaml", "-");
+        browser.awaitText("version 2");
+        browser.press("Changes");
+        browser.awaitText("1 line added, 1 removed");
+        // It goes by itself, on a busy machine before this line.
+        browser.await("!document.querySelector('.toast')");
+        keep("keys");
+    }
+
+    private void showsMarkupAsItIs() throws InterruptedException {
+        command("kv", "put", "config/" + MARKUP, MARKUP);
+        open("keys?prefix=config/");
+        browser.awaitText(MARKUP);
+        assertThat(browser.evaluate("document.querySelectorAll('main img').length")
+                        .asInt())
+                .isZero();
+        assertThat(browser.evaluate("document.title").asText()).doesNotContain("broken");
+    }
+
+    private void uploadsAFile() throws IOException, InterruptedException {
+        command("files", "mb", "s3://box");
+        open("files?path=box/");
+        browser.awaitText("Upload…");
+        keep("files");
+        browser.evaluate("""
+                const chosen = new DataTransfer(), input = document.querySelector('input[type=file]');
+                chosen.items.add(new File(['grüße'.repeat(20000)], 'a.txt'));
+                input.files = chosen.files;
+                input.dispatchEvent(new Event('change'))""");
+        browser.awaitText("Share for an hour");
+        command("files", "cp", "s3://box/a.txt", home.toString());
+        assertThat(Files.readString(home.resolve("a.txt"))).isEqualTo("grüße".repeat(20_000));
+    }
+
+    private void everyPageOpens() throws InterruptedException {
+        for (String page : List.of("Regions", "Time", "Access", "Audit", "Configuration", "Locks", "Cache", "Files")) {
+            open(page.toLowerCase(Locale.ROOT));
+            browser.await("document.querySelector('h1').innerText === '" + page + "'"
+                    + " && document.querySelector('main .answer, main tbody tr, main .empty')");
+            assertThat(browser.evaluate("document.querySelectorAll('.notice.bad').length")
+                            .asInt())
+                    .as(page)
+                    .isZero();
+        }
+    }
+}

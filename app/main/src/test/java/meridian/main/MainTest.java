@@ -1,0 +1,339 @@
+package meridian.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import meridian.base.Disk;
+import meridian.base.Machine;
+import meridian.cli.local.ClusterPlan;
+import meridian.cli.local.LocalCluster;
+import meridian.cli.local.NodeFile;
+import meridian.command.ExitCode;
+import meridian.terminal.Terminal;
+import meridian.testkit.FreePorts;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.UsageMessageSpec;
+
+@Tag("node")
+class MainTest {
+    private final Disk disk = Machine.disk();
+    private final Terminal terminal = new Terminal(Components.ALL);
+
+    @TempDir
+    @SuppressWarnings("NullAway.Init") // JUnit sets it.
+    private Path home;
+
+    @Test
+    void every_command_explains_itself() {
+        for (CommandLine command : commands(terminal.commandLine(home))) {
+            String name = command.getCommandSpec().qualifiedName();
+            terminal.clear();
+
+            assertThat(execute((name + " --help").replaceFirst("meridian ", "").split(" ")))
+                    .as(name)
+                    .isEqualTo(ExitCode.OK);
+            assertThat(terminal.out()).as(name).startsWith("Usage: " + name);
+        }
+    }
+
+    @Test
+    void a_command_is_called_by_the_name_it_gives_itself() {
+        for (CommandLine command : commands(terminal.commandLine(home))) {
+            command.getSubcommands()
+                    .forEach((name, called) ->
+                            assertThat(called.getCommandName()).isEqualTo(name));
+        }
+    }
+
+    @Test
+    void only_the_command_that_is_called_is_built() {
+        assertThat(names(terminal.commandLine(home, "--verbose", "kv", "get", "status")))
+                .containsExactlyInAnyOrder("meridian kv", "meridian kv get");
+        assertThat(names(terminal.commandLine(home, "kv", "gte"))).contains("meridian kv get", "meridian kv put");
+    }
+
+    private static List<String> names(CommandLine root) {
+        return commands(root).stream()
+                .map(command -> command.getCommandSpec().qualifiedName())
+                .toList();
+    }
+
+    @Test
+    void every_command_that_does_something_gives_an_example() {
+        for (CommandLine command : commands(terminal.commandLine(home))) {
+            UsageMessageSpec usage = command.getCommandSpec().usageMessage();
+            if (command.getSubcommands().isEmpty() && !usage.hidden()) {
+                String name = command.getCommandSpec().qualifiedName();
+                assertThat(usage.footer()).as(name).contains("Examples:").anyMatch(line -> line.contains(name));
+            }
+        }
+    }
+
+    @Test
+    void an_unknown_command_or_option_is_a_matter_of_usage() {
+        assertThat(execute("fly")).isEqualTo(ExitCode.USAGE);
+        assertThat(terminal.err()).contains("'fly'", "./meridian --help");
+        assertThat(execute("kv", "get", "a", "--fast")).isEqualTo(ExitCode.USAGE);
+        assertThat(execute("kv")).isEqualTo(ExitCode.USAGE);
+        assertThat(execute()).isEqualTo(ExitCode.USAGE);
+    }
+
+    @Test
+    void who_forgets_the_group_of_a_command_or_mistypes_it_is_told() {
+        execute("get", "hello");
+        assertThat(terminal.err()).contains("Did you mean ./meridian kv get?");
+        terminal.clear();
+        execute("statsu");
+        assertThat(terminal.err()).contains("Did you mean ./meridian status?");
+        terminal.clear();
+        execute("zzzzzzzz");
+        assertThat(terminal.err()).doesNotContain("Did you mean");
+    }
+
+    @Test
+    void commands_talk_to_the_cluster_of_the_context_in_use() {
+        terminal.set("XDG_CONFIG_HOME", home.resolve("config").toString());
+        assertThat(execute("context", "use", "far")).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err()).contains("There is no context far", "./meridian context set far");
+        assertThat(execute("context", "set", "far", "--endpoints=127.0.0.1:1", "--user=anna"))
+                .isEqualTo(ExitCode.OK);
+        assertThat(execute("context", "use", "far")).isEqualTo(ExitCode.OK);
+        terminal.clear();
+        execute("kv", "get", "a");
+        assertThat(terminal.err()).contains("None of [127.0.0.1:1] can be reached");
+        execute("context", "list");
+        assertThat(terminal.out()).containsPattern("\\* +far +127.0.0.1:1 +anna");
+        terminal.clear();
+        terminal.set("MERIDIAN_ENDPOINTS", "127.0.0.1:2");
+        execute("kv", "get", "a");
+        assertThat(terminal.err()).contains("None of [127.0.0.1:2] can be reached");
+        terminal.clear();
+        execute("kv", "get", "a", "--data=" + home.resolve("data"));
+        assertThat(terminal.err()).contains("No node runs in " + home.resolve("data"));
+        assertThat(execute("context", "delete", "far")).isEqualTo(ExitCode.OK);
+        terminal.clear();
+        execute("context", "list");
+        assertThat(terminal.out()).containsPattern("\\* +local");
+    }
+
+    @Test
+    void status_without_a_cluster_says_how_to_start_one() {
+        assertThat(execute("status")).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err()).contains("There is no cluster in " + home.resolve("data"), "./meridian up");
+    }
+
+    @Test
+    void status_shows_nodes_that_do_not_run() throws IOException {
+        LocalCluster.create(
+                home.resolve("data"), "", List.of(new NodeFile.Place("n1", "eu", 12_379)), Components.ALL, disk);
+
+        assertThat(execute("status", "--output=json")).isEqualTo(ExitCode.FAILED);
+        var node = new ObjectMapper().readTree(terminal.out()).path("nodes").path(0);
+        assertThat(node.path("id").asText()).isEqualTo("n1");
+        assertThat(node.path("region").asText()).isEqualTo("eu");
+        assertThat(node.path("role").asText()).isEqualTo("stopped");
+        assertThat(node.path("pid").isNull()).isTrue();
+        assertThat(node.path("client").asText()).isEqualTo("127.0.0.1:12379");
+        assertThat(node.path("metrics").asText()).isEqualTo("http://127.0.0.1:12381/metrics");
+    }
+
+    @Test
+    void down_without_running_nodes_has_nothing_to_do() {
+        assertThat(execute("down")).isEqualTo(ExitCode.OK);
+        assertThat(terminal.out()).contains("No node runs");
+    }
+
+    @Test
+    void up_with_a_bad_configuration_tells_all_problems_and_starts_nothing() {
+        Path file = home.resolve("bad.yaml");
+        disk.replace(file, "log: {level: loud}\nstroe: {}\n".getBytes(StandardCharsets.UTF_8));
+
+        assertThat(execute("up", "--config", file.toString())).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err()).contains("2 problems", "log.level", "stroe: no such key; did you mean store?");
+        assertThat(disk.exists(home.resolve("data"))).isFalse();
+    }
+
+    @Test
+    void up_with_ports_in_use_names_each_port_and_its_owner() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            int port = taken.getLocalPort();
+
+            assertThat(execute("up", "--nodes=1", "--base-port=" + port)).isEqualTo(ExitCode.FAILED);
+            assertThat(terminal.err())
+                    .contains(
+                            "client.listen 127.0.0.1:" + port + " is in use by process "
+                                    + ProcessHandle.current().pid(),
+                            "--base-port");
+        }
+    }
+
+    @Test
+    void a_cluster_is_written_down_whole_or_not_at_all() {
+        Path inTheWay = home.resolve("data/n3.yaml.new");
+        disk.replace(inTheWay.resolve("file"), new byte[1]);
+
+        assertThat(execute("up", "--base-port=12379")).isEqualTo(ExitCode.FAILED);
+
+        assertThat(terminal.err()).contains(inTheWay.toString());
+        assertThat(LocalCluster.in(home.resolve("data"), Components.ALL, disk).isEmpty())
+                .isTrue();
+    }
+
+    @Test
+    void up_says_where_to_look_when_a_node_ends_without_a_word() throws IOException {
+        String classPath = "-cp \"" + System.getProperty("java.class.path") + "\"";
+        disk.replace(home.resolve("node.options"), (classPath + " --dry-run").getBytes(StandardCharsets.UTF_8));
+
+        assertThat(execute("up", "--nodes=1", "--base-port=" + FreePorts.take(ClusterPlan.PORT_STEP)))
+                .isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err())
+                .contains(
+                        "exit code 0", "disk", home.resolve("data/n1/node.log").toString());
+    }
+
+    @Test
+    void an_address_of_another_machine_is_not_said_to_be_in_use() {
+        Path file = home.resolve("n1.yaml");
+        disk.replace(
+                file,
+                "node: {id: n1}\nclient: {listen: \"192.0.2.1:12379\", allow-insecure: true}"
+                        .getBytes(StandardCharsets.UTF_8));
+
+        assertThat(execute("up", "--config=" + file)).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err())
+                .contains("client.listen 192.0.2.1:12379: this machine has no such address")
+                .doesNotContain("in use");
+    }
+
+    @Test
+    void up_does_not_take_an_existing_cluster_for_another() {
+        LocalCluster.create(
+                home.resolve("data"), "", List.of(new NodeFile.Place("n1", "eu", 12_379)), Components.ALL, disk);
+
+        assertThat(execute("up", "--nodes=3")).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err()).contains("holds a cluster of 1", "--fresh", "--data");
+    }
+
+    @Test
+    void top_says_how_a_gateway_can_be_asked() throws IOException {
+        String free = "127.0.0.1:" + FreePorts.take(ClusterPlan.PORT_STEP);
+
+        assertThat(execute("edge", "top", "--admin=" + free)).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err()).contains("No gateway answers at " + free, "admin: \"" + free + "\"");
+    }
+
+    @Test
+    void the_only_node_cannot_rejoin() {
+        LocalCluster.create(
+                home.resolve("data"), "", List.of(new NodeFile.Place("n1", "eu", 12_379)), Components.ALL, disk);
+
+        assertThat(execute("up", "--rejoin=n1")).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err()).contains("n1 is the only node");
+    }
+
+    @Test
+    void only_data_folders_are_deleted() {
+        Path file = home.resolve("n1.yaml");
+        Path precious = home.resolve("photos/holiday.jpg");
+        disk.replace(file, "node: {id: n1, data: photos}".getBytes(StandardCharsets.UTF_8));
+        disk.replace(precious, new byte[1]);
+
+        assertThat(execute("up", "--config", file.toString(), "--fresh")).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err()).contains("no data folder of Meridian", "node.data");
+        assertThat(disk.exists(precious)).isTrue();
+        assertThat(disk.exists(file)).isTrue();
+    }
+
+    @Test
+    void a_file_that_is_no_snapshot_makes_no_cluster() {
+        Path file = home.resolve("backup.db");
+        disk.replace(file, new byte[2_000]);
+
+        assertThat(execute("snapshot", "restore", file.toString())).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err()).contains("not a usable snapshot");
+        assertThat(disk.exists(home.resolve("data"))).isFalse();
+    }
+
+    @Test
+    void a_client_command_that_reaches_nobody_says_so() {
+        assertThat(execute("kv", "get", "a", "--endpoints=127.0.0.1:1")).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err()).contains("127.0.0.1:1", "--endpoints").doesNotContain("\tat ");
+    }
+
+    @Test
+    void a_client_command_does_not_take_another_cluster_for_the_one_that_is_stopped() {
+        LocalCluster.create(
+                home.resolve("data"), "", List.of(new NodeFile.Place("n1", "eu", 12_379)), Components.ALL, disk);
+
+        assertThat(execute("kv", "get", "a")).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err()).contains("No node runs in " + home.resolve("data"), "./meridian up", "--endpoints");
+    }
+
+    @Test
+    void a_client_command_does_not_take_another_cluster_for_one_that_is_not_there() {
+        Path trial = home.resolve("trial");
+
+        assertThat(execute("kv", "get", "a", "--data=" + trial)).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err()).contains("No node runs in " + trial, "./meridian up --data " + trial, "--endpoints");
+    }
+
+    @Test
+    void a_write_whose_connection_breaks_may_have_happened() throws IOException {
+        try (ServerSocket node = new ServerSocket(0, 10, InetAddress.getLoopbackAddress())) {
+            Thread.ofVirtual().start(() -> hangUp(node));
+
+            assertThat(execute("kv", "put", "a", "b", "--endpoints=127.0.0.1:" + node.getLocalPort()))
+                    .isEqualTo(ExitCode.FAILED);
+        }
+        assertThat(terminal.err()).contains("A write may have happened or not");
+    }
+
+    /** On everybody, until the socket is closed. */
+    private static void hangUp(ServerSocket node) {
+        try {
+            while (true) {
+                node.accept().close();
+            }
+        } catch (IOException _) {
+            // That is the end of the test.
+        }
+    }
+
+    @Test
+    void a_file_that_is_no_snapshot_is_refused() {
+        Path file = home.resolve("backup.db");
+        disk.replace(file, new byte[2_000]);
+
+        assertThat(execute("snapshot", "status", file.toString())).isEqualTo(ExitCode.FAILED);
+        assertThat(terminal.err()).contains("not a usable snapshot");
+    }
+
+    @Test
+    void completion_knows_the_commands() {
+        assertThat(execute("completion")).isEqualTo(ExitCode.OK);
+        assertThat(terminal.out()).contains("snapshot", "--base-port");
+    }
+
+    private static List<CommandLine> commands(CommandLine command) {
+        List<CommandLine> all = new ArrayList<>();
+        command.getSubcommands().values().forEach(child -> {
+            all.add(child);
+            all.addAll(commands(child));
+        });
+        return all;
+    }
+
+    private int execute(String... words) {
+        return terminal.execute(home, words);
+    }
+}

@@ -1,0 +1,14 @@
+package meridian.component;
+
+import meridian.server.PortConfig;
+
+/**
+ * Implemented by the configuration of the one component that serves the node's client port. The node advertises that port
+ * to other members and to commands, and its admin port uses the same TLS settings.
+ */
+public interface ClientPort {
+    PortConfig port();
+
+    /** Whether the client and admin ports may listen beyond loopback without TLS. */
+    boolean allowInsecure();
+}

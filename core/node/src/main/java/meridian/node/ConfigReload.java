@@ -1,0 +1,89 @@
+package meridian.node;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.base.Bytes;
+import meridian.base.Disk;
+import meridian.component.ComponentStatus;
+import meridian.component.Reloadable;
+import meridian.component.RunningComponent;
+import meridian.server.ReloadedFiles;
+import meridian.server.config.BadConfig;
+import meridian.server.config.Written;
+import meridian.store.GroupControl;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Follows the node's configuration file: applies what can change while it runs, and says what waits for a restart. */
+final class ConfigReload implements RunningComponent {
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigReload.class);
+    private static final List<String> LIVE = List.of("log.level", "store.quota-bytes", "store.compaction-retention");
+
+    private final NodeConfig started;
+    private final Path file;
+    private final GroupControl store;
+    private final Map<String, RunningComponent> components;
+    private final ReloadedFiles<String> trouble;
+    private String applied;
+
+    ConfigReload(
+            NodeConfig started, Path file, GroupControl store, Map<String, RunningComponent> components, Disk disk) {
+        this.started = started;
+        this.file = file;
+        this.store = store;
+        this.components = components;
+        this.applied = started.text();
+        this.trouble = ReloadedFiles.open("the configuration", List.of(file), disk, contents -> {
+            String found = Optional.ofNullable(contents.byFile().get(file))
+                    .map(Bytes::toUtf8)
+                    .map(this::apply)
+                    .orElse(file + " cannot be read");
+            if (!found.isEmpty()) {
+                LOG.warn("{}", found);
+            }
+            return found;
+        });
+    }
+
+    /** Returns what its operator has to know. */
+    private String apply(String text) {
+        if (text.equals(applied) && text.equals(started.text())) {
+            return "";
+        }
+        try {
+            NodeConfig next = NodeConfig.read(text, file.toAbsolutePath().resolveSibling(""), started.componentTypes());
+            if (!next.node().id().equals(started.node().id()) || text.isBlank()) {
+                return file + " is not this node's any more, and nothing of it was applied";
+            }
+            Logs.setLevel(next.log().level());
+            store.reload(next.store().limits());
+            next.components()
+                    .forEach(each -> Optional.ofNullable(
+                                    components.get(each.component().name()))
+                            .ifPresent(each::reload));
+            applied = text;
+        } catch (BadConfig e) {
+            // Its words may quote a secret, and each user sees the status.
+            return "not applied, and the next start would fail: meridian config check " + file;
+        }
+        List<String> waiting = Written.changed(started.text(), text).stream()
+                .filter(key -> !LIVE.contains(key) && !(components.get(key.split("\\.", 2)[0]) instanceof Reloadable))
+                .toList();
+        return waiting.isEmpty() ? "" : "restart the node to apply " + String.join(", ", waiting);
+    }
+
+    @Override
+    public Optional<ComponentStatus> status() {
+        return Optional.of(trouble.current())
+                .filter(text -> !text.isEmpty())
+                .map(text -> new ComponentStatus(false, text, JsonNodeFactory.instance.objectNode()));
+    }
+
+    @Override
+    public void close() {
+        trouble.close();
+    }
+}

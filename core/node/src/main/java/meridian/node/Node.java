@@ -1,0 +1,297 @@
+package meridian.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import io.netty.handler.ssl.SslContext;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Supplier;
+import meridian.access.AccessConfig;
+import meridian.access.AuditLog;
+import meridian.access.AuditTrail;
+import meridian.base.Bytes;
+import meridian.base.NodeId;
+import meridian.base.Ports;
+import meridian.component.HealthCheck;
+import meridian.component.NodeContext;
+import meridian.component.NodePlace;
+import meridian.component.NodeReport;
+import meridian.component.Operations;
+import meridian.component.PageProblem;
+import meridian.component.RunningComponent;
+import meridian.net.LinkShape;
+import meridian.net.NettyTransport;
+import meridian.net.TransportConfig;
+import meridian.net.TransportSecurity;
+import meridian.raft.DamagedLog;
+import meridian.raft.RaftConfig;
+import meridian.raft.RatisReplicator;
+import meridian.server.EventLoops;
+import meridian.server.HttpPage;
+import meridian.server.HttpServer;
+import meridian.server.Metrics;
+import meridian.server.PortConfig;
+import meridian.server.PortOwner;
+import meridian.server.Refusal;
+import meridian.server.ReloadedFiles;
+import meridian.server.Sockets;
+import meridian.store.GroupControl;
+import meridian.store.ReplicatedStore;
+import meridian.store.Store;
+import meridian.store.StoreConfig;
+import meridian.store.rocks.DamagedData;
+import meridian.store.state.FeatureLevel;
+import meridian.store.state.StoreMachine;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One node: its transport, its store and its components, started in that order. */
+public final class Node implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Node.class);
+
+    /** One would keep the group waiting whenever a client's request takes long, also on a single processor. */
+    private static final int EVENT_LOOPS_MIN = 2;
+
+    private final NodeConfig config;
+    private final Ports ports;
+    private final BiConsumer<String, Throwable> fatal;
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+    private volatile Map<String, RunningComponent> running = Map.of();
+    private volatile @Nullable NodeContext context;
+
+    private Node(NodeConfig config, Ports ports, BiConsumer<String, Throwable> fatal) {
+        this.config = config;
+        this.ports = ports;
+        this.fatal = fatal;
+    }
+
+    /**
+     * Starts a node in its data folder, which the caller closes after the node. A node without data may wait here for
+     * the others of its cluster.
+     *
+     * @param file of the configuration, to follow its changes
+     * @param fatal called when the node cannot go on, with what happened
+     * @throws Refusal when it will not start
+     */
+    public static Node start(
+            NodeConfig config, Optional<Path> file, DataFolder folder, Ports ports, BiConsumer<String, Throwable> fatal)
+            throws InterruptedException {
+        Node node = new Node(config, ports, fatal);
+        try {
+            node.open(folder, file);
+            return node;
+        } catch (DamagedData | DamagedLog e) {
+            node.close();
+            throw DataFolder.damaged(config.node().id(), e);
+        } catch (RuntimeException | InterruptedException e) {
+            node.close();
+            throw e;
+        }
+    }
+
+    private void open(DataFolder folder, Optional<Path> file) throws InterruptedException {
+        long started = ports.ticker().nanos();
+        int threads = config.node().eventLoops() == 0
+                ? Math.max(EVENT_LOOPS_MIN, Runtime.getRuntime().availableProcessors())
+                : config.node().eventLoops();
+        EventLoops loops = keep(EventLoops.start(threads, EventLoops.Io.AUTO));
+        TransportConfig links = transportConfig();
+        NettyTransport transport = keep(PortOwner.claim(
+                "peer.listen",
+                config.peer().port().listen(),
+                () -> NettyTransport.start(Sockets.on(loops), links, ports.ticker(), ports.randomness())));
+        config.links()
+                .delays()
+                .forEach((to, delay) -> transport.shape(new NodeId(to), LinkShape.delayed(delay, Duration.ZERO)));
+        Metrics metrics = keep(new Metrics(ports.ticker()).withProcess());
+        NodeContext context =
+                new NodeContext(config.cluster().name(), config.node().data(), ports, loops, transport, metrics, fatal);
+        this.context = context;
+        context.offer(NettyTransport.class, transport);
+        context.offer(TransportSecurity.class, links.security());
+        context.offer(
+                NodePlace.class,
+                new NodePlace(
+                        config.node().id().name(),
+                        config.node().region(),
+                        config.node().zone(),
+                        Membership.of(config, folder.identity().incarnation())
+                                .self()
+                                .peer()
+                                .host()));
+
+        startComponents(context, true);
+        ReplicatedStore store = openStore(folder, transport, context.ports());
+        context.offer(GroupControl.class, store.control());
+        context.offer(RaftConfig.class, raftConfig(folder));
+        context.offer(StoreConfig.class, config.store().limits());
+        context.offer(AccessConfig.class, config.access());
+        context.offer(Store.class, store);
+        context.offer(
+                AuditTrail.class,
+                keep(AuditLog.open(
+                        folder.audit(),
+                        config.audit(),
+                        ports.disk(),
+                        context.ports().clock())));
+        Supplier<Duration> uptime = () -> ports.ticker().since(started);
+        Supplier<Optional<CertificateLife>> certificate = () -> CertificateLife.shortest(
+                config, ports.disk(), context.ports().clock().unixMillis());
+        StatusPage status = new StatusPage(
+                config, uptime, store::status, transport::links, certificate, () -> running, ports.disk());
+        context.offer(NodeReport.class, status);
+        startComponents(context, false);
+        file.ifPresent(path -> add("config", new ConfigReload(config, path, store.control(), running, ports.disk())));
+        context.operations().handle(Operations.Kind.FINISH_UPGRADE, () -> finishUpgrade(store));
+
+        NodeMetrics.bind(metrics, uptime, certificate, config.openPorts().size());
+        NodeMetrics.bindNode(metrics, config, ports.disk());
+        NodeMetrics.bindStore(metrics, store);
+        NodeMetrics.bindLinks(metrics, transport::links);
+        openOperatorsPort(
+                loops,
+                Map.of(
+                        "GET /health",
+                        new HealthPage(new HealthCheck(store)),
+                        "GET /status",
+                        HttpPage.of(status::show),
+                        "GET /metrics",
+                        HttpPage.of(metrics::answer),
+                        "POST /links",
+                        new LinkPage(config.links(), transport)));
+        config.openPorts()
+                .forEach(port -> LOG.warn(
+                        "{} can be reached from other machines WITHOUT TLS AND LOGIN, because client.allow-insecure is"
+                                + " set: everybody on the way can read along, and while access control is off everybody"
+                                + " can do everything. Configure client.tls and take the setting out",
+                        port));
+        LOG.info(
+                "{} serves clients on {} and shows itself on {}",
+                config.node().id(),
+                config.client().listen(),
+                config.metrics().listen());
+        folder.announce(config.client().url());
+    }
+
+    /** What the node and its components provide. */
+    public NodeContext context() {
+        return Objects.requireNonNull(context, "set by start");
+    }
+
+    private void startComponents(NodeContext context, boolean beforeStore) throws InterruptedException {
+        for (ConfiguredComponent<?> each : config.components()) {
+            if (each.component().startsBeforeStore() == beforeStore) {
+                add(each.component().name(), each.start(context));
+            }
+        }
+    }
+
+    private void add(String name, RunningComponent component) {
+        Map<String, RunningComponent> more = new LinkedHashMap<>(running);
+        more.put(name, keep(component));
+        running = more;
+    }
+
+    private static JsonNode finishUpgrade(ReplicatedStore store) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put(
+                        "featureLevel",
+                        PageProblem.unless(store.control().raiseFeatureLevel(FeatureLevel.NEWEST))
+                                .value());
+    }
+
+    /** @param known with the clock that timestamps are made of */
+    private ReplicatedStore openStore(DataFolder folder, NettyTransport transport, Ports known)
+            throws InterruptedException {
+        StoreMachine machine =
+                keep(StoreMachine.open(folder.store(), config.store().storage(), known.disk()));
+        RatisReplicator replicator = keep(RatisReplicator.open(
+                raftConfig(folder), transport, machine, known.clock(), known.ticker(), known.disk(), fatal));
+        return keep(ReplicatedStore.open(
+                machine,
+                replicator,
+                config.store().limits(),
+                config.access(),
+                known.clock(),
+                known.ticker(),
+                known.randomness()));
+    }
+
+    private void openOperatorsPort(EventLoops loops, Map<String, HttpPage> pages) {
+        Map<String, HttpPage> all = new HashMap<>(pages);
+        running.forEach((name, component) -> {
+            component.pages().forEach((request, page) -> all.put(request.replaceFirst(" ", " /api/" + name), page));
+            all.putAll(component.pagesByPath());
+        });
+        PortConfig port = config.metrics().plainOnLoopback();
+        keep(PortOwner.claim("metrics.listen", port.listen(), () -> {
+            Optional<ReloadedFiles<SslContext>> tls = port.tls().map(files -> MetricsTls.open(files, ports.disk()));
+            return HttpServer.start(loops, port.listen(), tls, all);
+        }));
+    }
+
+    private TransportConfig transportConfig() {
+        TransportSecurity security = config.peer()
+                .port()
+                .tls()
+                .<TransportSecurity>map(TransportSecurity.Tls::new)
+                .or(() -> config.peer()
+                        .secretFile()
+                        .map(file -> Refusal.unlessReadable("peer.secret-file", file, ports.disk(), Node::secret)))
+                .orElseGet(TransportSecurity.PlainText::new);
+        return new TransportConfig(
+                config.node().id(),
+                config.cluster().name(),
+                config.peer().port().listen(),
+                security,
+                config.peer().limits(),
+                config.links().shapingAllowed());
+    }
+
+    private static TransportSecurity secret(byte[] file) {
+        return new TransportSecurity.SharedSecret(Bytes.utf8(new String(file, StandardCharsets.US_ASCII).strip()));
+    }
+
+    private RaftConfig raftConfig(DataFolder folder) {
+        Membership membership = Membership.of(config, folder.identity().incarnation());
+        return new RaftConfig(
+                folder.raft(),
+                config.cluster().name(),
+                membership.self(),
+                membership.founders(),
+                config.raft().timeouts(),
+                config.raft().limits(),
+                config.raft().appendsInFlight());
+    }
+
+    private <T extends AutoCloseable> T keep(T part) {
+        opened.push(part);
+        return part;
+    }
+
+    /** Closes what was opened, the last first. One that does not close well does not keep the others from it. */
+    @Override
+    public void close() {
+        while (!opened.isEmpty()) {
+            AutoCloseable part = opened.pop();
+            try {
+                part.close();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            } catch (Exception e) {
+                LOG.warn("{} did not close cleanly", part.getClass().getSimpleName(), e);
+            }
+        }
+    }
+}

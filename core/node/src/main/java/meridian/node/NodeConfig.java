@@ -1,0 +1,161 @@
+package meridian.node;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import meridian.access.AccessConfig;
+import meridian.access.AuditConfig;
+import meridian.base.Address;
+import meridian.base.Machine;
+import meridian.base.NodeId;
+import meridian.component.ClientPort;
+import meridian.component.Component;
+import meridian.net.LinkLimits;
+import meridian.raft.RaftConfig;
+import meridian.server.PortConfig;
+import meridian.server.config.BadConfig;
+import meridian.server.config.Checks;
+import meridian.server.config.ConfigFile;
+import meridian.store.StoreConfig;
+import meridian.store.rocks.StorageConfig;
+
+/**
+ * All that a node is told by its configuration file. Whoever holds one knows that it makes sense.
+ *
+ * @param components in the order in which they start
+ * @param text the file itself
+ */
+public record NodeConfig(
+        Self node,
+        Cluster cluster,
+        Peer peer,
+        PortConfig metrics,
+        List<ConfiguredComponent<?>> components,
+        Store store,
+        AccessConfig access,
+        AuditConfig audit,
+        Raft raft,
+        Links links,
+        Log log,
+        String text) {
+
+    public NodeConfig {
+        components = List.copyOf(components);
+        List<NodeId> ids = cluster.members().stream().map(ConfiguredMember::id).toList();
+        Optional<String> exposure = clientPort(components).allowInsecure()
+                ? Optional.empty()
+                : metrics.exposure("metrics.listen", "client.tls");
+        new Checks()
+                .unless(
+                        ids.isEmpty() || ids.contains(node.id()),
+                        "cluster.members: it lists " + ids + ", but not node.id '" + node.id()
+                                + "': add this node or correct node.id")
+                .unless(exposure.isEmpty(), exposure.orElse(""))
+                .done();
+    }
+
+    /**
+     * @param folder where relative paths in the file start
+     * @param components in the order in which they start
+     * @throws BadConfig with all problems at once
+     */
+    public static NodeConfig read(String yaml, Path folder, List<Component<?>> components) {
+        return ConfigFile.read(yaml, folder, Machine::variable, new ConfigSections(components, yaml)::read);
+    }
+
+    /** The port for clients, which members of the cluster and commands know, too. */
+    public PortConfig client() {
+        return clientPort(components).port();
+    }
+
+    public List<Component<?>> componentTypes() {
+        return components.stream()
+                .<Component<?>>map(ConfiguredComponent::component)
+                .toList();
+    }
+
+    static ClientPort clientPort(List<ConfiguredComponent<?>> components) {
+        return components.stream()
+                .map(ConfiguredComponent::config)
+                .filter(ClientPort.class::isInstance)
+                .map(ClientPort.class::cast)
+                .findFirst()
+                .orElseGet(NoClientPort::new);
+    }
+
+    /** For a node whose components serve no client port. */
+    private record NoClientPort() implements ClientPort {
+        @Override
+        public PortConfig port() {
+            return new PortConfig(new Address("127.0.0.1", 0), Optional.empty());
+        }
+
+        @Override
+        public boolean allowInsecure() {
+            return false;
+        }
+    }
+
+    /** The ports that other machines reach without TLS and a login, because {@code client.allow-insecure} lets them. */
+    public List<String> openPorts() {
+        return Stream.of(Map.entry("client.listen", client()), Map.entry("metrics.listen", metrics))
+                .filter(port -> port.getValue().isOpen())
+                .map(port -> port.getKey() + " " + port.getValue().listen())
+                .toList();
+    }
+
+    /** Which node this is. */
+    public record Self(NodeId id, String region, String zone, Path data, Duration stopTimeout, int eventLoops) {}
+
+    /** @param members the nodes a new cluster starts with; empty for this node alone */
+    public record Cluster(String name, List<ConfiguredMember> members) {
+        public Cluster {
+            members = List.copyOf(members);
+            requireDistinct(members, "id", ConfiguredMember::id);
+            requireDistinct(members, "peer", ConfiguredMember::peer);
+            requireDistinct(members, "client", ConfiguredMember::client);
+        }
+
+        private static void requireDistinct(
+                List<ConfiguredMember> members, String field, Function<ConfiguredMember, Object> getter) {
+            Set<Object> seen = new HashSet<>();
+            for (ConfiguredMember member : members) {
+                if (!seen.add(getter.apply(member))) {
+                    throw new IllegalArgumentException("cluster.members: two members have the " + field + " '"
+                            + getter.apply(member) + "': give each its own");
+                }
+            }
+        }
+    }
+
+    /**
+     * How the node talks to other nodes.
+     *
+     * @param secretFile what they know that show no certificates
+     */
+    public record Peer(PortConfig port, Optional<Path> secretFile, LinkLimits limits) {}
+
+    /** How it keeps the data. */
+    public record Store(StorageConfig storage, StoreConfig limits) {}
+
+    /** How it takes part in the log. */
+    public record Raft(RaftConfig.Timeouts timeouts, RaftConfig.Limits limits, int appendsInFlight) {}
+
+    /** What may be done to the links to other nodes. */
+    public record Links(boolean shapingAllowed, Map<String, Duration> delays) {
+        public Links {
+            if (!shapingAllowed && !delays.isEmpty()) {
+                throw new IllegalArgumentException("links.delays needs links.shaping-allowed");
+            }
+        }
+    }
+
+    /** How the node writes its log. */
+    public record Log(LogLevel level, long fileMax, int filesKept) {}
+}

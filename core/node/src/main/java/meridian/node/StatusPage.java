@@ -1,0 +1,130 @@
+package meridian.node;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+import meridian.base.Disk;
+import meridian.base.NodeId;
+import meridian.base.Version;
+import meridian.component.NodeReport;
+import meridian.component.RunningComponent;
+import meridian.net.LinkStatus;
+import meridian.raft.Member;
+import meridian.raft.Replicator;
+import meridian.server.HttpAnswer;
+import meridian.store.Store;
+import meridian.store.state.FeatureLevel;
+
+/** What the node says of itself, which is also what {@code meridian status} shows. */
+record StatusPage(
+        NodeConfig config,
+        Supplier<Duration> uptime,
+        Supplier<Store.StoreStatus> store,
+        Supplier<List<LinkStatus>> links,
+        Supplier<Optional<CertificateLife>> certificate,
+        Supplier<Map<String, RunningComponent>> components,
+        Disk disk)
+        implements NodeReport {
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final double NANOS_PER_MILLI = 1e6;
+
+    HttpAnswer show() {
+        return HttpAnswer.json(HttpAnswer.OK, status());
+    }
+
+    @Override
+    public boolean isOpen() {
+        return config.client().isOpen();
+    }
+
+    @Override
+    public List<Setting> settings() {
+        return ConfigGuide.settings(config);
+    }
+
+    @Override
+    public List<Certificate> certificates() {
+        return CertificateLife.shown(config, disk);
+    }
+
+    @Override
+    public ObjectNode status() {
+        Store.StoreStatus now = store.get();
+        Replicator.Status group = now.group();
+        ObjectNode page = JSON.createObjectNode();
+        page.put("id", config.node().id().name())
+                .put("region", config.node().region())
+                .put("zone", config.node().zone())
+                .put("cluster", config.cluster().name())
+                .put("role", group.role().name().toLowerCase(Locale.ROOT))
+                .put("leader", group.leader().map(NodeId::name).orElse(""))
+                .put("term", group.term())
+                .put("applied", group.applied().index())
+                .put("committed", group.committed())
+                .put("revision", now.revision())
+                .put("compacted", now.compactedRevision())
+                .put("databaseBytes", now.sizeOnDisk())
+                .put("databaseBytesInUse", now.sizeInUse())
+                .put("quotaBytes", now.quota())
+                .put("uptimeMillis", uptime.get().toMillis())
+                .put("pid", ProcessHandle.current().pid())
+                .put("version", Version.MERIDIAN)
+                .put("featureLevel", now.featureLevel())
+                .put("featureLevelKnown", FeatureLevel.NEWEST)
+                .put(
+                        "client",
+                        group.members().stream()
+                                .filter(each -> each.node().equals(group.self()))
+                                .map(Member::client)
+                                .findFirst()
+                                .orElse(""))
+                .put("data", config.node().data().toString());
+        ArrayNode alarms = page.putArray("alarms");
+        now.alarms().forEach(alarm -> alarms.add(alarm.kind() + " on " + alarm.node()));
+        config.openPorts().forEach(page.putArray("openPorts")::add);
+        certificate
+                .get()
+                .ifPresent(known -> page.putObject("certificate")
+                        .put("file", known.file().toString())
+                        .put("daysLeft", known.left().toDays()));
+        ArrayNode members = page.putArray("members");
+        group.members().forEach(member -> members.add(describe(member)));
+        ArrayNode peers = page.putArray("links");
+        links.get().forEach(link -> peers.add(describe(link)));
+        ObjectNode described = page.putObject("components");
+        components
+                .get()
+                .forEach((name, component) -> component
+                        .status()
+                        .ifPresent(status -> described
+                                .putObject(name)
+                                .put("healthy", status.healthy())
+                                .put("summary", status.summary())
+                                .set("details", status.details())));
+        return page;
+    }
+
+    private static ObjectNode describe(Member member) {
+        return JSON.createObjectNode()
+                .put("id", member.node().name())
+                .put("peer", member.peer().toString())
+                .put("client", member.client())
+                .put("metrics", member.metrics())
+                .put("learner", member.learner());
+    }
+
+    private static ObjectNode describe(LinkStatus link) {
+        ObjectNode json = JSON.createObjectNode()
+                .put("peer", link.peer().name())
+                .put("connected", link.connected())
+                .put("reconnects", link.reconnects());
+        link.roundTrip().ifPresent(time -> json.put("roundTripMillis", time.toNanos() / NANOS_PER_MILLI));
+        return json;
+    }
+}

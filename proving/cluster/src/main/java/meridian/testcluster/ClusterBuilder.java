@@ -1,0 +1,113 @@
+package meridian.testcluster;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import meridian.base.Machine;
+import meridian.component.Component;
+import meridian.node.ConfigGuide;
+import meridian.testkit.FreePorts;
+
+/** Writes the configuration files of a new {@link TestCluster} into a temporary folder, and starts it. */
+public final class ClusterBuilder {
+    /** Kafka uses the three ports after its {@code listen} port too. */
+    private static final int PORTS_PER_LISTENER = 4;
+
+    /** Election timeouts keep their defaults: shorter ones cause elections on a busy machine. */
+    private static final String DEFAULTS = """
+            links: {shaping-allowed: true}
+            net: {reconnect-pause-max: 100ms, ping-interval: 200ms, silence-max: 2s}
+            raft: {leader-timeout: 3s}
+            """;
+
+    private final List<String> regions;
+    private final List<Component<?>> components = new ArrayList<>();
+    private String settings = "{}";
+
+    ClusterBuilder(List<String> regions) {
+        this.regions = regions;
+    }
+
+    /** Adds components, in the order in which they start. */
+    public ClusterBuilder with(Component<?>... more) {
+        return with(List.of(more));
+    }
+
+    public ClusterBuilder with(List<Component<?>> more) {
+        components.addAll(more);
+        return this;
+    }
+
+    /** Configuration for all nodes, in YAML. It overrides the defaults and the assigned ports. */
+    public ClusterBuilder settings(String yaml) {
+        settings = yaml;
+        return this;
+    }
+
+    /** Returns when all nodes are ready. */
+    public TestCluster start() {
+        try {
+            Path home = Files.createTempDirectory("meridian-cluster");
+            List<ObjectNode> files = files();
+            for (int node = 0; node < files.size(); node++) {
+                Machine.disk()
+                        .replace(
+                                home.resolve(TestCluster.DATA).resolve(id(node) + ".yaml"),
+                                TestCluster.YAML.writeValueAsBytes(files.get(node)));
+            }
+            return TestCluster.open(home, components, () -> Machine.disk().delete(home));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private List<ObjectNode> files() throws IOException {
+        List<String> listeners = listeners();
+        int base = FreePorts.take(listeners.size() * regions.size() * PORTS_PER_LISTENER);
+        List<ObjectNode> files = new ArrayList<>();
+        ArrayNode members = TestCluster.YAML.createArrayNode();
+        for (int node = 0; node < regions.size(); node++) {
+            ObjectNode file = (ObjectNode) TestCluster.YAML.readTree(DEFAULTS);
+            file.putObject("node")
+                    .put("id", id(node))
+                    .put("region", regions.get(node))
+                    .put("data", id(node));
+            for (int i = 0; i < listeners.size(); i++) {
+                int port = base + (i * regions.size() + node) * PORTS_PER_LISTENER;
+                file.withObjectProperty(listeners.get(i)).put("listen", "127.0.0.1:" + port);
+            }
+            file = TestCluster.YAML.readerForUpdating(file).readValue(settings);
+            members.addObject()
+                    .put("id", id(node))
+                    .put("peer", file.at("/peer/listen").asText())
+                    .put("client", "http://" + file.at("/client/listen").asText(id(node) + ".invalid"))
+                    .put("metrics", "http://" + file.at("/metrics/listen").asText());
+            files.add(file);
+        }
+        files.forEach(file -> file.withObjectProperty("cluster").set("members", members));
+        return files;
+    }
+
+    /** The configuration sections that listen on a port by default. */
+    private List<String> listeners() {
+        JsonNode sections = ConfigGuide.schema(components).get("properties");
+        return sections.propertyStream()
+                .filter(section -> !section.getValue()
+                        .at("/properties/listen/default")
+                        .asText()
+                        .isEmpty())
+                .map(Map.Entry::getKey)
+                .toList();
+    }
+
+    private static String id(int node) {
+        return "n" + (node + 1);
+    }
+}

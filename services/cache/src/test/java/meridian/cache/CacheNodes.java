@@ -1,0 +1,51 @@
+package meridian.cache;
+
+import java.io.UncheckedIOException;
+import java.util.Optional;
+import meridian.cache.tool.RespClient;
+import meridian.terminal.ClusterCommands;
+import meridian.testcluster.Await;
+import meridian.testcluster.TestCluster;
+
+/** A test cluster with the cache. */
+record CacheNodes(TestCluster cluster) implements AutoCloseable {
+    /** @param regions one for each node */
+    static CacheNodes start(String settings, String... regions) {
+        return new CacheNodes(TestCluster.inRegions(regions)
+                .with(ClusterCommands.REQUIRED)
+                .with(new CacheComponent())
+                .settings("cache: {" + settings + "}")
+                .start());
+    }
+
+    int port(int node) {
+        return cluster.port(node, "cache");
+    }
+
+    RespClient client(int node) {
+        return new RespClient(port(node));
+    }
+
+    ClusterCommands commands() {
+        return new ClusterCommands(cluster);
+    }
+
+    /** Reconnects when the node closes the connection during a failover, as clients do. */
+    String ask(int node, String... command) {
+        return Await.await("a reply to " + command[0], () -> askOnce(node, command), Optional::isPresent)
+                .orElseThrow();
+    }
+
+    private Optional<String> askOnce(int node, String... command) {
+        try (RespClient client = client(node)) {
+            return Optional.of(client.ask(command).toString());
+        } catch (UncheckedIOException _) {
+            return Optional.empty();
+        }
+    }
+
+    @Override
+    public void close() {
+        cluster.close();
+    }
+}

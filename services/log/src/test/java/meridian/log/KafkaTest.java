@@ -1,0 +1,455 @@
+package meridian.log;
+
+import static meridian.testcluster.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Properties;
+import java.util.concurrent.ExecutionException;
+import meridian.command.HttpJson;
+import meridian.files.FilesComponent;
+import meridian.terminal.ClusterCommands;
+import meridian.testcluster.TestCluster;
+import meridian.testkit.FreePorts;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.AcknowledgeType;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.acl.AclBindingFilter;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.SaslAuthenticationException;
+import org.apache.kafka.common.errors.TopicAuthorizationException;
+import org.apache.kafka.common.quota.ClientQuotaAlteration;
+import org.apache.kafka.common.quota.ClientQuotaEntity;
+import org.apache.kafka.common.serialization.Serdes;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.apache.kafka.streams.KafkaStreams;
+import org.apache.kafka.streams.StreamsBuilder;
+import org.apache.kafka.streams.kstream.Consumed;
+import org.apache.kafka.streams.kstream.Grouped;
+import org.apache.kafka.streams.kstream.Produced;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** One node's Kafka as its clients see it. A process can have only one embedded broker, so all tests share it. */
+@Tag("node")
+@Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class KafkaTest {
+    private static final Duration POLL = Duration.ofMillis(200);
+
+    @AutoClose
+    private final TestCluster cluster;
+
+    private final ClusterCommands commands;
+    private final int port;
+
+    KafkaTest(@TempDir Path folder) throws IOException {
+        Path credentials = Files.writeString(
+                folder.resolve("key"), "AWS_ACCESS_KEY_ID=meridian\nAWS_SECRET_ACCESS_KEY=meridian\n");
+        cluster = TestCluster.ofSize(1)
+                .with(ClusterCommands.REQUIRED)
+                .with(new LogComponent(), new FilesComponent())
+                .settings("""
+                    files: {listen: "127.0.0.1:%1$d"}
+                    kafka:
+                      tiered-storage: {url: "http://127.0.0.1:%1$d/tiers", credentials: "%2$s"}
+                      settings:
+                        remote.log.manager.task.interval.ms: 500
+                        log.retention.check.interval.ms: 500
+                        log.initial.task.delay.ms: 500
+                        group.initial.rebalance.delay.ms: 0
+                    """.formatted(FreePorts.take(1), credentials))
+                .start();
+        commands = new ClusterCommands(cluster);
+        port = cluster.port(0, "kafka");
+    }
+
+    @BeforeAll
+    void theFirstUseStartsTheBroker() {
+        assertThat(commands.done("status")).containsPattern("kafka +healthy +n1 +127.0.0.1:" + port + " starts it");
+        createTopic("first");
+    }
+
+    /** With the messages "1" and "2". */
+    private void createTopic(String name) {
+        commands.done("topic create " + name + " --set retention.ms=-1");
+        commands.pipe("a:1\nb:2\n", "topic", "produce", name, "--key-separator", ":");
+    }
+
+    @Test
+    void commands_consume_and_describe_a_topic() {
+        assertThat(commands.done("topic consume first")).isEqualToIgnoringNewLines("12");
+        assertThat(commands.done("topic describe first")).contains("retention.ms=-1");
+    }
+
+    @Test
+    void the_status_counts_the_partitions() {
+        commands.until("status", "kafka +healthy +n1 +127.0.0.1:" + port + ": leads [1-9]");
+    }
+
+    @Test
+    void transactions_are_all_or_nothing() {
+        createTopic("payments");
+        Map<String, Object> settings = anonymous();
+        settings.put("transactional.id", "till");
+        try (KafkaProducer<String, String> producer = producer(settings)) {
+            producer.initTransactions();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("payments", "never"));
+            producer.flush();
+            producer.abortTransaction();
+            producer.beginTransaction();
+            producer.send(new ProducerRecord<>("payments", "3"));
+            producer.commitTransaction();
+        }
+        assertThat(commands.done("topic consume payments --group audit")).isEqualToIgnoringNewLines("123");
+        assertThat(commands.done("group describe audit")).containsPattern("payments +0 +6 +6 +0");
+    }
+
+    @Test
+    void a_group_is_reset_to_the_earliest_offset() {
+        assertThat(commands.done("topic consume first --group replay")).isEqualToIgnoringNewLines("12");
+        commands.done("group reset replay --to earliest");
+        assertThat(commands.done("topic consume first --group replay --count 1"))
+                .isEqualToIgnoringNewLines("1");
+    }
+
+    /** With a state store and transactions; the result is read with the newer consumer protocol. */
+    @Test
+    void kafka_streams_counts_exactly_once() {
+        StreamsBuilder builder = new StreamsBuilder();
+        builder.stream("first", Consumed.with(Serdes.String(), Serdes.String()))
+                .groupBy((_, value) -> value, Grouped.with(Serdes.String(), Serdes.String()))
+                .count()
+                .toStream()
+                .mapValues(String::valueOf)
+                .to("counts", Produced.with(Serdes.String(), Serdes.String()));
+        Properties settings = new Properties();
+        settings.putAll(anonymous());
+        settings.put("application.id", "counter");
+        settings.put("processing.guarantee", "exactly_once_v2");
+        settings.put("state.dir", cluster.home().resolve("streams").toString());
+        settings.put("commit.interval.ms", "100");
+        commands.done("topic create counts --home local");
+        try (KafkaStreams streams = new KafkaStreams(builder.build(), settings)) {
+            streams.start();
+            Map<String, Object> newer = anonymous();
+            newer.put("group.protocol", "consumer");
+            newer.put("isolation.level", "read_committed");
+            assertThat(read(newer, "counts")).isEqualTo("1");
+        }
+    }
+
+    @Test
+    void a_queue_redelivers_released_messages_delays_others_and_keeps_rejected_ones() {
+        commands.done("queue create jobs");
+        commands.pipe("now\n", "topic", "produce", "jobs");
+        commands.pipe("late\n", "topic", "produce", "jobs.delayed", "--header", "meridian-delay=3s");
+        commands.pipe("soon\n", "topic", "produce", "jobs.delayed", "--header", "meridian-delay=100ms");
+        commands.pipe("odd\n", "topic", "produce", "jobs.delayed", "--header", "meridian-delay=a while");
+
+        Map<String, Object> settings = anonymous();
+        settings.put("group.id", "jobs");
+        settings.put("share.acknowledgement.mode", "explicit");
+        List<String> deliveries = new ArrayList<>();
+        try (KafkaShareConsumer<String, String> worker =
+                new KafkaShareConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            worker.subscribe(List.of("jobs"));
+            while (deliveries.size() < 4) {
+                for (ConsumerRecord<String, String> job : worker.poll(POLL)) {
+                    boolean again = deliveries.isEmpty();
+                    deliveries.add(job.value() + job.deliveryCount().orElseThrow());
+                    worker.acknowledge(
+                            job,
+                            again
+                                    ? AcknowledgeType.RELEASE
+                                    : job.value().equals("soon") ? AcknowledgeType.REJECT : AcknowledgeType.ACCEPT);
+                }
+                worker.commitSync();
+            }
+        }
+        assertThat(deliveries)
+                .containsExactlyInAnyOrder("now1", "now2", "soon1", "late1")
+                .containsSubsequence("soon1", "late1");
+        assertThat(commands.done("topic watch jobs.dead --from-beginning --count 2"))
+                .contains("soon", "odd");
+    }
+
+    /** One has no target topic, and the target of another refuses messages without a key. All are newer than the relay. */
+    @Test
+    @Tag("long")
+    void a_broken_queue_does_not_block_others() {
+        commands.done("queue create earlier");
+        commands.pipe("hello\n", "topic", "produce", "earlier.delayed", "--header", "meridian-delay=1ms");
+        commands.done("topic watch earlier --from-beginning --count 1");
+
+        commands.done("topic create orphan.delayed");
+        commands.done("queue create keyed");
+        commands.done("topic alter keyed --set cleanup.policy=compact");
+        commands.done("queue create mails");
+        for (String queue : List.of("orphan", "keyed", "mails")) {
+            commands.pipe("hello\n", "topic", "produce", queue + ".delayed", "--header", "meridian-delay=1ms");
+        }
+        assertThat(commands.done("topic watch mails --from-beginning --count 1"))
+                .contains("hello");
+    }
+
+    @Test
+    void topics_are_flushed_after_each_message() throws Exception {
+        try (Admin admin = Admin.create(anonymous())) {
+            ConfigResource topic = new ConfigResource(ConfigResource.Type.TOPIC, "first");
+            assertThat(admin.describeConfigs(List.of(topic)).all().get().values())
+                    .allSatisfy(config -> assertThat(config.entries())
+                            .anySatisfy(entry -> assertThat(entry.name() + "=" + entry.value())
+                                    .isEqualTo("flush.messages=1")));
+        }
+    }
+
+    @Test
+    void a_store_transaction_sends_its_messages_only_if_it_succeeds() {
+        commands.done("topic create invoices");
+        commands.pipe(
+                "",
+                "kv",
+                "txn",
+                "--if",
+                "version(paid) = 0",
+                "--then",
+                "put paid yes",
+                "--then",
+                "send invoices anna 17");
+        commands.pipe("", "kv", "txn", "--if", "version(paid) = 0", "--then", "send invoices anna 18");
+        commands.pipe("", "kv", "txn", "--then", "send mistyped lost");
+        commands.pipe("", "kv", "txn", "--then", "send invoices last");
+
+        assertThat(commands.done("topic watch invoices --from-beginning --count 2 --output json"))
+                .containsSubsequence("\"key\":\"anna\",\"value\":\"17\"", "\"key\":null,\"value\":\"last\"")
+                .doesNotContain("\"18\"");
+        assertThat(commands.done("topic watch meridian-unsent --from-beginning --count 1"))
+                .contains("lost");
+    }
+
+    @Test
+    void changes_of_keys_become_messages() {
+        commands.done("kv put stock/apples 1");
+        commands.done("topic create stock --set cleanup.policy=compact");
+        commands.done("changes create stock --from-keys stock/");
+        assertThat(commands.done("topic watch stock --from-beginning --count 1"))
+                .contains("1");
+        commands.done("kv put stock/pears 2");
+        commands.done("kv put stock/apples 3");
+        commands.done("kv del stock/pears");
+
+        assertThat(commands.done("topic watch stock --from-beginning --count 4 --output json"))
+                .containsSubsequence(
+                        "\"key\":\"stock/apples\",\"value\":\"1\"",
+                        "\"key\":\"stock/pears\",\"value\":\"2\"",
+                        "\"key\":\"stock/apples\",\"value\":\"3\"",
+                        "\"key\":\"stock/pears\",\"value\":null");
+        assertThat(commands.done("changes list")).containsPattern("stock +stock/");
+        commands.done("changes delete stock");
+    }
+
+    @Test
+    void old_segments_are_read_from_a_bucket_and_deleted_there() {
+        commands.done("files mb s3://tiers");
+        commands.done("topic create archive --set remote.storage.enable=true --set local.retention.ms=1");
+        commands.pipe("first\nsecond\n", "topic", "produce", "archive");
+        await(false, () -> Files.exists(cluster.dataFolder(0).resolve("kafka/archive-0/" + "0".repeat(20) + ".log")));
+        assertThat(commands.done("topic watch archive --from-beginning --count 2"))
+                .containsSubsequence("first", "second");
+
+        commands.done("topic alter archive --set retention.ms=1");
+        await(false, () -> commands.done("files ls s3://tiers").contains("archive-0"));
+    }
+
+    @Test
+    void the_console_shows_topics_and_groups() {
+        commands.done("topic consume first --group billing");
+
+        assertThat(ask("topics").at("/topics").toString()).contains("{\"name\":\"first\",\"partitions\":1");
+        assertThat(ask("topic?name=first").at("/settings/0/key").asText()).isEqualTo("retention.ms");
+        assertThat(ask("topic?name=first").at("/partitions/0/end").asLong()).isPositive();
+        assertThat(ask("groups").at("/groups").findValuesAsText("name")).contains("billing");
+        assertThat(ask("group?name=billing").at("/partitions/0/topic").asText()).isEqualTo("first");
+    }
+
+    @Test
+    void oversized_batches_are_refused() {
+        Map<String, Object> settings = anonymous();
+        settings.put("max.request.size", 8 << 20);
+        try (KafkaProducer<String, String> producer = producer(settings)) {
+            assertThatThrownBy(() -> producer.send(new ProducerRecord<>("first", "x".repeat(4 << 20)))
+                            .get())
+                    .hasCauseInstanceOf(RecordTooLargeException.class);
+        }
+    }
+
+    @Nested
+    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+    class WithAccessControl {
+        @BeforeAll
+        void enable() {
+            List.of("orders", "receipts", "bulk").forEach(KafkaTest.this::createTopic);
+            commands.enableAccessControl(
+                    "read orders --on topic",
+                    "read office --on group",
+                    "write receipts --on topic",
+                    "write bulk --on topic");
+            // The broker caches a decision for a second.
+            try (Admin admin = Admin.create(anonymous())) {
+                await(
+                        true,
+                        () -> admin.describeTopics(List.of("orders"))
+                                .allTopicNames()
+                                .toCompletionStage()
+                                .handle((_, error) -> error != null)
+                                .toCompletableFuture()
+                                .join());
+            }
+        }
+
+        @AfterAll
+        void disable() {
+            commands.disableAccessControl();
+        }
+
+        @Test
+        void a_user_has_only_the_permissions_of_its_roles() {
+            assertThat(read(login("anna", "secret"), "orders")).startsWith("1");
+            assertThatThrownBy(() -> read(login("anna", "wrong"), "orders"))
+                    .isInstanceOf(SaslAuthenticationException.class);
+            assertThatThrownBy(() -> read(login("anna", "secret"), "first"))
+                    .isInstanceOf(TopicAuthorizationException.class);
+            assertThatThrownBy(() -> read(anonymous(), "orders")).isInstanceOf(TopicAuthorizationException.class);
+            try (KafkaProducer<String, String> producer = producer(login("anna", "secret"))) {
+                assertThatThrownBy(() -> producer.send(new ProducerRecord<>("orders", "mine"))
+                                .get())
+                        .isInstanceOf(ExecutionException.class)
+                        .hasCauseInstanceOf(TopicAuthorizationException.class);
+            }
+        }
+
+        @Test
+        void only_root_may_list_roles_as_acls() throws Exception {
+            try (Admin admin = Admin.create(login("root", "secret"))) {
+                assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get())
+                        .extracting(each -> each.entry().principal() + " "
+                                + each.entry().operation() + " "
+                                + each.pattern().resourceType() + " "
+                                + each.pattern().name())
+                        .contains(
+                                "User:anna READ TOPIC orders", "User:anna READ GROUP office", "User:root ALL TOPIC *");
+            }
+            try (Admin admin = Admin.create(login("anna", "secret"))) {
+                assertThatThrownBy(() -> admin.describeAcls(AclBindingFilter.ANY)
+                                .values()
+                                .get())
+                        .hasCauseInstanceOf(ClusterAuthorizationException.class);
+            }
+        }
+
+        @Test
+        void a_writer_may_not_read() throws Exception {
+            try (KafkaProducer<String, String> producer = producer(login("anna", "secret"))) {
+                producer.send(new ProducerRecord<>("receipts", "mine")).get();
+            }
+            assertThatThrownBy(() -> read(login("anna", "secret"), "receipts"))
+                    .isInstanceOf(TopicAuthorizationException.class);
+        }
+
+        @Test
+        void a_quota_throttles_only_its_user() throws Exception {
+            try (Admin admin = Admin.create(login("root", "secret"))) {
+                ClientQuotaEntity anna = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "anna"));
+                ClientQuotaAlteration.Op slow = new ClientQuotaAlteration.Op("producer_byte_rate", 10_000.0);
+                admin.alterClientQuotas(List.of(new ClientQuotaAlteration(anna, List.of(slow))))
+                        .all()
+                        .get();
+            }
+            assertThat(isThrottled("anna")).isTrue();
+            assertThat(isThrottled("root")).isFalse();
+        }
+
+        private boolean isThrottled(String user) throws Exception {
+            try (KafkaProducer<String, String> producer = producer(login(user, "secret"))) {
+                for (int i = 0; i < 300; i++) {
+                    producer.send(new ProducerRecord<>("bulk", "x".repeat(20_000)))
+                            .get();
+                    if (producer.metrics().values().stream()
+                            .anyMatch(metric -> metric.metricName().name().equals("produce-throttle-time-max")
+                                    && (double) metric.metricValue() > 0)) {
+                        return true;
+                    }
+                }
+                return false;
+            }
+        }
+    }
+
+    private JsonNode ask(String page) {
+        return HttpJson.get(
+                        "http://127.0.0.1:" + cluster.port(0, "metrics") + "/api/kafka/" + page, Duration.ofSeconds(20))
+                .orElseThrow();
+    }
+
+    private static String read(Map<String, Object> settings, String topic) {
+        settings.put("group.id", "office");
+        settings.put("auto.offset.reset", "earliest");
+        try (KafkaConsumer<String, String> consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            consumer.subscribe(List.of(topic));
+            while (true) {
+                for (ConsumerRecord<String, String> each : consumer.poll(POLL)) {
+                    return each.value();
+                }
+            }
+        }
+    }
+
+    private static KafkaProducer<String, String> producer(Map<String, Object> settings) {
+        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+    }
+
+    private Map<String, Object> login(String user, String password) {
+        Map<String, Object> settings = settings(port + 1);
+        settings.put("security.protocol", "SASL_PLAINTEXT");
+        settings.put("sasl.mechanism", "PLAIN");
+        settings.put(
+                "sasl.jaas.config",
+                "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"" + user + "\" password=\""
+                        + password + "\";");
+        return settings;
+    }
+
+    private Map<String, Object> anonymous() {
+        return settings(port);
+    }
+
+    private static Map<String, Object> settings(int port) {
+        return new HashMap<>(Map.of("bootstrap.servers", "127.0.0.1:" + port));
+    }
+}
