@@ -1,5 +1,5 @@
 #!/bin/bash
-# Debian's S3 clients against a cluster whose access control is off: files URL SCRATCH [AUTHORITY]
+# Debian's S3 clients against a cluster whose access control is off: s3-clients.sh URL SCRATCH [AUTHORITY]
 set -euo pipefail
 url=$1 authority=${3-}
 mkdir -p "$2/up/a b" && cd "$2"

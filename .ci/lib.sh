@@ -1,0 +1,33 @@
+# Sourced by the scripts in .ci/stages and by each e2e.sh. They run in the project's folder, and keep their files in $SCRATCH.
+set -euo pipefail
+trap 'echo "Failed at ${BASH_SOURCE[0]}:$LINENO: $BASH_COMMAND" >&2' ERR
+
+export ETCDCTL_API=3
+export PATH=$PWD/target/tools/usr/sbin:$PWD/target/tools/usr/bin:$PATH # see stages/tools
+as_root=
+[ "$(id -u)" = 0 ] || as_root=sudo
+
+# isolate: restarts the stage in its own network and PID namespaces. The usual ports are free there, and all its processes
+# end with it.
+isolate() {
+  [ $$ = 1 ] || exec unshare ${as_root:+--map-root-user} --net --pid --mount-proc --kill-child "$0"
+  ip link set lo up
+}
+
+# refused PATTERN COMMAND…: the command must fail, and print the pattern.
+refused() {
+  if "${@:2}" >"$SCRATCH/refused.txt" 2>&1; then echo "Expected a failure: ${*:2}"; exit 1; fi
+  grep "$1" "$SCRATCH/refused.txt"
+}
+
+b64() { printf %s "$1" | base64 -w0; }
+
+# post_v3 HOST:PORT PATH JSON [CURL OPTION…]: a request to etcd's JSON API.
+post_v3() { curl -sSf -m 20 "http://$1/v3/$2" -X POST -d "$3" "${@:4}"; }
+
+# follow FILE [SECTIONS]: runs the commands of a guide, and prints their output only if one fails.
+follow() {
+  echo "-- $1 ($SECONDS s)"
+  .ci/guide "$1" "${2-}" | sed "s|/tmp/|$SCRATCH/|g" >"$SCRATCH/guide.sh"
+  timeout 600 bash -ex "$SCRATCH/guide.sh" </dev/null >"$SCRATCH/guide.log" 2>&1 || { tail -n 20 "$SCRATCH/guide.log"; exit 1; }
+}
