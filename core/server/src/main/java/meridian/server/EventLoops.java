@@ -18,12 +18,6 @@ import io.netty.channel.socket.SocketChannel;
 import io.netty.channel.socket.nio.NioDatagramChannel;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
-import io.netty.channel.uring.IoUring;
-import io.netty.channel.uring.IoUringChannelOption;
-import io.netty.channel.uring.IoUringDatagramChannel;
-import io.netty.channel.uring.IoUringIoHandler;
-import io.netty.channel.uring.IoUringServerSocketChannel;
-import io.netty.channel.uring.IoUringSocketChannel;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import io.netty.util.concurrent.EventExecutor;
 import java.util.ArrayList;
@@ -48,12 +42,11 @@ public final class EventLoops implements AutoCloseable {
         this.group = new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory("loop", true), kernel.io);
     }
 
-    /** How the kernel is asked for events. */
+    /** The Netty transport. Not io_uring: in Netty 4.2.21 it corrupts the native heap, even in a plain echo server. */
     public enum Io {
         /** The fastest that is certain to work here: epoll on Linux, else what Java has. */
         AUTO,
         EPOLL,
-        IO_URING,
         NIO
     }
 
@@ -72,27 +65,15 @@ public final class EventLoops implements AutoCloseable {
             return switch (io) {
                 case AUTO -> Epoll.isAvailable() ? epoll() : nio();
                 case EPOLL -> {
-                    demand(Epoll.unavailabilityCause(), "epoll");
+                    Throwable cause = Epoll.unavailabilityCause();
+                    if (cause != null) {
+                        throw new IllegalArgumentException(
+                                "this machine has no epoll: set io to auto (" + cause.getMessage() + ")", cause);
+                    }
                     yield epoll();
-                }
-                case IO_URING -> {
-                    demand(IoUring.unavailabilityCause(), "io-uring");
-                    yield new Kernel(
-                            IoUringIoHandler.newFactory(),
-                            IoUringServerSocketChannel.class,
-                            IoUringSocketChannel::new,
-                            IoUringDatagramChannel::new,
-                            IoUringChannelOption.TCP_USER_TIMEOUT);
                 }
                 case NIO -> nio();
             };
-        }
-
-        private static void demand(@Nullable Throwable lacking, String name) {
-            if (lacking != null) {
-                throw new IllegalArgumentException(
-                        "this machine has no " + name + ": set io to auto (" + lacking.getMessage() + ")", lacking);
-            }
         }
 
         private static Kernel epoll() {

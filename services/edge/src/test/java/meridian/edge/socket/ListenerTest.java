@@ -3,7 +3,6 @@ package meridian.edge.socket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.netty.channel.uring.IoUring;
 import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
@@ -62,10 +61,6 @@ class ListenerTest {
     @ParameterizedTest
     @EnumSource
     void connections_are_carried_however_the_kernel_is_asked(EventLoops.Io io) throws IOException {
-        if (io == EventLoops.Io.IO_URING && !IoUring.isAvailable()) {
-            assertThatThrownBy(() -> Loops.start(loops(io), Optional.empty())).hasMessageContaining("set io to auto");
-            return;
-        }
         try (Loops own = Loops.start(loops(io), Optional.empty());
                 Listener listener =
                         Listener.open(own, limited(8, 8, Optional.empty()), List.of(), Machine.disk(), new WhoAmI())) {
