@@ -257,7 +257,7 @@ groups:
   - name: meridian-cache
     rules:
       - alert: MeridianCacheWithoutCopy
-        expr: max by (cluster) (meridian_cache_copies) == 0 and on (cluster) max by (cluster) (meridian_raft_members) > 1
+        expr: max by (cluster) (meridian_cache_copies) == 0 and on (cluster) max by (cluster) (meridian_cache_keys) > 0 and on (cluster) max by (cluster) (meridian_raft_members) > 1
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -8,6 +8,8 @@ import { bytes, count, several } from "../text";
 /** What a node says of its cache. The owner of a shard answers for its keys, others keep copies. */
 interface CacheDetails {
   listen: string;
+  /** No client has connected yet, so there is no primary. */
+  idle?: boolean;
   /** The copies are known by the owner alone. */
   shards: { owner: string; copies: number }[];
   keys: number;
@@ -68,6 +70,9 @@ function hits(rows: Row[]): string {
 
 /** Who answers, and how many nodes could go on for them. */
 function State({ rows }: { rows: Row[] }) {
+  if (rows.every(({ cache }) => cache.idle)) {
+    return <Answer title="The cache is not in use.">It starts when a client connects to any node.</Answer>;
+  }
   const shards = rows[0]?.cache.shards.length ?? 0;
   const answering = rows.filter((row) => owned(row).length > 0);
   const served = answering.flatMap(owned);

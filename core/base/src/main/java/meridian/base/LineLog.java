@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -20,7 +21,7 @@ import java.util.function.Consumer;
  */
 public final class LineLog<T> implements AutoCloseable {
     private static final int WRITTEN_AT_ONCE = 256;
-    private static final long LOOK_MILLIS = 200;
+    private static final long RETRY_MILLIS = 200;
     private static final long CLOSING_MILLIS = 2_000;
 
     private final Path path;
@@ -29,7 +30,10 @@ public final class LineLog<T> implements AutoCloseable {
     private final Disk disk;
     private final Format<T> format;
     private final Consumer<RuntimeException> trouble;
-    private final BlockingQueue<T> waiting;
+
+    /** An empty element wakes the writer when the log is closed. */
+    private final BlockingQueue<Optional<T>> waiting;
+
     private final AtomicLong lost = new AtomicLong();
     private final Thread writer;
     private volatile boolean closed;
@@ -90,25 +94,27 @@ public final class LineLog<T> implements AutoCloseable {
     }
 
     public void write(T entry) {
-        if (closed || !waiting.offer(entry)) {
+        if (closed || !waiting.offer(Optional.of(entry))) {
             lost.incrementAndGet();
         }
     }
 
     private void run() {
-        List<T> batch = new ArrayList<>(WRITTEN_AT_ONCE);
+        List<Optional<T>> batch = new ArrayList<>(WRITTEN_AT_ONCE);
         while (!closed || !waiting.isEmpty()) {
             try {
-                T first = waiting.poll(LOOK_MILLIS, TimeUnit.MILLISECONDS);
-                if (first != null) {
-                    batch.add(first);
-                    waiting.drainTo(batch, WRITTEN_AT_ONCE - 1);
+                if (lost.get() == 0) {
+                    batch.add(waiting.take());
+                } else {
+                    Optional.ofNullable(waiting.poll(RETRY_MILLIS, TimeUnit.MILLISECONDS))
+                            .ifPresent(batch::add);
                 }
+                waiting.drainTo(batch, WRITTEN_AT_ONCE - 1);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
                 break;
             }
-            write(batch);
+            write(batch.stream().flatMap(Optional::stream).toList());
             batch.clear();
         }
         write(List.of());
@@ -199,6 +205,7 @@ public final class LineLog<T> implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        var _ = waiting.offer(Optional.empty()); // If the queue is full, the writer is awake.
         try {
             writer.join(CLOSING_MILLIS);
         } catch (InterruptedException e) {

@@ -39,6 +39,10 @@ final class Call {
         progress = reached;
     }
 
+    long deadlineNanos() {
+        return deadlineNanos;
+    }
+
     boolean isOverdue(long nowNanos) {
         return nowNanos - deadlineNanos >= 0;
     }

@@ -117,6 +117,7 @@ final class Connector {
             LOG.info("lost the connection to {}: {}", link.peer(), reason);
             link.interrupt("the connection was lost: " + reason);
             dialAfterPause();
+            context.disconnectListeners().forEach(Runnable::run);
         }
     }
 

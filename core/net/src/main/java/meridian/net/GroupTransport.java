@@ -62,6 +62,11 @@ public final class GroupTransport implements Transport {
         return links.links();
     }
 
+    @Override
+    public Runnable onDisconnect(Runnable listener) {
+        return links.onDisconnect(listener);
+    }
+
     /** Only this group is answered no more. */
     @Override
     public void close() {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -31,7 +32,7 @@ final class Link {
     private static final int BATCH_BYTES = FrameFormat.PIECE_BYTES_MAX;
 
     /** How late a timeout may be noticed. */
-    private static final Duration SWEEP_INTERVAL = Duration.ofMillis(10);
+    private static final long SWEEP_PRECISION_NANOS = Duration.ofMillis(10).toNanos();
 
     private final NodeId peer;
     private final EventLoop loop;
@@ -45,7 +46,8 @@ final class Link {
     private final LinkTraffic traffic = new LinkTraffic();
     private final AtomicLong lastCall = new AtomicLong();
 
-    private boolean sweepScheduled;
+    private @Nullable Future<?> sweep;
+    private long sweepAtNanos;
     private @Nullable String retirement;
 
     Link(NodeId peer, LinkContext context) {
@@ -177,7 +179,6 @@ final class Link {
         inbox.drain(this::take);
         if (!pending.isEmpty()) {
             connector.want();
-            scheduleSweep();
         }
         Connection connection = connector.connection();
         if (connection != null) {
@@ -190,6 +191,7 @@ final class Link {
             case Outgoing.Request request -> {
                 if (retirement == null) {
                     pending.add(request.call());
+                    sweepBy(request.call().deadlineNanos());
                     outbox.add(request);
                 } else {
                     drop(request, retirement);
@@ -235,15 +237,21 @@ final class Link {
         });
     }
 
-    private void scheduleSweep() {
-        if (!sweepScheduled) {
-            sweepScheduled = true;
-            loop.schedule(this::sweep, SWEEP_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+    /** One timer serves all calls, and is set for the earliest deadline. */
+    private void sweepBy(long deadlineNanos) {
+        if (sweep != null) {
+            if (sweepAtNanos - deadlineNanos <= SWEEP_PRECISION_NANOS) {
+                return;
+            }
+            sweep.cancel(false);
         }
+        sweepAtNanos = deadlineNanos;
+        long delay = Math.max(deadlineNanos - ticker().nanos(), SWEEP_PRECISION_NANOS);
+        sweep = loop.schedule(this::sweep, delay, TimeUnit.NANOSECONDS);
     }
 
     private void sweep() {
-        sweepScheduled = false;
+        sweep = null;
         Set<Call> overdue = pending.removeOverdue(ticker().nanos());
         if (!overdue.isEmpty()) {
             outbox.removeIf(
@@ -255,8 +263,6 @@ final class Link {
             budget.requestOver();
             call.expire();
         }
-        if (!pending.isEmpty()) {
-            scheduleSweep();
-        }
+        pending.earliestDeadline().ifPresent(this::sweepBy);
     }
 }

@@ -1,5 +1,6 @@
 package meridian.net;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -23,7 +24,8 @@ record LinkContext(
         Complaints complaints,
         Wire wire,
         ConcurrentMap<NodeId, LinkShape> shapes,
-        AtomicLong dials) {
+        AtomicLong dials,
+        List<Runnable> disconnectListeners) {
     LinkLimits limits() {
         return config.limits();
     }

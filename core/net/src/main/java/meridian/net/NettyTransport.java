@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,7 +47,8 @@ public final class NettyTransport implements Transport {
                 new Complaints(ticker),
                 wire,
                 new ConcurrentHashMap<>(),
-                new AtomicLong());
+                new AtomicLong(),
+                new CopyOnWriteArrayList<>());
         this.peers = new Peers(context);
         this.listener = wire.listen(config.listen(), this::welcome);
         int port = ((InetSocketAddress) listener.localAddress()).getPort();
@@ -134,6 +136,12 @@ public final class NettyTransport implements Transport {
     @Override
     public List<LinkStatus> links() {
         return peers.met();
+    }
+
+    @Override
+    public Runnable onDisconnect(Runnable listener) {
+        context.disconnectListeners().add(listener);
+        return () -> context.disconnectListeners().remove(listener);
     }
 
     /**

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** The calls of a link that have no reply yet, by their number. Owned by the link's event loop. */
@@ -22,6 +23,10 @@ final class PendingCalls {
 
     boolean isEmpty() {
         return calls.isEmpty();
+    }
+
+    OptionalLong earliestDeadline() {
+        return calls.values().stream().mapToLong(Call::deadlineNanos).reduce((a, b) -> a - b < 0 ? a : b);
     }
 
     Set<Call> removeOverdue(long nowNanos) {

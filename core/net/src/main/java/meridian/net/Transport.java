@@ -41,6 +41,12 @@ public interface Transport extends AutoCloseable {
     /** What is known about each peer that was met. */
     List<LinkStatus> links();
 
+    /**
+     * @param listener is called on an event loop whenever a connection to a peer is lost
+     * @return what removes the listener
+     */
+    Runnable onDisconnect(Runnable listener);
+
     /** Stops listening, fails what is under way, closes all connections. */
     @Override
     void close();

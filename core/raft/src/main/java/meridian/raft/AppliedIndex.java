@@ -48,13 +48,16 @@ final class AppliedIndex {
         reached.forEach(waiter -> waiter.reached.complete(null));
     }
 
-    /** Gives up on those whose deadline has passed. */
-    void expire(long nowNanos) {
+    /** Gives up on those whose deadline has passed. Returns whether others still wait. */
+    boolean expire(long nowNanos) {
         List<Waiter> late = new ArrayList<>();
+        boolean remaining;
         synchronized (waiters) {
             waiters.removeIf(waiter -> nowNanos - waiter.deadlineNanos >= 0 && late.add(waiter));
+            remaining = !waiters.isEmpty();
         }
         late.forEach(waiter -> waiter.reached.completeExceptionally(new Replicator.Unavailable(
                 "this node has applied index " + position.index() + " and needs " + waiter.index + " to answer")));
+        return remaining;
     }
 }

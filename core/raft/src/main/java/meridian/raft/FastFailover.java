@@ -37,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * leaders, and nothing else. Whatever else befalls a leader is left to Raft's timeouts.
  */
 final class FastFailover {
-    /** How often a follower looks whether its leader is there. */
+    /** How often a follower checks, while {@link #isNeeded}. */
     static final Duration PERIOD = Duration.ofMillis(50);
 
     private static final Logger LOG = LoggerFactory.getLogger(FastFailover.class);
@@ -133,6 +133,12 @@ final class FastFailover {
             // Only for something to send is a link made again, and only that tells whether somebody is there.
             transport.call(Peers.node(leader), RaftServices.INTRODUCE, new byte[0], ANSWER_WAIT_MAX);
         }
+    }
+
+    /** Is the link to the leader down, or has this node not had a leader since it started? */
+    boolean isNeeded() {
+        RaftPeerId leader = division.getInfo().getLeaderId();
+        return leader == null ? !led : !led || brokenLink(leader).isPresent();
     }
 
     private boolean isLeftToOthers() {

@@ -6,16 +6,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import meridian.base.Bytes;
 import meridian.base.Clock;
 import meridian.base.Disk;
 import meridian.base.HybridClock;
 import meridian.base.NodeId;
+import meridian.base.OnDemandTimer;
 import meridian.base.Outcome;
 import meridian.base.Outcome.Refusal;
 import meridian.base.Ticker;
@@ -37,9 +40,7 @@ public final class RatisReplicator implements Replicator {
     private static final Duration PERSIST_PERIOD = Duration.ofSeconds(30);
     private static final Duration EXPIRY_PERIOD = Duration.ofMillis(100);
     private static final Duration JOIN_PERIOD = Duration.ofMillis(500);
-    private static final Duration SNAPSHOT_PERIOD = Duration.ofSeconds(1);
-    private static final Duration REMOVAL_PERIOD = Duration.ofSeconds(1);
-    private static final Duration DISTANCE_PERIOD = Duration.ofSeconds(1);
+    private static final Duration MAINTENANCE_PERIOD = Duration.ofSeconds(1);
     private static final Duration DISTANT = Duration.ofMillis(30);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration CLOSE_PERIOD = Duration.ofMillis(10);
@@ -68,6 +69,9 @@ public final class RatisReplicator implements Replicator {
     private final LeaderCalls leader;
     private final LeaderCheck leaderCheck;
     private final FastFailover failover;
+    private final OnDemandTimer failoverCheck;
+    private final Runnable removeDisconnectListener;
+    private final OnDemandTimer readExpiry;
     private final Membership membership;
     private final CommandBatcher batcher;
     private final RetryLoop retries;
@@ -142,6 +146,12 @@ public final class RatisReplicator implements Replicator {
         this.membership = new Membership(server, division, config, machine, retries, bootstrap, transport);
         this.batcher = new CommandBatcher(config.limits(), config.timeouts(), ticker, this::after, this::send);
         this.barriers = new SharedRound<>(() -> retries.on(this::readIndex));
+        this.readExpiry = onDemand(EXPIRY_PERIOD, () -> applied.expire(ticker.nanos()));
+        this.failoverCheck = onDemand(FastFailover.PERIOD, () -> {
+            failover.look();
+            return failover.isNeeded();
+        });
+        this.removeDisconnectListener = transport.onDisconnect(failoverCheck::start);
     }
 
     private void start() throws IOException {
@@ -171,28 +181,39 @@ public final class RatisReplicator implements Replicator {
         if (!bootstrap.joins() || membership.isAgreed()) {
             bootstrap.belongsTo(membership.members());
         }
-        every(FastFailover.PERIOD, failover::look);
-        every(EXPIRY_PERIOD, () -> applied.expire(ticker.nanos()));
+        failoverCheck.start();
         every(PERSIST_PERIOD, adapter::persistWhatIsNew);
-        every(SNAPSHOT_PERIOD, serve::closeUnused);
-        every(REMOVAL_PERIOD, this::leaveIfRemoved);
-        every(
-                DISTANCE_PERIOD,
-                () -> batcher.pipeline(transport.links().stream()
-                        .flatMap(link -> link.roundTrip().stream())
-                        .anyMatch(time -> time.compareTo(DISTANT) > 0)));
+        every(MAINTENANCE_PERIOD, this::maintain);
         Thread.startVirtualThread(this::join);
     }
 
+    private void maintain() {
+        serve.closeUnused();
+        batcher.pipeline(transport.links().stream()
+                .flatMap(link -> link.roundTrip().stream())
+                .anyMatch(time -> time.compareTo(DISTANT) > 0));
+        if (failover.isNeeded()) {
+            failoverCheck.start();
+        }
+        leaveIfRemoved();
+    }
+
     private void every(Duration period, Runnable task) {
-        Runnable guarded = () -> {
+        timer.scheduleWithFixedDelay(logged(period, task), period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    private OnDemandTimer onDemand(Duration period, BooleanSupplier task) {
+        return new OnDemandTimer(run -> after(period.toNanos(), logged(period, run)), task);
+    }
+
+    private static Runnable logged(Duration period, Runnable task) {
+        return () -> {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("a regular task failed; it is tried again in {}", period, e);
+                LOG.error("A periodic task failed; retrying in {} ms", period.toMillis(), e);
             }
         };
-        timer.scheduleWithFixedDelay(guarded, period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -207,8 +228,10 @@ public final class RatisReplicator implements Replicator {
     }
 
     private void after(long nanos, Runnable work) {
-        if (!timer.isShutdown()) {
+        try {
             timer.schedule(work, nanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException _) {
+            // The replicator is closed.
         }
     }
 
@@ -254,7 +277,12 @@ public final class RatisReplicator implements Replicator {
     }
 
     private CompletableFuture<Void> reach(long index) {
-        return applied.reach(index, ticker.nanos() + config.timeouts().leader().toNanos());
+        CompletableFuture<Void> reached =
+                applied.reach(index, ticker.nanos() + config.timeouts().leader().toNanos());
+        if (!reached.isDone()) {
+            readExpiry.start();
+        }
+        return reached;
     }
 
     /** On the leader, for a reader on another node. */
@@ -412,6 +440,7 @@ public final class RatisReplicator implements Replicator {
     public void close() {
         closing = true;
         batcher.close();
+        removeDisconnectListener.run();
         timer.shutdownNow();
         try {
             server.close();

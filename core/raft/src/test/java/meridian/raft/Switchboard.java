@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -101,6 +102,7 @@ final class Switchboard {
         private final Map<Integer, Handler> handlers = new ConcurrentHashMap<>();
         private final ExecutorService loop =
                 Executors.newSingleThreadExecutor(Thread.ofPlatform().daemon().factory());
+        private final List<Runnable> disconnectListeners = new CopyOnWriteArrayList<>();
         private volatile boolean open = true;
 
         Line(NodeId node) {
@@ -191,9 +193,16 @@ final class Switchboard {
         }
 
         @Override
+        public Runnable onDisconnect(Runnable listener) {
+            disconnectListeners.add(listener);
+            return () -> disconnectListeners.remove(listener);
+        }
+
+        @Override
         public void close() {
             open = false;
             loop.shutdown();
+            lines.values().forEach(line -> line.disconnectListeners.forEach(Runnable::run));
         }
     }
 }

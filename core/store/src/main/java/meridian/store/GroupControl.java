@@ -6,6 +6,7 @@ import meridian.access.Access;
 import meridian.base.Bytes;
 import meridian.base.Outcome;
 import meridian.store.state.AnswerCodec;
+import meridian.store.state.AppliedListener;
 import meridian.store.state.StoreCommand;
 
 /** What the node itself does with a store, where that is one of several. No caller gets it. */
@@ -30,6 +31,26 @@ public final class GroupControl {
     /** As far as this node has applied it. */
     public Bytes catalogue() {
         return engine.machine.catalogue();
+    }
+
+    /** @param listener is called on the thread that applies the log, and must not block */
+    public void onCatalogueChange(Runnable listener) {
+        engine.machine.listen(new AppliedListener() {
+            private Bytes known = catalogue();
+
+            @Override
+            public void applied(Changes changes) {
+                replaced();
+            }
+
+            @Override
+            public void replaced() {
+                if (!catalogue().equals(known)) {
+                    known = catalogue();
+                    listener.run();
+                }
+            }
+        });
     }
 
     /** Done with false if it is another one by now. */

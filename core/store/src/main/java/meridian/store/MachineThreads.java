@@ -26,7 +26,7 @@ final class MachineThreads implements Threads {
     /** Its queue has no bound of its own: the hub asks for one run at a time. */
     private final ExecutorService hub = OnDemandThread.named("store-watch-hub");
 
-    /** @param timerThread never ends, since it looks at leases several times a second */
+    /** @param timerThread runs until the store is closed */
     MachineThreads(StoreConfig.Reads limits, Thread.Builder timerThread) {
         timer = new ScheduledThreadPoolExecutor(
                 1, timerThread.name("store-timer").factory());

@@ -66,8 +66,6 @@ final class StoreEngine implements AutoCloseable {
         if (status.role() == Role.LEADER) {
             keeper.roleChanged(Role.LEADER, status.term());
         }
-        submitter.start();
-        keeper.start();
         housekeeper.start();
     }
 

@@ -6,6 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.Backoff;
 import meridian.base.Bytes;
 import meridian.base.Limit;
+import meridian.base.OnDemandTimer;
 import meridian.base.Outcome;
 import meridian.base.Outcome.Refusal;
 import meridian.base.Randomness;
@@ -39,6 +40,7 @@ public final class Submitter implements AutoCloseable {
     private final long timeoutNanos;
     private final PendingWrites pending;
     private final DedupSessionOpener sessions;
+    private final OnDemandTimer sweeper;
     private final AtomicLong failed = new AtomicLong();
     private volatile boolean closed;
 
@@ -52,11 +54,7 @@ public final class Submitter implements AutoCloseable {
         this.timeoutNanos = limits.timeout().toNanos();
         this.pending = new PendingWrites(limit);
         this.sessions = new DedupSessionOpener(replicator, threads, backoff, randomness, this::send);
-    }
-
-    /** Begins to look for writes that are overdue. */
-    void start() {
-        threads.later(SWEEP, this::sweep);
+        this.sweeper = new OnDemandTimer(task -> threads.later(SWEEP, task), this::sweep);
     }
 
     /** @param codec reads the answer to this kind of command */
@@ -74,6 +72,7 @@ public final class Submitter implements AutoCloseable {
             return CompletableFuture.completedFuture(
                     Reply.notApplied(Refusal.OVERLOADED, limit.exceeded(limit.max() + 1)));
         }
+        sweeper.start();
         attempt(write);
         return write;
     }
@@ -197,15 +196,12 @@ public final class Submitter implements AutoCloseable {
         return failed.get();
     }
 
-    /** Ends what is overdue, also attempts that the log never answers. */
-    private void sweep() {
-        if (closed) {
-            return;
-        }
+    /** Ends what is overdue, also attempts that the log never answers. Returns whether writes remain. */
+    private boolean sweep() {
         for (PendingWrite<?> write : pending.overdue(ticker.nanos())) {
             giveUp(write, Refusal.NO_LEADER, "no outcome in " + Duration.ofNanos(timeoutNanos));
         }
-        threads.later(SWEEP, this::sweep);
+        return !closed && pending.count() > 0;
     }
 
     /** Ends all writes that have no outcome yet. */

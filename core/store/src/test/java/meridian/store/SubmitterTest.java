@@ -25,10 +25,6 @@ class SubmitterTest {
     private final Submitter submitter =
             new Submitter(replicator, LIMITS, simulation.ticker(), new SimulatedThreads(simulation), simulation.fork());
 
-    SubmitterTest() {
-        submitter.start();
-    }
-
     @Test
     void the_first_write_opens_a_session() {
         CompletableFuture<Reply<Long>> write = write();

@@ -2,12 +2,13 @@ package meridian.cache;
 
 import io.netty.channel.EventLoop;
 import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
+import meridian.access.Access;
 import meridian.access.AuditEntry;
 import meridian.access.AuditTrail;
 import meridian.access.Permission;
@@ -19,65 +20,70 @@ import meridian.cache.engine.Command;
 import meridian.cache.engine.Command.Flag;
 import meridian.component.Callers;
 import meridian.component.Grant;
-import meridian.store.Accounts;
+import meridian.store.GroupControl;
 import meridian.store.Reply;
 
 /**
- * Decides by the cluster's roles. The cache's thread must not wait for the store, so it goes by what was read last: what is taken
- * back counts up to a second later.
+ * Decides by the users and roles that this node has applied, so that the cache's thread never waits for the store.
  */
 final class CacheAccess implements AccessRules {
     /** Of what the names are keys. */
     static final String KIND = "cache";
 
-    static final Duration REFRESH = Duration.ofMillis(500);
+    private static final Duration CATCH_UP_RETRY = Duration.ofMillis(200);
 
     private static final KeyRange EVERYTHING = KeyRange.from(Bytes.wrap(new byte[1]));
 
-    private final Accounts accounts;
+    private final GroupControl store;
     private final AuditTrail audit;
     private final EventLoop loop;
-    private volatile Rights rights = new Rights(true, -1, Map.of());
+    private volatile boolean ready;
+    private Rights rights = new Rights(true, -1, Map.of());
 
     /** @param users by their names what they may do; nothing for everything */
     private record Rights(boolean enabled, long revision, Map<String, List<Optional<Permission>>> users) {}
 
-    CacheAccess(Accounts accounts, AuditTrail audit, EventLoop loop) {
-        this.accounts = accounts;
+    CacheAccess(GroupControl store, AuditTrail audit, EventLoop loop) {
+        this.store = store;
         this.audit = audit;
         this.loop = loop;
     }
 
-    /** Called again and again, and not by the cache's thread. */
-    void refresh() {
-        if (!(accounts.status().join() instanceof Reply.Done<Accounts.Status>(Accounts.Status status, Reply.Header _))
-                || (status.revision() == rights.revision && status.enabled() == rights.enabled)) {
-            return;
-        }
-        Map<String, List<Optional<Permission>>> users = new HashMap<>();
-        if (status.enabled()) {
-            for (Grant grant : Grant.all(accounts)) {
-                if (grant.permission().isEmpty()
-                        || grant.permission().get().kind().equals(KIND)) {
-                    users.merge(
-                            grant.user(),
-                            List.of(grant.permission()),
-                            (some, more) ->
-                                    Stream.concat(some.stream(), more.stream()).toList());
-                }
+    /** A node that has just started may lack recent changes of users and roles. It denies everything until it has them. */
+    void catchUp() {
+        store.catchUp().whenComplete((reply, _) -> {
+            ready = reply instanceof Reply.Done<Boolean>;
+            if (!ready && !loop.isShuttingDown()) {
+                loop.schedule(this::catchUp, CATCH_UP_RETRY.toMillis(), TimeUnit.MILLISECONDS);
             }
-        }
-        rights = new Rights(status.enabled(), status.revision(), users);
+        });
     }
 
-    /** Is it known who may what? */
     boolean isReady() {
-        return rights.revision >= 0;
+        return ready;
+    }
+
+    private Rights rights() {
+        if (ready) {
+            Access access = store.access();
+            if (access.revision() != rights.revision || access.enabled() != rights.enabled) {
+                rights = new Rights(
+                        access.enabled(),
+                        access.revision(),
+                        Grant.all(access).stream()
+                                .filter(grant -> grant.permission()
+                                        .map(each -> each.kind().equals(KIND))
+                                        .orElse(true))
+                                .collect(Collectors.groupingBy(
+                                        Grant::user, Collectors.mapping(Grant::permission, Collectors.toList()))));
+            }
+        }
+        return rights;
     }
 
     @Override
     public Optional<String> refusal(Client client, Command command, byte[][] words) {
-        Rights now = rights;
+        Rights now = rights();
         if (command.is(Flag.NO_AUTH)) {
             return Optional.empty();
         }
@@ -106,7 +112,7 @@ final class CacheAccess implements AccessRules {
 
     @Override
     public boolean isStranger(String user, boolean local) {
-        return user.isEmpty() && (rights.enabled || !local);
+        return user.isEmpty() && (rights().enabled || !local);
     }
 
     /** The first name that the user must not use so; empty for the cache as a whole. */
@@ -145,7 +151,7 @@ final class CacheAccess implements AccessRules {
 
     @Override
     public void login(Client client, String user, String secret, Consumer<Optional<String>> answer) {
-        new Callers(accounts)
+        new Callers(store.store().accounts())
                 .login(user, secret, client.outlet().address())
                 .exceptionally(_ -> Optional.empty())
                 .thenAccept(known -> loop.execute(() -> answer.accept(known)));

@@ -21,8 +21,8 @@ import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.NodePlace;
 import meridian.component.RunningComponent;
-import meridian.server.Sockets;
 import meridian.server.config.Fields;
+import meridian.store.GroupControl;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,16 +56,15 @@ public final class CacheComponent implements Component<CacheConfig> {
         if (!config.enabled()) {
             return () -> {};
         }
-        Sockets timers = Sockets.on(node.loops());
         try {
             AtomicReference<@Nullable CacheAccess> access = new AtomicReference<>();
             CacheServer server = CacheServer.start(
                     config,
                     node.ports(),
                     loop -> {
-                        CacheAccess rules = new CacheAccess(node.store().accounts(), node.audit(), loop);
+                        CacheAccess rules = new CacheAccess(node.use(GroupControl.class), node.audit(), loop);
                         access.set(rules);
-                        timers.every(CacheAccess.REFRESH, () -> Thread.startVirtualThread(rules::refresh));
+                        rules.catchUp();
                         return rules;
                     },
                     (loop, around, caches) -> Spread.over(
@@ -80,9 +79,8 @@ public final class CacheComponent implements Component<CacheConfig> {
                                     loop,
                                     () -> Objects.requireNonNull(access.get()).isReady())));
             CacheMetrics.register(node.metrics(), server.spread());
-            return new Running(server, timers, config.memory());
+            return new Running(server, config.memory());
         } catch (UncheckedIOException e) {
-            timers.closeAll();
             // Another one may have the port, such as Redis itself.
             LOG.warn("the cache is not offered: {}", e.getMessage());
             return new Absent(String.valueOf(e.getMessage()));
@@ -101,7 +99,7 @@ public final class CacheComponent implements Component<CacheConfig> {
         }
     }
 
-    private record Running(CacheServer server, Sockets timers, long memory) implements RunningComponent {
+    private record Running(CacheServer server, long memory) implements RunningComponent {
         private static final int MEBIBYTE = 1 << 20;
 
         @Override
@@ -125,6 +123,11 @@ public final class CacheComponent implements Component<CacheConfig> {
                         .put("owner", spread.owner(i).map(NodeId::name).orElse(""))
                         .put("copies", caches.get(i).copies());
             }
+            if (!spread.isInUse()) {
+                details.put("idle", true);
+                return Optional.of(
+                        new ComponentStatus(true, server.address() + ": waiting for its first client", details));
+            }
             String owns = caches.size() == 1
                     ? spread.owned() == 1 ? "owner" : "copy"
                     : "owns " + spread.owned() + " of " + caches.size() + " shards";
@@ -143,7 +146,6 @@ public final class CacheComponent implements Component<CacheConfig> {
 
         @Override
         public void close() {
-            timers.closeAll();
             server.close();
         }
     }

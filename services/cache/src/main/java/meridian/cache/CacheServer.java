@@ -83,7 +83,12 @@ final class CacheServer implements AutoCloseable {
                     }
                 }),
                 config.listen());
-        sockets.every(loop, LOOK, spread::look);
+        spread.onFirstUse(
+                () -> {
+                    sockets.every(loop, LOOK, spread::look);
+                    spread.look();
+                },
+                loop);
     }
 
     /**
@@ -115,6 +120,7 @@ final class CacheServer implements AutoCloseable {
             channel.close();
             return;
         }
+        spread.use();
         Connection connection = new Connection(channel, spread, slow, tls.isPresent());
         tls.ifPresent(files -> channel.pipeline()
                 .addLast(files.current().newHandler(channel.alloc()))

@@ -6,6 +6,8 @@ import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import meridian.cache.spread.Conversation;
@@ -22,6 +24,10 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
     private final Spread spread;
     private final SlowReaders slow;
     private final boolean secure;
+
+    /** What arrived before there was a primary: TLS decrypts all of a read, also after reading was turned off. */
+    private final List<ByteBuf> early = new ArrayList<>();
+
     private @Nullable Conversation conversation;
     private String user = "";
 
@@ -62,11 +68,16 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
             return;
         }
         channel.config().setAutoRead(true);
+        early.forEach(conversation::receive);
+        early.clear();
+        run();
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         slow.forget(channel);
+        early.forEach(ByteBuf::release);
+        early.clear();
         if (conversation != null) {
             conversation.end();
         }
@@ -76,7 +87,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
     public void channelRead(ChannelHandlerContext context, Object message) {
         ByteBuf data = (ByteBuf) message;
         if (conversation == null) {
-            data.release();
+            early.add(data);
         } else {
             conversation.receive(data);
         }

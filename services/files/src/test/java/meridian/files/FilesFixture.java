@@ -248,6 +248,11 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
         public void forget(NodeId peer) {}
 
         @Override
+        public Runnable onDisconnect(Runnable listener) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public List<LinkStatus> links() {
             return List.of();
         }

@@ -40,6 +40,8 @@ final class BrokerSettings {
             Map.entry("num.recovery.threads.per.data.dir", "1"),
             Map.entry("group.coordinator.threads", "1"),
             Map.entry("group.coordinator.background.threads", "1"),
+            // Otherwise an idle controller replicates and syncs an empty record twice a second.
+            Map.entry("metadata.max.idle.interval.ms", "0"),
             Map.entry("log.cleaner.dedupe.buffer.size", "4194304"),
             Map.entry("log.cleaner.io.buffer.size", "131072"),
             Map.entry("offsets.topic.num.partitions", "8"),

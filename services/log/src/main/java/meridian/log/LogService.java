@@ -29,6 +29,7 @@ import meridian.net.TransportSecurity;
 import meridian.raft.Member;
 import meridian.server.HttpPage;
 import meridian.server.Refusal;
+import meridian.store.GroupControl;
 import meridian.store.KeyRangeWatcher;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -283,7 +284,7 @@ final class LogService implements RunningComponent {
 
     private NodeHooks hooks() {
         return new NodeHooks(
-                new StoreDecisions(node.store(), node.audit()),
+                new StoreDecisions(node.use(GroupControl.class), node.audit()),
                 node.ports().ticker(),
                 node.ports().disk(),
                 config.port().tls(),

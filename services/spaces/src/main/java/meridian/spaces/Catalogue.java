@@ -41,6 +41,10 @@ record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spac
         return spaces.stream().filter(each -> each.number() == number).findFirst();
     }
 
+    boolean hasSeveralRegions() {
+        return sites.stream().map(Site::region).distinct().count() > 1;
+    }
+
     /** A catalogue that is behind does not know a space yet, which is something else. */
     boolean isDeleted(int number) {
         return number <= lastNumber && spaces.stream().noneMatch(each -> each.number() == number);

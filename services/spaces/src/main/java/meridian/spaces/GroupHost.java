@@ -16,6 +16,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import meridian.component.NodeContext;
 import meridian.component.NodePlace;
 import meridian.paxos.Proposer;
@@ -29,6 +30,10 @@ import org.slf4j.LoggerFactory;
 final class GroupHost implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
     private static final Duration STEP = Duration.ofSeconds(1);
+
+    /** How long the hosts poll at the shorter interval after the catalogue has changed. */
+    private static final Duration SETTLING = Duration.ofSeconds(10);
+
     private static final Duration OPENING_MAX = Duration.ofSeconds(3);
     private static final Duration RELEASE_MAX = Duration.ofSeconds(5);
     private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
@@ -43,12 +48,16 @@ final class GroupHost implements AutoCloseable {
     private final List<Spaces.Listener> listeners = new ArrayList<>();
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Thread watcher = Thread.ofVirtual().name("spaces").unstarted(this::watch);
+    private final AtomicReference<CountDownLatch> nextChange = new AtomicReference<>(new CountDownLatch(1));
+    private volatile long changedAt;
+    private volatile boolean severalRegions;
 
     GroupHost(FirstGroup first, SpacesConfig config, NodeContext node) {
         this.first = first;
         this.config = config;
         this.node = node;
         this.census = new Census(node.links(), first, this::progress, SpaceBackup.id(node));
+        this.changedAt = node.ports().ticker().nanos();
     }
 
     /** A space that is open. */
@@ -93,6 +102,7 @@ final class GroupHost implements AutoCloseable {
         }
         served.put(0, new Group(Spaces.DEFAULT, 0, new RaftSpace(0, Optional.empty(), first, census)));
         census.start();
+        first.control().onCatalogueChange(this::wake);
         watcher.start();
     }
 
@@ -126,7 +136,20 @@ final class GroupHost implements AutoCloseable {
 
     /** Returns false when the node stops. */
     private boolean pause() throws InterruptedException {
-        return !closing.await(Math.min(config.refresh().toMillis(), STEP.toMillis()), TimeUnit.MILLISECONDS);
+        CountDownLatch change = nextChange.get();
+        boolean frequent =
+                severalRegions || node.ports().ticker().since(changedAt).compareTo(SETTLING) < 0;
+        long millis = frequent ? Math.min(config.refresh().toMillis(), STEP.toMillis()) : STEP.toMillis();
+        if (closing.getCount() > 0) {
+            var _ = change.await(millis, TimeUnit.MILLISECONDS);
+        }
+        return closing.getCount() > 0;
+    }
+
+    /** Ends all pauses. */
+    private void wake() {
+        changedAt = node.ports().ticker().nanos();
+        nextChange.getAndSet(new CountDownLatch(1)).countDown();
     }
 
     private void watch() {
@@ -137,6 +160,7 @@ final class GroupHost implements AutoCloseable {
         try {
             do {
                 Catalogue catalogue = first.catalogue();
+                severalRegions = catalogue.hasSeveralRegions();
                 if (announcement.isDone() && !catalogue.sites().contains(site)) {
                     announcement = new CatalogueChanges(first, config).announce(site);
                 }
@@ -277,6 +301,7 @@ final class GroupHost implements AutoCloseable {
     @Override
     public void close() {
         closing.countDown();
+        wake();
         try {
             watcher.join();
             for (Thread thread : threads.values()) {

@@ -45,13 +45,7 @@ final class RaftSpace implements OpenSpace {
 
     @Override
     public void refresh(Catalogue catalogue) {
-        if (refresh.isDone()
-                && (store().age().isEmpty()
-                        || catalogue.sites().stream()
-                                        .map(Site::region)
-                                        .distinct()
-                                        .count()
-                                > 1)) {
+        if (refresh.isDone() && (store().age().isEmpty() || catalogue.hasSeveralRegions())) {
             refresh = control.catchUp();
         }
     }

@@ -23,7 +23,12 @@ import org.slf4j.LoggerFactory;
  * not the one it keeps itself, so that nobody follows what only goes round in a circle.
  */
 final class PeerClocks implements AutoCloseable {
-    private static final Duration EVERY = Duration.ofMillis(250);
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** The first rounds are more frequent, so that a node with a wrong clock notices it soon after its start. */
+    private static final Duration FIRST_INTERVAL = Duration.ofMillis(250);
+
+    private static final int FIRST_ROUNDS = 40;
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerClocks.class);
@@ -47,11 +52,13 @@ final class PeerClocks implements AutoCloseable {
                 (_, _) -> CompletableFuture.completedFuture(
                         new ByteWriter(Long.BYTES).u64(machine.unixNanos()).toArray()));
         PeerClocks clocks = new PeerClocks(transport, time, ticker);
-        clocks.rounds.scheduleWithFixedDelay(clocks::round, 0, EVERY.toMillis(), TimeUnit.MILLISECONDS);
+        clocks.rounds.execute(() -> clocks.round(0));
         return clocks;
     }
 
-    private void round() {
+    private void round(int number) {
+        Duration interval = number < FIRST_ROUNDS ? FIRST_INTERVAL : INTERVAL;
+        rounds.schedule(() -> round(Math.min(number + 1, FIRST_ROUNDS)), interval.toMillis(), TimeUnit.MILLISECONDS);
         Set<NodeId> peers = transport.links().stream().map(LinkStatus::peer).collect(Collectors.toUnmodifiableSet());
         time.met(peers);
         peers.forEach(this::ask);

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import meridian.base.Bytes;
+import meridian.base.OnDemandTimer;
 import meridian.base.Ticker;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
@@ -36,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  * barriers only behind an entry of its own term, and that entry would be applied here by then.
  */
 public final class LeaseKeeper implements AppliedListener, Replicator.Answerer, AutoCloseable {
-    /** When this much lies between two looks, the process stood still, and so did every renewal on its way to it. */
+    /** When this much lies between two ticks, the process stood still, and so did every renewal on its way to it. */
     private static final Duration STANDSTILL = Duration.ofSeconds(1);
 
     private static final int LOADED_AT_ONCE = 1_000;
@@ -47,9 +48,10 @@ public final class LeaseKeeper implements AppliedListener, Replicator.Answerer, 
     private final StoreConfig.Leases config;
     private final Ticker ticker;
     private final Threads threads;
+    private final OnDemandTimer expiry = new OnDemandTimer(this::scheduleTick, this::expireDue);
     private volatile @Nullable LeaseTerm leading;
     private volatile boolean closed;
-    private long lastLook;
+    private Duration lastTick = Duration.ZERO;
 
     public LeaseKeeper(
             StoreMachine machine,
@@ -64,12 +66,6 @@ public final class LeaseKeeper implements AppliedListener, Replicator.Answerer, 
         this.config = config;
         this.ticker = ticker;
         this.threads = threads;
-        this.lastLook = ticker.nanos();
-    }
-
-    /** Begins to look for leases that have run out. */
-    public void start() {
-        threads.later(config.tick(), this::look);
     }
 
     @Override
@@ -107,6 +103,7 @@ public final class LeaseKeeper implements AppliedListener, Replicator.Answerer, 
                     && lease(lease.id()).isEmpty();
             if (!isShortLived) {
                 current.granted(lease, now);
+                expiry.start();
             }
         }
     }
@@ -143,6 +140,7 @@ public final class LeaseKeeper implements AppliedListener, Replicator.Answerer, 
                     mine.load(all.subList(from, Math.min(all.size(), from + LOADED_AT_ONCE)), ticker.nanos());
                 }
                 mine.loaded();
+                expiry.start();
             });
         } catch (RejectedExecutionException _) {
             takeOverLater(mine);
@@ -157,25 +155,29 @@ public final class LeaseKeeper implements AppliedListener, Replicator.Answerer, 
                         problem == null && leading == mine && machine.applied().term() == mine.term());
     }
 
-    private void look() {
-        if (closed) {
-            return;
-        }
-        threads.later(config.tick(), this::look);
+    private void scheduleTick(Runnable tick) {
+        long scheduled = ticker.nanos();
+        threads.later(config.tick(), () -> {
+            lastTick = ticker.since(scheduled);
+            tick.run();
+        });
+    }
+
+    /** Returns whether this node still has leases to expire. */
+    private boolean expireDue() {
         long now = ticker.nanos();
-        Duration since = Duration.ofNanos(now - lastLook);
-        lastLook = now;
         LeaseTerm current = leading;
-        if (current == null) {
-            return;
+        if (closed || current == null) {
+            return false;
         }
-        if (since.compareTo(config.tick().plus(STANDSTILL)) > 0) {
-            current.delay(since);
+        if (lastTick.compareTo(config.tick().plus(STANDSTILL)) > 0) {
+            current.delay(lastTick);
         }
         List<Long> due = current.takeDue(now, config.expiriesPerTick());
         if (!due.isEmpty()) {
             expire(current, due);
         }
+        return current.size() > 0;
     }
 
     private void expire(LeaseTerm mine, List<Long> due) {

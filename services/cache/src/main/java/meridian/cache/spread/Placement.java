@@ -53,6 +53,9 @@ final class Placement {
     /** Half a second; whatever changes is told at once. */
     private static final int LOOKS_BETWEEN = 5;
 
+    /** A node that the leader has not polled for this long tells it that the cache is in use. */
+    private static final Duration UNPOLLED_MAX = Duration.ofSeconds(1);
+
     private final Store store;
     private final Transport links;
     private final EventLoop loop;
@@ -76,6 +79,7 @@ final class Placement {
     private long term;
     private long leadsSince;
     private long leaderSeen;
+    private long lastContact;
     private int looks;
 
     /** @param report nothing if the node does not take part */
@@ -93,12 +97,16 @@ final class Placement {
         this.shards = shards;
 
         this.leaderSeen = ticker.nanos();
+        this.lastContact = leaderSeen - UNPOLLED_MAX.toNanos();
     }
 
-    void start() {
+    /** @param inUse is called when another node shows that the cache is in use */
+    void start(Runnable inUse) {
         links.serve(SERVICE, (_, message) -> {
             CompletableFuture<byte[]> answer = new CompletableFuture<>();
             loop.execute(() -> {
+                lastContact = ticker.nanos();
+                inUse.run();
                 ByteReader in = new ByteReader(message);
                 take("", ShardMap.read(in));
                 takeRegions(in);
@@ -199,6 +207,10 @@ final class Placement {
             lead(group.term());
         } else {
             term = 0;
+            if (group.leader().isPresent() && ticker.since(lastContact).compareTo(UNPOLLED_MAX) >= 0) {
+                lastContact = ticker.nanos();
+                ask(group.leader().get());
+            }
         }
         apply();
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import meridian.base.Address;
@@ -30,6 +31,7 @@ public final class Spread {
     private final Around around;
     private final List<Cache> caches;
     private final @Nullable Cluster cluster;
+    private final CompletableFuture<Void> firstUse = new CompletableFuture<>();
 
     /**
      * What all conversations need.
@@ -93,7 +95,12 @@ public final class Spread {
             int copies,
             Regions regions,
             List<String> durable,
-            Duration warmStart) {}
+            Duration warmStart) {
+        /** These features have work to do without clients, or need the primaries chosen before a region is cut off. */
+        private boolean startsAtOnce() {
+            return regions.areApart() || !durable.isEmpty() || warmStart.isPositive();
+        }
+    }
 
     /**
      * What others do not have yet of this node's shards.
@@ -138,8 +145,26 @@ public final class Spread {
                 node.links(),
                 node.loop(),
                 shards.stream().map(LocalShard::follower).toList());
-        placement.start();
-        return new Spread(around, caches, new Cluster(layout.mode(), placement, relay, shards, snapshots, durable));
+        Spread spread =
+                new Spread(around, caches, new Cluster(layout.mode(), placement, relay, shards, snapshots, durable));
+        placement.start(spread::use);
+        if (layout.startsAtOnce() || caches.size() > 1) {
+            spread.use();
+        }
+        return spread;
+    }
+
+    /** The cache runs no timer and has no primary until a client connects to any node. */
+    public void use() {
+        firstUse.complete(null);
+    }
+
+    public boolean isInUse() {
+        return firstUse.isDone();
+    }
+
+    public void onFirstUse(Runnable action, Executor executor) {
+        firstUse.thenRunAsync(action, executor);
     }
 
     /** Returns where the shards are to be saved; nowhere without a warm start. */

@@ -58,6 +58,11 @@ final class Links {
         }
 
         @Override
+        public Runnable onDisconnect(Runnable listener) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public List<LinkStatus> links() {
             return List.of();
         }

@@ -14,11 +14,11 @@ import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.component.Callers;
 import meridian.component.Grant;
+import meridian.store.GroupControl;
 import meridian.store.Reply;
-import meridian.store.Store;
 
 /** Decides by the accounts in the store. */
-public record StoreDecisions(Store store, AuditTrail audit) implements Decisions {
+public record StoreDecisions(GroupControl group, AuditTrail audit) implements Decisions {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     /** Kafka does not tell from where. */
@@ -27,7 +27,7 @@ public record StoreDecisions(Store store, AuditTrail audit) implements Decisions
     @Override
     public boolean isUser(String name, String secret) {
         return !name.isEmpty()
-                && new Callers(store.accounts())
+                && new Callers(group.store().accounts())
                         .login(name, secret, FROM)
                         .join()
                         .isPresent();
@@ -35,7 +35,7 @@ public record StoreDecisions(Store store, AuditTrail audit) implements Decisions
 
     @Override
     public Optional<Boolean> may(Who who, String kind, Permission.Action action, String name) {
-        return answer(store.as(caller(who)).accounts().mayUse(kind, action, Bytes.utf8(name)))
+        return answer(group.store().as(caller(who)).accounts().mayUse(kind, action, Bytes.utf8(name)))
                 .flatMap(reply -> switch (reply) {
                     case Reply.Done<Boolean> _ -> Optional.of(true);
                     case Reply.Refused<Boolean> _ -> Optional.of(false);
@@ -69,6 +69,6 @@ public record StoreDecisions(Store store, AuditTrail audit) implements Decisions
 
     @Override
     public List<Grant> grants() {
-        return Grant.all(store.accounts());
+        return Grant.all(group.access());
     }
 }
