@@ -1,34 +1,17 @@
 package meridian.cli;
 
-import io.etcd.jetcd.api.AuthGrpc;
-import io.etcd.jetcd.api.AuthUserAddRequest;
-import io.etcd.jetcd.api.KVGrpc;
-import io.etcd.jetcd.api.LeaseGrantRequest;
-import io.etcd.jetcd.api.LeaseGrpc;
-import io.etcd.jetcd.api.PutRequest;
-import io.etcd.jetcd.api.RangeRequest;
-import io.etcd.jetcd.api.lock.LockGrpc;
-import io.etcd.jetcd.api.lock.LockRequest;
-import io.etcd.jetcd.api.lock.UnlockRequest;
-import io.grpc.ManagedChannel;
-import io.grpc.netty.NettyChannelBuilder;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.io.OutputStreamWriter;
-import java.io.Writer;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.cli.local.ClusterPlan;
 import meridian.cli.local.Installation;
@@ -39,7 +22,6 @@ import meridian.cli.local.Starter;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.Screen;
-import meridian.command.Text;
 import meridian.node.NodeProcess;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -47,8 +29,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
 /**
- * The AOT training run: a small cluster and its clients in one process, and commands in another. The JVM records the loaded
- * classes and the method profiles. Commands have their own cache, because each start loads all that a cache contains.
+ * The AOT training run, in which the JVM records loaded classes and method profiles. It has three processes: this one runs a
+ * small cluster and creates the cache for nodes; one runs commands and creates theirs, because each start loads all that a
+ * cache contains; one sends the {@link TrainingLoad}, so that client code does not show in the nodes' profiles.
  */
 @Command(name = "aot-train", hidden = true, description = "Runs a sample workload for the JVM's AOT caches.")
 final class AotTrainCommand implements Callable<Integer> {
@@ -57,27 +40,15 @@ final class AotTrainCommand implements Callable<Integer> {
     private static final int PORTS_END = 65_000;
     private static final Duration READY_MAX = Duration.ofSeconds(60);
     private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final int ROUNDS = 100;
-    private static final int REQUESTS_PER_ROUND = 64;
-    private static final int LOCKS = 500;
-    private static final int USERS = 10;
 
     /** Each is a request to the cluster: what else they need would slow these down. */
     private static final List<String> COMMANDS = List.of("kv put hello world", "kv get hello", "member list");
 
-    private static final String[][] JSON = {
-        {"lease/grant", "{\"TTL\":60}"},
-        {"kv/put", "{\"key\":\"Zm9v\",\"value\":\"YmFy\"}"},
-        {"kv/range", "{\"key\":\"Zm9v\"}"},
-        {
-            "kv/txn",
-            "{\"compare\":[{\"target\":\"VERSION\",\"result\":\"GREATER\",\"key\":\"Zm9v\",\"version\":0}],"
-                    + "\"success\":[{\"request_put\":{\"key\":\"Zm9v\",\"value\":\"YmFy\"}}]}"
-        },
-    };
-
     @Option(names = "--commands", description = "Only run commands, for the cluster in this folder.")
     private @Nullable Path cluster;
+
+    @Option(names = "--load", split = ",", description = "Only send requests, to the nodes at these addresses.")
+    private List<String> endpoints = List.of();
 
     private final Installation installation;
     private final Screen screen;
@@ -93,25 +64,28 @@ final class AotTrainCommand implements Callable<Integer> {
     public Integer call() throws IOException, InterruptedException, ExecutionException {
         if (cluster != null) {
             COMMANDS.forEach(line -> execute(line + " --data=" + cluster));
-            return ExitCode.OK;
+        } else if (!endpoints.isEmpty()) {
+            TrainingLoad.send(endpoints.stream().map(Address::parse).toList());
+        } else {
+            trainCluster();
         }
-        trainCluster();
         return ExitCode.OK;
     }
 
-    private void trainCluster() throws IOException, InterruptedException, ExecutionException {
+    private void trainCluster() throws IOException, InterruptedException {
         Path folder = installation.build().resolve("training");
         disk.delete(folder); // An earlier run may have been killed.
         LocalCluster cluster = cluster(folder);
         try {
             run(cluster.nodes(), () -> {
-                sendRequests(cluster.nodes());
-                sendJson(cluster.nodes().getFirst());
-                recordCommands(folder);
+                String clients = cluster.nodes().stream()
+                        .map(node -> node.client().toString())
+                        .collect(Collectors.joining(","));
+                spawn(installation.command(List.of("aot-train", "--load=" + clients)));
+                spawn(installation.recordedCommand(List.of("aot-train", "--commands=" + folder)));
             });
-            // Most starts begin with a log and a store that are there. The status comes last, because a process loses
-            // its
-            // locks on files that it looks at (fcntl).
+            // Most starts find an existing log and store.
+            // The status comes last, because a process loses its fcntl locks on files that it opens again.
             run(cluster.nodes(), () -> execute("status --data=" + folder));
         } finally {
             disk.delete(folder);
@@ -121,11 +95,10 @@ final class AotTrainCommand implements Callable<Integer> {
     /** What is done while a cluster runs. */
     @FunctionalInterface
     private interface Workload {
-        void run() throws IOException, InterruptedException, ExecutionException;
+        void run() throws IOException, InterruptedException;
     }
 
-    private static void run(List<LocalNode> nodes, Workload workload)
-            throws IOException, InterruptedException, ExecutionException {
+    private static void run(List<LocalNode> nodes, Workload workload) throws IOException, InterruptedException {
         LinkedBlockingQueue<NodeProcess> running = new LinkedBlockingQueue<>();
         List<Thread> threads = nodes.stream()
                 .map(node -> Thread.ofPlatform().start(() -> runNode(node, running)))
@@ -185,90 +158,10 @@ final class AotTrainCommand implements Callable<Integer> {
         }
     }
 
-    private void recordCommands(Path folder) throws IOException, InterruptedException {
-        Process process = new ProcessBuilder(installation.recordedCommand(List.of("aot-train", "--commands=" + folder)))
-                .inheritIO()
-                .start();
-        if (process.waitFor() != ExitCode.OK) {
-            throw new Failure("The training run's commands failed.");
-        }
-    }
-
-    private static void sendRequests(List<LocalNode> nodes) throws InterruptedException, ExecutionException {
-        for (LocalNode node : nodes) {
-            ManagedChannel channel = NettyChannelBuilder.forAddress(
-                            node.client().host(), node.client().port())
-                    .usePlaintext()
-                    .build();
-            try {
-                KVGrpc.KVFutureStub stub = KVGrpc.newFutureStub(channel);
-                for (int round = 0; round < ROUNDS; round++) {
-                    sendRound(stub, round);
-                }
-                takeLocks(channel);
-                addUsers(channel, node.id());
-            } finally {
-                channel.shutdownNow().awaitTermination(READY_MAX.toSeconds(), TimeUnit.SECONDS);
-            }
-        }
-    }
-
-    /** As services do that bring no client of their own. */
-    private static void sendJson(LocalNode node) throws IOException {
-        try (Socket socket = new Socket(node.client().host(), node.client().port())) {
-            Writer out = new OutputStreamWriter(socket.getOutputStream(), StandardCharsets.US_ASCII);
-            for (int round = 0; round < ROUNDS; round++) {
-                for (String[] request : JSON) {
-                    out.write("POST /v3/" + request[0] + " HTTP/1.1\r\nHost: training\r\nContent-Length: "
-                            + request[1].length() + "\r\n\r\n" + request[1]);
-                }
-            }
-            out.write("GET /health HTTP/1.1\r\nHost: training\r\nConnection: close\r\n\r\n");
-            out.flush();
-            socket.getInputStream().transferTo(OutputStream.nullOutputStream());
-        }
-    }
-
-    /** Passwords are hashed at a cost that only compiled code makes bearable. */
-    private static void addUsers(ManagedChannel channel, String prefix) {
-        AuthGrpc.AuthBlockingStub users = AuthGrpc.newBlockingStub(channel);
-        for (int i = 0; i < USERS; i++) {
-            users.userAdd(AuthUserAddRequest.newBuilder()
-                    .setName(prefix + "-" + i)
-                    .setPassword("training")
-                    .build());
-        }
-    }
-
-    private static void takeLocks(ManagedChannel channel) {
-        LockGrpc.LockBlockingStub locks = LockGrpc.newBlockingStub(channel);
-        long lease = LeaseGrpc.newBlockingStub(channel)
-                .leaseGrant(LeaseGrantRequest.newBuilder().setTTL(60).build())
-                .getID();
-        for (int i = 0; i < LOCKS; i++) {
-            var name = Text.bytes("training/lock/" + i % REQUESTS_PER_ROUND);
-            var key = locks.lock(LockRequest.newBuilder()
-                            .setName(name)
-                            .setLease(lease)
-                            .build())
-                    .getKey();
-            locks.unlock(UnlockRequest.newBuilder().setKey(key).build());
-        }
-    }
-
-    private static void sendRound(KVGrpc.KVFutureStub stub, int round) throws InterruptedException, ExecutionException {
-        List<Future<?>> answers = new ArrayList<>();
-        for (int i = 0; i < REQUESTS_PER_ROUND; i++) {
-            var key = Text.bytes("training/" + round + "/" + i);
-            answers.add(
-                    stub.put(PutRequest.newBuilder().setKey(key).setValue(key).build()));
-            answers.add(stub.range(RangeRequest.newBuilder()
-                    .setKey(key)
-                    .setSerializable(i % 2 == 0)
-                    .build()));
-        }
-        for (Future<?> answer : answers) {
-            answer.get();
+    private static void spawn(List<String> command) throws IOException, InterruptedException {
+        int exitCode = new ProcessBuilder(command).inheritIO().start().waitFor();
+        if (exitCode != ExitCode.OK) {
+            throw new Failure("The training run's " + command.getLast() + " failed with exit code " + exitCode + ".");
         }
     }
 }
