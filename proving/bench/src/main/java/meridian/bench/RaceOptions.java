@@ -32,7 +32,7 @@ public final class RaceOptions {
     @Option(
             names = "--warmup-seconds",
             defaultValue = "60",
-            description = "load before anything is measured (default: ${DEFAULT-VALUE})")
+            description = "load before the warm figures are measured (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
     @Option(

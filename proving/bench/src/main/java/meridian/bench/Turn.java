@@ -1,8 +1,12 @@
 package meridian.bench;
 
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import meridian.base.Address;
 import meridian.base.Ticker;
 import meridian.bench.process.ProcessUsage;
@@ -10,6 +14,7 @@ import meridian.bench.process.Profiler;
 import meridian.bench.report.LoadFigures;
 import meridian.bench.report.Measure;
 import meridian.bench.report.Sample;
+import meridian.bench.report.Window;
 
 /** One system's turn in one round: it serves already, and now it is filled and warmed up, if it was not, and measured. */
 final class Turn {
@@ -53,26 +58,69 @@ final class Turn {
         return plan.only().contains(measure.name());
     }
 
-    private List<Sample> underLoad() {
-        List<Workload> workloads = contender.suite().workloads().stream()
+    private List<Workload> wanted(List<Workload> workloads) {
+        return workloads.stream()
                 .filter(workload -> isWanted(workload.measure()))
                 .toList();
-        if (workloads.isEmpty()) {
-            return List.of();
-        }
-        if (!warm) {
+    }
+
+    private List<Sample> underLoad() {
+        List<Workload> workloads = wanted(contender.suite().workloads());
+        List<Sample> samples = new ArrayList<>();
+        Duration warmUp = warm ? Duration.ZERO : plan.schedule().warmup();
+        if (!warm && contender.suite() instanceof ColdStartSuite suite) {
+            Duration first = Collections.min(List.of(warmUp, ColdStartSuite.FIRST_LOAD_LENGTH));
+            samples.addAll(cold(suite, workloads, first));
+            warmUp = warmUp.minus(first);
+        } else if (!warm && !workloads.isEmpty()) {
             contender.suite().fill(running.endpoints());
         }
-        Address leader = leader();
-        List<Address> targets = plan.leaderOnly() ? List.of(leader) : running.endpoints();
-        if (!warm) {
-            warmUp(workloads, targets);
+        if (!workloads.isEmpty() && warmUp.isPositive()) {
+            warmUp(workloads, warmUp, _ -> {});
         }
-        List<Sample> samples = new ArrayList<>();
-        for (Workload workload : workloads) {
-            samples.add(said(workload.measure(), sample(workload.measure(), measure(workload, targets, leader))));
-        }
+        workloads.forEach(workload -> samples.add(sample(workload)));
         return samples;
+    }
+
+    private List<Sample> cold(ColdStartSuite suite, List<Workload> workloads, Duration firstLoad) {
+        List<Workload> cold = wanted(suite.coldWorkloads());
+        List<Workload> all = workloads.isEmpty() ? cold : workloads;
+        List<Sample> samples = new ArrayList<>();
+        if (!all.isEmpty() || isWanted(ColdStartSuite.FILL)) {
+            samples.add(sample(ColdStartSuite.FILL, () -> suite.measureFill(running.endpoints())));
+        }
+        if (!all.isEmpty() && firstLoad.isPositive()) {
+            samples.add(sample(ColdStartSuite.FIRST_LOAD, () -> {
+                List<Window> windows = new ArrayList<>();
+                warmUp(all, firstLoad, traffic -> windows.add(traffic.closeWindow()));
+                return Window.merge(windows, firstLoad);
+            }));
+        }
+        cold.forEach(workload -> samples.add(sample(workload)));
+        return samples;
+    }
+
+    private Sample sample(Workload workload) {
+        return said(workload.measure(), sample(workload.measure(), measure(workload, targets(), leader())));
+    }
+
+    /** For load that this process generates. */
+    private Sample sample(Measure measure, Supplier<Window> load) {
+        List<Long> generator = List.of(ProcessHandle.current().pid());
+        ProcessUsage serverBefore = ProcessUsage.of(running.processIds());
+        ProcessUsage generatorBefore = ProcessUsage.of(generator);
+        Window window = load.get();
+        ProcessUsage server = ProcessUsage.of(running.processIds()).since(serverBefore);
+        return said(
+                measure,
+                sample(
+                        measure,
+                        LoadFigures.of(
+                                window, server, ProcessUsage.of(generator).since(generatorBefore))));
+    }
+
+    private List<Address> targets() {
+        return plan.leaderOnly() ? List.of(leader()) : running.endpoints();
     }
 
     private Address leader() {
@@ -92,12 +140,14 @@ final class Turn {
     }
 
     /** All workloads at once, so that the JIT compiler meets everything that will be measured. */
-    private void warmUp(List<Workload> workloads, List<Address> targets) {
-        progress.say("  warming up for %d s", plan.schedule().warmup().toSeconds());
+    private void warmUp(List<Workload> workloads, Duration length, Consumer<Traffic> atEnd) {
+        progress.say("  warming up for %d s", length.toSeconds());
+        List<Address> targets = targets();
         List<Traffic> all = new ArrayList<>();
         try {
             workloads.forEach(workload -> all.add(workload.begin(targets, ticker)));
-            all.getFirst().run(plan.schedule().warmup());
+            all.getFirst().run(length);
+            all.forEach(atEnd);
         } finally {
             all.forEach(Traffic::close);
         }

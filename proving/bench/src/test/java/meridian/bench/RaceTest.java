@@ -88,6 +88,19 @@ class RaceTest {
     }
 
     @Test
+    void cold_figures_come_before_the_warm_ones() {
+        Race.Result result = race(Set.of("cold-puts-64-clients", "puts-64-clients"))
+                .run(List.of(new Contender(new FakeSystem("a"), suite)));
+
+        assertThat(result.samples())
+                .filteredOn(sample -> sample.round() == 1)
+                .extracting(Sample::measure)
+                .containsExactly(
+                        "up-seconds", "cold-fill", "cold-first-load", "cold-puts-64-clients", "puts-64-clients");
+        assertThat(result.samples().get(1).load().orElseThrow().operations()).isEqualTo(1);
+    }
+
+    @Test
     void only_what_was_asked_for_is_measured() {
         Race.Result result = race(Set.of("up-seconds")).run(contenders(new FakeSystem("a")));
 

@@ -3,23 +3,25 @@ package meridian.bench.etcd;
 import static meridian.bench.report.Measure.Quantity.MEDIAN_MILLIS;
 import static meridian.bench.report.Measure.Quantity.OPERATIONS_PER_SECOND;
 
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Address;
 import meridian.base.Ticker;
+import meridian.bench.ColdStartSuite;
 import meridian.bench.Drill;
 import meridian.bench.Progress;
 import meridian.bench.Protocol;
-import meridian.bench.Suite;
 import meridian.bench.Workload;
 import meridian.bench.etcd.KeyValueWorkload.Kind;
 import meridian.bench.report.Goal;
 import meridian.bench.report.Measure;
+import meridian.bench.report.Window;
 
 /** What is measured of the keys of systems that speak the etcd API. */
 public record EtcdSuite(Protocol protocol, KeySpace space, Access access, Progress progress, Ticker ticker)
-        implements Suite {
+        implements ColdStartSuite {
     private static final int FILL_IN_FLIGHT = 48;
 
     @Override
@@ -39,6 +41,13 @@ public record EtcdSuite(Protocol protocol, KeySpace space, Access access, Progre
                         throughput("gets-serializable-64-clients", 3.0), Kind.SERIALIZABLE_GET, 64, space, access));
     }
 
+    @Override
+    public List<Workload> coldWorkloads() {
+        return List.of(
+                new KeyValueWorkload(throughput("cold-puts-1000-clients", 1.0), Kind.PUT, 1000, space, access),
+                new KeyValueWorkload(throughput("cold-puts-64-clients", 1.0), Kind.PUT, 64, space, access));
+    }
+
     private static Measure throughput(String name, double atLeast) {
         return new Measure(name, OPERATIONS_PER_SECOND, new Goal.RatioAtLeast(atLeast));
     }
@@ -50,21 +59,26 @@ public record EtcdSuite(Protocol protocol, KeySpace space, Access access, Progre
 
     /** Access control comes last, so that the same load fills every store. */
     @Override
-    public void fill(List<Address> endpoints) {
+    public Window measureFill(List<Address> endpoints) {
         Load.Outcome outcome = new Load(endpoints, space, FILL_IN_FLIGHT, progress, ticker).write();
         progress.say("filled with %,d keys at %,.0f keys/s", outcome.keys(), outcome.keysPerSecond());
-        outcome.errors().forEach((text, count) -> progress.say("  %d batches were repeated: %s", count, text));
         if (access == Access.CONTROLLED) {
             AccessControl.turnOn(endpoints);
         }
+        return outcome.requests();
     }
 
     @Override
     public Map<String, String> facts() {
-        String keys = space.keys() + " with values of " + space.valueBytes() + " bytes, picked evenly";
-        return switch (access) {
-            case OPEN -> Map.of("keys", keys);
-            case CONTROLLED -> Map.of("keys", keys, "access control", "on; the clients show a token of root");
-        };
+        Map<String, String> facts = new LinkedHashMap<>();
+        facts.put("keys", space.keys() + " with values of " + space.valueBytes() + " bytes, picked evenly");
+        facts.put(
+                "cold",
+                "the fill (transactions of up to 100 puts), the first " + FIRST_LOAD_LENGTH.toSeconds()
+                        + " s of the warm-up, and the windows that follow them");
+        if (access == Access.CONTROLLED) {
+            facts.put("access control", "on; the clients show a token of root");
+        }
+        return facts;
     }
 }

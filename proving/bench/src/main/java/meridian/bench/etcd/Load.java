@@ -8,10 +8,10 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import meridian.base.Address;
@@ -50,9 +50,17 @@ public final class Load {
     }
 
     /** What a run did; {@code errors} were met on the way and overcome. */
-    public record Outcome(long keys, Duration length, Map<String, Long> errors) {
+    public record Outcome(long keys, Window requests) {
+        public Duration length() {
+            return requests.length();
+        }
+
+        public Map<String, Long> errors() {
+            return requests.errors();
+        }
+
         double keysPerSecond() {
-            return keys * 1e9 / length.toNanos();
+            return keys * 1e9 / length().toNanos();
         }
     }
 
@@ -99,7 +107,7 @@ public final class Load {
 
     private Outcome drive(String verb, long requests, long keys, Call call) {
         long begun = ticker.nanos();
-        Map<String, Long> errors = new TreeMap<>();
+        List<Window> windows = new ArrayList<>();
         try (Connections connections = new Connections(endpoints, inFlight);
                 ClosedLoop loop = ClosedLoop.start(workers(connections, inFlight, requests, call), ticker)) {
             long done = 0;
@@ -108,14 +116,15 @@ public final class Load {
                 finished = loop.run(REPORT_EVERY);
                 Window window = loop.closeWindow();
                 done += window.operations();
-                window.errors().forEach((text, count) -> errors.merge(text, count, Long::sum));
+                windows.add(window);
                 progress.say("%,d of %,d keys %s", done * keys / requests, keys, verb);
             }
+            Window all = Window.merge(windows, ticker.since(begun));
             if (done < requests) {
-                throw new BenchFailure("Only " + done + " of " + requests + " requests succeeded: " + errors);
+                throw new BenchFailure("Only " + done + " of " + requests + " requests succeeded: " + all.errors());
             }
+            return new Outcome(keys, all);
         }
-        return new Outcome(keys, ticker.since(begun), errors);
     }
 
     private static List<Operation> workers(Connections connections, int count, long requests, Call call) {

@@ -1,11 +1,24 @@
 package meridian.bench.report;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
 /** What happened between two moments of a running closed loop; latencies are in nanoseconds. */
 public record Window(Histogram latencies, Duration length, Map<String, Long> errors) {
+    /** @param length of all together, which depends on whether they overlap */
+    public static Window merge(List<Window> windows, Duration length) {
+        Histogram latencies = new Histogram(windows.getFirst().latencies);
+        Map<String, Long> errors = new TreeMap<>();
+        for (Window window : windows) {
+            latencies.add(window.latencies);
+            window.errors.forEach((text, count) -> errors.merge(text, count, Long::sum));
+        }
+        return new Window(latencies, length, errors);
+    }
+
     public long operations() {
         return latencies.getTotalCount();
     }
