@@ -1,0 +1,201 @@
+package meridian.server;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ExecutionException;
+import meridian.base.Backoff;
+import meridian.base.Ports;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs a program as a child process, and restarts it with back-off when it exits, stops responding or exceeds its memory limit.
+ * Its standard error goes to the node's log. On Linux the kernel kills it when the node dies; elsewhere it has to exit at the
+ * end of its standard input.
+ */
+public final class Supervisor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
+    private static final Path SETPRIV = Path.of("/usr/bin/setpriv");
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(6);
+
+    // In polls, not in time: a node that was suspended itself must not blame its child.
+    private static final int UNRESPONSIVE_POLLS = 7;
+    private static final int KILL_POLLS = 60;
+
+    /** After this many polls the back-off starts again. */
+    private static final int STABLE_POLLS = 60;
+
+    private final Settings settings;
+    private final Program program;
+    private final Ports ports;
+    private final Thread thread;
+    private volatile Status status = new Status(State.STARTING, "");
+    private volatile String lastLogLine = "";
+    private volatile boolean closed;
+    private int failures;
+
+    /**
+     * @param name for the log and the threads
+     * @param memoryBytesMax of resident memory, without mapped files
+     * @param pollInterval also the shortest delay before a restart
+     */
+    public record Settings(String name, long memoryBytesMax, Duration pollInterval) {}
+
+    /** Called by the supervisor's thread, which is interrupted when the supervisor is closed. */
+    public interface Program {
+        /** Called before each start. It may wait until the program can be started. */
+        List<String> command() throws InterruptedException;
+
+        /** Returns when the process is ready. Its standard input and output belong to the program. */
+        Instance awaitReady(Process process) throws InterruptedException, ExecutionException;
+    }
+
+    /** A process that has become ready. */
+    public interface Instance extends AutoCloseable {
+        /** Called once per poll interval. Returns whether the process has responded since the last call. */
+        boolean poll() throws InterruptedException;
+
+        /** Lets the process shut down, if it still runs. It is killed afterwards. */
+        @Override
+        void close();
+    }
+
+    public enum State {
+        STARTING,
+        READY,
+        /** It does not respond, or it has ended and is not ready again yet. */
+        FAILED
+    }
+
+    /** @param error empty unless it has failed */
+    public record Status(State state, String error) {}
+
+    private Supervisor(Settings settings, Program program, Ports ports) {
+        this.settings = settings;
+        this.program = program;
+        this.ports = ports;
+        // The kernel sends the parent-death signal when the thread that started the process ends.
+        this.thread = Thread.ofPlatform().name(settings.name).daemon().unstarted(this::run);
+    }
+
+    public static Supervisor start(Settings settings, Program program, Ports ports) {
+        Supervisor supervisor = new Supervisor(settings, program, ports);
+        supervisor.thread.start();
+        return supervisor;
+    }
+
+    public Status status() {
+        return status;
+    }
+
+    private void run() {
+        Backoff backoff = new Backoff(
+                settings.pollInterval.multipliedBy(2), settings.pollInterval.multipliedBy(30), ports.randomness());
+        try {
+            while (!closed) {
+                String error = runOnce();
+                status = new Status(State.FAILED, error);
+                Duration delay = backoff.pause(++failures);
+                LOG.warn("Process {} failed: {}; restarting in {} ms", settings.name, error, delay.toMillis());
+                Thread.sleep(delay);
+            }
+        } catch (InterruptedException _) {
+            // The supervisor is closed.
+        }
+    }
+
+    /** Returns why the process has ended. */
+    private String runOnce() throws InterruptedException {
+        try {
+            Process process = launch(program.command());
+            try (Instance instance = program.awaitReady(process)) {
+                return monitor(process, instance);
+            } finally {
+                process.destroyForcibly().onExit().join();
+            }
+        } catch (IOException | RuntimeException e) {
+            return String.valueOf(e.getMessage());
+        } catch (ExecutionException e) {
+            return withLastLogLine(String.valueOf(
+                    e.getCause() == null ? e.getMessage() : e.getCause().getMessage()));
+        }
+    }
+
+    private Process launch(List<String> command) throws IOException {
+        List<String> line = new ArrayList<>();
+        if (ports.disk().exists(SETPRIV)) {
+            line.addAll(List.of(SETPRIV.toString(), "--pdeathsig", "KILL"));
+        }
+        line.addAll(command);
+        Process process = new ProcessBuilder(line).start();
+        lastLogLine = "";
+        Thread.ofPlatform().name(settings.name + "-log").daemon().start(() -> copyLog(process));
+        LOG.info("Started process {}: pid={}", settings.name, process.pid());
+        return process;
+    }
+
+    private void copyLog(Process process) {
+        try (BufferedReader lines = process.errorReader(StandardCharsets.UTF_8)) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                LOG.warn("{}: {}", settings.name, line);
+                lastLogLine = line.startsWith("\t") ? lastLogLine : line;
+            }
+        } catch (IOException _) {
+            // The process has ended.
+        }
+    }
+
+    private String monitor(Process process, Instance instance) throws InterruptedException {
+        status = new Status(State.READY, "");
+        int silent = 0;
+        for (long polls = 1; !process.waitFor(settings.pollInterval); polls++) {
+            silent = instance.poll() ? 0 : silent + 1;
+            status = silent < UNRESPONSIVE_POLLS
+                    ? new Status(State.READY, "")
+                    : new Status(State.FAILED, "its process does not respond");
+            failures = polls > STABLE_POLLS && silent == 0 ? 0 : failures;
+            if (silent == KILL_POLLS) {
+                return "its process did not respond and was killed";
+            }
+            if (residentBytes(process) > settings.memoryBytesMax) {
+                return "its process exceeded " + (settings.memoryBytesMax >> 20) + " MiB of memory and was killed";
+            }
+        }
+        return withLastLogLine("its process exited with code " + process.exitValue());
+    }
+
+    private String withLastLogLine(String error) {
+        return lastLogLine.isEmpty() ? error : error + " (last logged: " + lastLogLine + ")";
+    }
+
+    /** Zero where the kernel does not tell. */
+    private long residentBytes(Process process) {
+        try {
+            byte[] text = ports.disk().read(Path.of("/proc", Long.toString(process.pid()), "status"));
+            return new String(text, StandardCharsets.US_ASCII)
+                    .lines()
+                    .filter(line -> line.startsWith("RssAnon:"))
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) << 10)
+                    .sum();
+        } catch (UncheckedIOException _) {
+            return 0;
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        thread.interrupt();
+        try {
+            thread.join(STOP_TIMEOUT);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
