@@ -59,7 +59,7 @@ spec:
             - {name: KAFKA, value: never}
           resources:
             requests: {cpu: 500m, memory: 1536Mi}
-            limits: {memory: 1536Mi}
+            limits: {memory: 3Gi} # with Kafka's process, once it is used
           # In the pod, because the port for health beyond it demands a certificate.
           readinessProbe:
             exec: {command: [wget, -q, -O, /dev/null, "http://127.0.0.1:2381/health"]}

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>meridian-log</artifactId>
   <name>services/log</name>
-  <description>Apache Kafka in the node</description>
+  <description>Apache Kafka beside the node</description>
 
   <dependencies>
     <dependency>

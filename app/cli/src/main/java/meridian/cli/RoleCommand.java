@@ -223,7 +223,8 @@ final class RoleCommand {
         @Option(
                 names = "--on",
                 paramLabel = "KIND",
-                description = "What the names are of, such as topic or bucket (default: ${DEFAULT-VALUE}).",
+                description =
+                        "The kind of resource, such as topic, files, cache or channel (default: ${DEFAULT-VALUE}).",
                 defaultValue = KEYS)
         private String kind = KEYS;
 
@@ -248,7 +249,8 @@ final class RoleCommand {
                 "Examples:",
                 "  meridian role grant reader read config/ --prefix --user root",
                 "  meridian role grant owner readwrite orders/42 --user root",
-                "  meridian role grant analyst read orders- --prefix --on topic --user root"
+                "  meridian role grant analyst read orders- --prefix --on topic --user root",
+                "  meridian role grant archive read '' --prefix --on files --user root"
             })
     static final class Grant implements Callable<Integer> {
         @Mixin

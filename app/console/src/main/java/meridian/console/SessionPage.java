@@ -39,7 +39,7 @@ final class SessionPage {
 
     HttpAnswer show(HttpQuestion question) {
         Caller caller = guard.identify(question);
-        if (guard.asksWho() && PageGuard.user(caller).isEmpty()) {
+        if (guard.asksWho() && Caller.nameOf(caller).isEmpty()) {
             // Each visitor begins like that, which is no refusal for the audit log.
             return HttpAnswer.json(HttpAnswer.UNAUTHORIZED, Json.object().put("error", "Log in first."));
         }
@@ -81,7 +81,7 @@ final class SessionPage {
     }
 
     private HttpAnswer describe(Caller caller, boolean asksWho) {
-        String user = PageGuard.user(caller);
+        String user = Caller.nameOf(caller);
         Set<String> may = new TreeSet<>();
         boolean root = !asksWho || collect(user, may);
         if (root) {

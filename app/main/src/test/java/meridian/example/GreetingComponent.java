@@ -46,6 +46,11 @@ public final class GreetingComponent implements Component<GreetingComponent.Conf
     }
 
     @Override
+    public List<String> resourceKinds() {
+        return List.of("greeting");
+    }
+
+    @Override
     public RunningComponent start(Config config, NodeContext node) {
         Counter given = Counter.builder("meridian.greeting.given")
                 .description("Greetings that were given")

@@ -32,11 +32,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates and tokens at the ports of Kafka and of the cache, with a broker in a process of its own. */
+/** Certificates and tokens at the ports of Kafka and of the cache. */
 @Tag("node")
 @Timeout(180)
 class LoginTest {
-    private static final String SETTINGS = "kafka: {startup: always, process: own, memory: 256MiB}";
+    private static final String SETTINGS = "kafka: {startup: always, memory: 256MiB}";
 
     private final Terminal terminal = new Terminal(Components.ALL);
 

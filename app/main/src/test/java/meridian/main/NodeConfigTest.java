@@ -323,7 +323,6 @@ class NodeConfigTest {
                                 new GatewayComponent.Config(Optional.of(FOLDER.resolve("edge.yaml")), Optional.empty()),
                                 new LogConfig(
                                         LogConfig.Startup.ALWAYS,
-                                        LogConfig.Place.OWN,
                                         3L << 30,
                                         new PortConfig(Address.parse("10.0.0.2:9092"), tls("g.pem", "h.pem", "i.pem")),
                                         Optional.of("kafka.example.org"),

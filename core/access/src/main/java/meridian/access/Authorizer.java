@@ -52,6 +52,11 @@ public final class Authorizer {
         return use(kind, action, KeyRange.single(name));
     }
 
+    /** Does the caller have any permission on resources of this kind? */
+    public boolean hasAny(String kind) {
+        return isUnlimited() || rights().hasAny(kind);
+    }
+
     /** Users may look at themselves. */
     public Optional<AccessProblem> lookAtUser(String name) {
         return login().or(() -> user().map(Access.User::name).equals(Optional.of(name)) ? Optional.empty() : admin());

@@ -6,6 +6,16 @@ public sealed interface Caller {
     Caller NOBODY = new Nobody();
     Caller STRANGER = new Stranger();
 
+    /** Empty for the node and for unauthenticated clients. */
+    static String nameOf(Caller caller) {
+        return switch (caller) {
+            case User(String name, long _) -> name;
+            case Token(String name, String _) -> name;
+            case Certified(String name) -> name;
+            case Node(), Nobody(), Stranger() -> "";
+        };
+    }
+
     /** The node itself, which may do everything. */
     record Node() implements Caller {}
 

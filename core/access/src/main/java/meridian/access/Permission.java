@@ -30,10 +30,10 @@ public record Permission(String kind, Action action, Bytes name, Bytes end) {
         return new Permission(kind, action, name, Bytes.EMPTY);
     }
 
-    /** For all names that begin so. */
+    /** For all names with this prefix, which may be empty. */
     public static Permission below(String kind, Action action, Bytes prefix) {
         Bytes end = KeyRange.prefix(prefix).end();
-        return new Permission(kind, action, prefix, end.isEmpty() ? OPEN : end);
+        return new Permission(kind, action, prefix.isEmpty() ? OPEN : prefix, end.isEmpty() ? OPEN : end);
     }
 
     /** What may be done. */
@@ -59,6 +59,11 @@ public record Permission(String kind, Action action, Bytes name, Bytes end) {
     /** Is it for all names that begin like the first one? */
     public boolean isPrefix() {
         return !end.isEmpty() && range().equals(KeyRange.prefix(name));
+    }
+
+    /** Is it for all names of its kind? */
+    public boolean isForAll() {
+        return name.equals(OPEN) && end.equals(OPEN);
     }
 
     /** Is it for the same names? */

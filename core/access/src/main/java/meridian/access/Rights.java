@@ -39,6 +39,10 @@ record Rights(Map<Use, List<KeyRange>> ranges) {
                 : covers(ranges.getOrDefault(new Use(kind, action), List.of()), names);
     }
 
+    boolean hasAny(String kind) {
+        return ranges.containsKey(new Use(kind, Permission.Action.READ));
+    }
+
     private static List<KeyRange> union(Collection<Permission> permissions, String kind, Permission.Action action) {
         List<KeyRange> sorted = permissions.stream()
                 .filter(permission ->

@@ -33,6 +33,11 @@ public interface Component<C> {
     /** @throws Refusal with what the operator has to change */
     RunningComponent start(C config, NodeContext node) throws InterruptedException;
 
+    /** What {@code role grant --on} accepts for it. A kind that ends with a colon is followed by a name. */
+    default List<String> resourceKinds() {
+        return List.of();
+    }
+
     /** The commands that it adds to {@code meridian}. Called for each command, so it only names them. */
     default List<CommandEntry> commands(CommandContext context) {
         return List.of();

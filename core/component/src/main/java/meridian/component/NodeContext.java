@@ -11,6 +11,7 @@ import meridian.base.Ports;
 import meridian.net.Transport;
 import meridian.server.EventLoops;
 import meridian.server.Metrics;
+import meridian.store.GroupControl;
 import meridian.store.Store;
 
 /**
@@ -88,6 +89,10 @@ public final class NodeContext {
 
     public Callers callers() {
         return new Callers(store().accounts());
+    }
+
+    public AccessControl access() {
+        return new AccessControl(use(GroupControl.class), ports.clock());
     }
 
     public AuditTrail audit() {

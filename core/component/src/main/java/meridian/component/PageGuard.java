@@ -109,16 +109,6 @@ public final class PageGuard {
         }
     }
 
-    /** The name of the user; empty for nobody in particular. */
-    public static String user(Caller caller) {
-        return switch (caller) {
-            case Caller.User(String name, long _) -> name;
-            case Caller.Token(String name, String _) -> name;
-            case Caller.Certified(String name) -> name;
-            case Caller.Node(), Caller.Nobody(), Caller.Stranger() -> "";
-        };
-    }
-
     private HttpAnswer answer(HttpQuestion question, Supplier<HttpAnswer> page) {
         try {
             if (!question.method().equals("GET")) {
@@ -160,7 +150,7 @@ public final class PageGuard {
 
     private String nameOf(HttpQuestion question) {
         try {
-            return user(identify(question));
+            return Caller.nameOf(identify(question));
         } catch (PageProblem _) {
             return "";
         }

@@ -27,6 +27,7 @@ import meridian.component.NodePlace;
 import meridian.component.NodeReport;
 import meridian.component.Operations;
 import meridian.component.PageProblem;
+import meridian.component.ResourceKinds;
 import meridian.component.RunningComponent;
 import meridian.net.LinkShape;
 import meridian.net.NettyTransport;
@@ -137,6 +138,9 @@ public final class Node implements AutoCloseable {
         context.offer(StoreConfig.class, config.store().limits());
         context.offer(AccessConfig.class, config.access());
         context.offer(Store.class, store);
+        context.offer(
+                ResourceKinds.class,
+                ResourceKinds.of(config.components().stream().map(ConfiguredComponent::component)));
         context.offer(
                 AuditTrail.class,
                 keep(AuditLog.open(

@@ -22,6 +22,7 @@ import meridian.base.Address;
 import meridian.base.Machine;
 import meridian.component.HealthCheck;
 import meridian.component.NodeContext;
+import meridian.component.ResourceKinds;
 import meridian.coordination.Coordination;
 import meridian.etcd.http.JsonGateway;
 import meridian.etcd.http.JsonRoutes;
@@ -117,7 +118,7 @@ public final class EtcdServer implements AutoCloseable {
         Identity identity = new Identity(cluster, store);
 
         common.add(new AuthService(identity).definition(first.interceptor));
-        common.add(new AccessService().definition(first.interceptor));
+        common.add(new AccessService(node.map(each -> each.use(ResourceKinds.class))).definition(first.interceptor));
         spaces.ifPresent(all -> common.add(new SpacesService(all).definition(first.interceptor)));
         node.ifPresent(each -> common.add(new OperationsService(each.operations()).definition(first.interceptor)));
         this.server = server(first, config.port().listen().port());

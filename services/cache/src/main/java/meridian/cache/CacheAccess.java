@@ -2,58 +2,42 @@ package meridian.cache;
 
 import io.netty.channel.EventLoop;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
-import meridian.access.Access;
 import meridian.access.AuditEntry;
 import meridian.access.AuditTrail;
-import meridian.access.Permission;
-import meridian.base.Bytes;
-import meridian.base.KeyRange;
+import meridian.access.Authorizer;
+import meridian.access.Caller;
+import meridian.cache.command.RequiredPermission;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Client;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Command.Flag;
-import meridian.component.Callers;
-import meridian.component.Grant;
-import meridian.store.GroupControl;
-import meridian.store.Reply;
+import meridian.component.AccessControl;
 
-/**
- * Decides by the users and roles that this node has applied, so that the cache's thread never waits for the store.
- */
+/** Applies the cluster's users and roles to Redis commands. */
 final class CacheAccess implements AccessRules {
-    /** Of what the names are keys. */
-    static final String KIND = "cache";
-
     private static final Duration CATCH_UP_RETRY = Duration.ofMillis(200);
 
-    private static final KeyRange EVERYTHING = KeyRange.from(Bytes.wrap(new byte[1]));
-
-    private final GroupControl store;
+    private final AccessControl access;
     private final AuditTrail audit;
     private final EventLoop loop;
     private volatile boolean ready;
-    private Rights rights = new Rights(true, -1, Map.of());
+    private AccessControl.Version checked;
 
-    /** @param users by their names what they may do; nothing for everything */
-    private record Rights(boolean enabled, long revision, Map<String, List<Optional<Permission>>> users) {}
-
-    CacheAccess(GroupControl store, AuditTrail audit, EventLoop loop) {
-        this.store = store;
+    CacheAccess(AccessControl access, AuditTrail audit, EventLoop loop) {
+        this.access = access;
         this.audit = audit;
         this.loop = loop;
+        this.checked = access.version();
     }
 
-    /** A node that has just started may lack recent changes of users and roles. It denies everything until it has them. */
+    /** A node that has just started may lack recent changes of users and roles. It is no primary until it has them. */
     void catchUp() {
-        store.catchUp().whenComplete((reply, _) -> {
-            ready = reply instanceof Reply.Done<Boolean>;
-            if (!ready && !loop.isShuttingDown()) {
+        access.catchUp().thenAccept(done -> {
+            ready = done;
+            if (!done && !loop.isShuttingDown()) {
                 loop.schedule(this::catchUp, CATCH_UP_RETRY.toMillis(), TimeUnit.MILLISECONDS);
             }
         });
@@ -63,97 +47,71 @@ final class CacheAccess implements AccessRules {
         return ready;
     }
 
-    private Rights rights() {
-        if (ready) {
-            Access access = store.access();
-            if (access.revision() != rights.revision || access.enabled() != rights.enabled) {
-                rights = new Rights(
-                        access.enabled(),
-                        access.revision(),
-                        Grant.all(access).stream()
-                                .filter(grant -> grant.permission()
-                                        .map(each -> each.kind().equals(KIND))
-                                        .orElse(true))
-                                .collect(Collectors.groupingBy(
-                                        Grant::user, Collectors.mapping(Grant::permission, Collectors.toList()))));
-            }
-        }
-        return rights;
+    private Authorizer authorizer(Caller caller, boolean local) {
+        return access.authorizer(!ready || (!local && caller instanceof Caller.Nobody) ? Caller.STRANGER : caller);
+    }
+
+    @Override
+    public boolean isUnauthenticated(Caller caller, boolean local) {
+        return authorizer(caller, local).login().isPresent();
     }
 
     @Override
     public Optional<String> refusal(Client client, Command command, byte[][] words) {
-        Rights now = rights();
-        if (command.is(Flag.NO_AUTH)) {
+        Authorizer authorizer = authorizer(client.caller(), client.outlet().isLocal());
+        if (command.is(Flag.NO_AUTH) || authorizer.isUnlimited()) {
             return Optional.empty();
         }
-        if (isStranger(client.user(), client.outlet().isLocal())) {
+        if (authorizer.login().isPresent()) {
             return Optional.of("NOAUTH Authentication required.");
         }
-        if (!now.enabled) {
-            return Optional.empty();
+        Optional<RequiredPermission> missing = missing(authorizer, command, words);
+        if (missing.isPresent()) {
+            return Optional.of(deny(client, command, missing.get().label()));
         }
-        List<Optional<Permission>> own = now.users.getOrDefault(client.user(), List.of());
-        if (own.stream().anyMatch(Optional::isEmpty)) {
-            return Optional.empty();
-        }
-        return refusal(own, command, words).map(name -> {
-            audit.record(new AuditEntry(
-                    client.user(),
-                    client.outlet().address(),
-                    "Cache/" + command.name(),
-                    name,
-                    AuditEntry.Outcome.REFUSED,
-                    "permission denied"));
-            return "NOPERM User " + client.user() + " has no permissions to run the '" + command.name() + "' command"
-                    + (name.isEmpty() ? "" : " on '" + name + "'");
-        });
+        return RequiredPermission.isForEveryUser(command)
+                        || RequiredPermission.KINDS.stream().anyMatch(authorizer::hasAny)
+                ? Optional.empty()
+                : Optional.of(deny(client, command, ""));
     }
 
     @Override
-    public boolean isStranger(String user, boolean local) {
-        return user.isEmpty() && (rights().enabled || !local);
+    public boolean allows(Client client, Command command, byte[][] words) {
+        Authorizer authorizer = authorizer(client.caller(), client.outlet().isLocal());
+        return authorizer.isUnlimited() || missing(authorizer, command, words).isEmpty();
     }
 
-    /** The first name that the user must not use so; empty for the cache as a whole. */
-    private static Optional<String> refusal(List<Optional<Permission>> own, Command command, byte[][] words) {
-        Permission.Action wanted = command.is(Flag.ADMIN)
-                ? Permission.Action.ADMIN
-                : command.is(Flag.WRITE) ? Permission.Action.WRITE : Permission.Action.READ;
-        int[] keys = command.keys().find(words);
-        for (int place : keys) {
-            Bytes key = Bytes.wrap(words[place]);
-            if (own.stream()
-                    .flatMap(Optional::stream)
-                    .noneMatch(each -> allows(each, wanted) && each.range().contains(key))) {
-                return Optional.of(key.toUtf8());
-            }
-        }
-        // What names no key is about all of them, but for what is about the connection.
-        boolean about = keys.length == 0
-                && (command.group() == Command.Group.SERVER || command.group() == Command.Group.GENERIC)
-                && (command.is(Flag.READONLY) || command.is(Flag.WRITE) || command.is(Flag.ADMIN));
-        return about
-                        && own.stream()
-                                .flatMap(Optional::stream)
-                                .noneMatch(each ->
-                                        allows(each, wanted) && each.range().equals(EVERYTHING))
-                ? Optional.of("")
-                : Optional.empty();
+    private static Optional<RequiredPermission> missing(Authorizer authorizer, Command command, byte[][] words) {
+        return RequiredPermission.of(command, words).stream()
+                .filter(each ->
+                        authorizer.use(each.kind(), each.action(), each.names()).isPresent())
+                .findFirst();
     }
 
-    private static boolean allows(Permission permission, Permission.Action wanted) {
-        Permission.Action granted = permission.action();
-        return granted == Permission.Action.ADMIN
-                || granted == wanted
-                || (granted == Permission.Action.READ_WRITE && wanted != Permission.Action.ADMIN);
+    private String deny(Client client, Command command, String name) {
+        audit.record(new AuditEntry(
+                client.user(),
+                client.outlet().address(),
+                "Cache/" + command.name(),
+                name,
+                AuditEntry.Outcome.REFUSED,
+                "permission denied"));
+        return "NOPERM User " + client.user() + " has no permissions to run the '" + command.name() + "' command"
+                + (name.isEmpty() ? "" : " on '" + name + "'");
     }
 
     @Override
-    public void login(Client client, String user, String secret, Consumer<Optional<String>> answer) {
-        new Callers(store.store().accounts())
-                .login(user, secret, client.outlet().address())
+    public void login(Client client, String user, String secret, Consumer<Optional<Caller>> result) {
+        String address = client.outlet().address();
+        access.login(user, secret, address.substring(0, Math.max(0, address.lastIndexOf(':'))))
                 .exceptionally(_ -> Optional.empty())
-                .thenAccept(known -> loop.execute(() -> answer.accept(known)));
+                .thenAcceptAsync(result, loop);
+    }
+
+    @Override
+    public boolean pollChange() {
+        AccessControl.Version before = checked;
+        checked = access.version();
+        return !checked.equals(before);
     }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ToLongFunction;
 import meridian.base.NodeId;
+import meridian.cache.command.RequiredPermission;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Counts;
 import meridian.cache.spread.Spread;
@@ -22,7 +23,6 @@ import meridian.component.NodeContext;
 import meridian.component.NodePlace;
 import meridian.component.RunningComponent;
 import meridian.server.config.Fields;
-import meridian.store.GroupControl;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -52,6 +52,11 @@ public final class CacheComponent implements Component<CacheConfig> {
     }
 
     @Override
+    public List<String> resourceKinds() {
+        return RequiredPermission.KINDS;
+    }
+
+    @Override
     public RunningComponent start(CacheConfig config, NodeContext node) {
         if (!config.enabled()) {
             return () -> {};
@@ -62,7 +67,7 @@ public final class CacheComponent implements Component<CacheConfig> {
                     config,
                     node.ports(),
                     loop -> {
-                        CacheAccess rules = new CacheAccess(node.use(GroupControl.class), node.audit(), loop);
+                        CacheAccess rules = new CacheAccess(node.access(), node.audit(), loop);
                         access.set(rules);
                         rules.catchUp();
                         return rules;

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import meridian.access.Caller;
 import meridian.cache.spread.Conversation;
 import meridian.cache.spread.Session;
 import meridian.cache.spread.Spread;
@@ -29,7 +30,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
     private final List<ByteBuf> early = new ArrayList<>();
 
     private @Nullable Conversation conversation;
-    private String user = "";
+    private Caller caller = Caller.NOBODY;
 
     /** @param secure does it begin with a handshake? */
     Connection(Channel channel, Spread spread, SlowReaders slow, boolean secure) {
@@ -45,7 +46,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
      * @param name whom the client's certificate names; empty if it showed none
      */
     void begin(String name) {
-        user = name;
+        caller = name.isEmpty() ? Caller.NOBODY : new Caller.Certified(name);
         channel.config().setAutoRead(false);
         open();
     }
@@ -62,7 +63,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
         if (!channel.isActive()) {
             return;
         }
-        conversation = spread.open(this, user).orElse(null);
+        conversation = spread.open(this, caller).orElse(null);
         if (conversation == null) {
             later(LOOK_AGAIN_MILLIS, this::open);
             return;

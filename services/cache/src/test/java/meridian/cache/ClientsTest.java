@@ -1,5 +1,6 @@
 package meridian.cache;
 
+import static meridian.testcluster.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.lettuce.core.KeyValue;
@@ -12,6 +13,7 @@ import io.lettuce.core.codec.StringCodec;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -27,6 +29,7 @@ import org.redisson.api.RLock;
 import org.redisson.api.RMapCache;
 import org.redisson.api.RRateLimiter;
 import org.redisson.api.RSemaphore;
+import org.redisson.api.RSetMultimapCache;
 import org.redisson.api.RateType;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
@@ -120,7 +123,7 @@ class ClientsTest {
     @Test
     void redisson() throws Exception {
         Config config = new Config();
-        config.useSingleServer().setAddress(url());
+        config.setMinCleanUpDelay(1).useSingleServer().setAddress(url());
         RedissonClient client = Redisson.create(config);
         try {
             RLock lock = client.getLock("lock");
@@ -132,6 +135,15 @@ class ClientsTest {
             RMapCache<String, String> map = client.getMapCache("map");
             map.put("a", "1", 1, TimeUnit.MINUTES);
             assertThat(map.get("a")).isEqualTo("1");
+
+            RMapCache<String, String> expiring = client.getMapCache("expiring");
+            expiring.put("a", "1", 1, TimeUnit.MILLISECONDS);
+            await(0, expiring::size);
+
+            RSetMultimapCache<String, String> multimap = client.getSetMultimapCache("multimap");
+            multimap.putAll("k", List.of("a", "b"));
+            assertThat(multimap.fastRemove("k")).isOne();
+            assertThat(multimap.size()).isZero();
 
             RSemaphore semaphore = client.getSemaphore("semaphore");
             assertThat(semaphore.trySetPermits(2)).isTrue();

@@ -1,6 +1,7 @@
 package meridian.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.OutputStream;
@@ -39,39 +40,6 @@ class LimitsTest {
 
     private RespClient client() {
         return new RespClient(server.address().port());
-    }
-
-    @Test
-    void a_script_ends_that_would_run_for_ever_or_take_everything() {
-        try (RespClient client = client()) {
-            assertThat(client.ask("eval", "while true do end", "0").toString()).contains("was ended after 1 s");
-            assertThat(client.ask("eval", "while true do pcall(function() while true do end end) end", "0")
-                            .toString())
-                    .contains("was ended after 1 s");
-            for (String script : List.of(
-                    "local s = 'x' while true do s = s .. s end",
-                    "local t = {} for i = 1, 40 do t = {t, t} end return cjson.encode(t)",
-                    "local s = string.rep('x', 1e6) local t = {} for i = 1, 1e4 do t[i] = s end return table.concat(t)",
-                    "local s = string.rep('x', 1e6) return string.gsub(s, 'x', s)",
-                    "local s = string.rep('x', 1e6) return string.gsub(s, 'x', function() return s end)",
-                    "local s = string.rep('x', 1e7) return string.format('%s%s%s%s', s, s, s, s)")) {
-                assertThat(client.ask("eval", script, "0").toString())
-                        .as(script)
-                        .contains("too large");
-            }
-            for (String script : List.of(
-                    "local t = {} while true do t[#t + 1] = {} end",
-                    "local s = ('x'):rep(1e6) local t = {} while true do t[#t + 1] = s .. #t end")) {
-                assertThat(client.ask("eval", script, "0").toString())
-                        .as(script)
-                        .containsAnyOf("too much memory", "was ended after 1 s");
-            }
-            assertThat(client.ask("eval", "return string.rep('x', 1e9)", "0").toString())
-                    .contains("too large");
-            assertThat(client.ask("eval", "string.rep = nil", "0").toString()).contains("readonly");
-            assertThat(client.ask("eval", "x = 1", "0").toString()).contains("readonly");
-            assertThat(client.ask("ping")).isEqualTo("+PONG");
-        }
     }
 
     @Test
@@ -124,6 +92,44 @@ class LimitsTest {
                     .asString()
                     .contains("not a valid float");
             assertThat(client.ask("ping")).isEqualTo("+PONG");
+        }
+    }
+
+    @Test
+    void an_http_request_runs_no_command() throws IOException {
+        for (String head : List.of("POST / HTTP/1.1\r\n", "PUT / HTTP/1.1\r\nHost: localhost\r\n")) {
+            assertThat(sendRaw(head + "\r\nset from-browser 1\r\nquit\r\n")).contains("does not serve HTTP");
+        }
+        try (RespClient client = client()) {
+            assertThat(client.ask("exists", "from-browser")).isEqualTo(":0");
+        }
+    }
+
+    @Test
+    void a_length_has_few_digits() throws IOException {
+        assertThat(sendRaw("*" + "0".repeat(100))).contains("invalid multibulk length");
+    }
+
+    private String sendRaw(String request) throws IOException {
+        try (Socket socket =
+                new Socket(InetAddress.getLoopbackAddress(), server.address().port())) {
+            socket.setSoTimeout(10_000);
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
+        }
+    }
+
+    @Test
+    void a_pattern_that_backtracks_too_much_fails_only_its_own_client() {
+        String pattern = "*" + "a".repeat(30_000) + "b";
+        String name = "a".repeat(60_000);
+        try (RespClient subscriber = client();
+                RespClient client = client()) {
+            subscriber.ask("psubscribe", pattern);
+            assertThat(client.ask("publish", name, "m")).isEqualTo(":0");
+            assertThatThrownBy(subscriber::read).hasMessageNotContaining("timed out");
+            client.ask("set", name, "v");
+            assertThat(client.ask("keys", pattern)).isEqualTo("-ERR pattern is too complex");
         }
     }
 

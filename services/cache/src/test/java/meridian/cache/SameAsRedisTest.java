@@ -8,11 +8,18 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.access.Permission.Action;
 import meridian.cache.command.Commands;
+import meridian.cache.command.RequiredPermission;
+import meridian.cache.engine.CommandTable;
 import meridian.cache.engine.Eviction;
+import meridian.cache.engine.Words;
 import meridian.cache.tool.RespClient;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Seeds;
+import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -126,6 +133,75 @@ class SameAsRedisTest {
         List.of("multi", "del j", "set k 1", first, second, "ttl k", "ttl j")
                 .forEach(line -> client.ask(line.split(" ", -1)));
         return client.ask("exec");
+    }
+
+    @Test
+    void commands_need_at_least_the_permissions_that_redis_requires() {
+        RandomCommands commands = new RandomCommands(new SeededRandomness(1));
+        CommandTable table = Commands.table();
+        List<String[]> all =
+                new ArrayList<>(Stream.generate(commands::next).limit(5_000).toList());
+        Stream.of(
+                        "georadius a 1 2 3 km store b",
+                        "georadiusbymember a m 3 km storedist b",
+                        "sort a get store store b",
+                        "eval_ro x 1 a",
+                        "blmove a b left left 0",
+                        "brpoplpush a b 0",
+                        "blmpop 0 2 a b left",
+                        "bzmpop 0 2 a b min",
+                        "bzpopmax a b 0",
+                        "move a 1",
+                        "restore a 0 x",
+                        "memory usage a",
+                        "xinfo stream a")
+                .forEach(line -> all.add(line.split(" ", -1)));
+        Set<String> missing = new TreeSet<>();
+        try (RespClient theirs = new RespClient(redis.port())) {
+            for (String[] command : all) {
+                String[] question = Stream.concat(Stream.of("command", "getkeysandflags"), Stream.of(command))
+                        .toArray(String[]::new);
+                if (theirs.ask(question) instanceof List<?> keys) {
+                    var required =
+                            RequiredPermission.of(table.find(command[0]).orElseThrow(), Words.of((Object[]) command));
+                    keys.stream()
+                            .filter(key -> !covers(required, (List<?>) key))
+                            .forEach(key -> missing.add(command[0] + " " + ((List<?>) key).get(1)));
+                }
+            }
+        }
+        assertThat(missing).isEmpty();
+    }
+
+    private static boolean covers(List<RequiredPermission> required, List<?> keyAndFlags) {
+        Set<Action> ours = required.stream()
+                .filter(each -> keyAndFlags.getFirst().equals("$" + each.label()))
+                .flatMap(each -> each.action() == Action.READ_WRITE
+                        ? Stream.of(Action.READ, Action.WRITE)
+                        : Stream.of(each.action()))
+                .collect(Collectors.toSet());
+        List<?> flags = (List<?>) keyAndFlags.get(1);
+        boolean writes = Stream.of("+insert", "+update", "+delete").anyMatch(flags::contains);
+        return !ours.isEmpty()
+                && (!flags.contains("+access") || ours.contains(Action.READ))
+                && (!writes || ours.contains(Action.WRITE));
+    }
+
+    /** Errors of the interpreter and its libraries are worded differently, so only their codes are compared. */
+    @Test
+    void scripts_return_what_they_return_in_redis() throws Exception {
+        List<String> scripts = Files.readAllLines(Path.of("src/test/resources/meridian/cache/scripts.lua"));
+        try (RespClient theirs = new RespClient(redis.port());
+                RespClient own = new RespClient(ours.address().port())) {
+            List.of(theirs, own).forEach(client -> client.ask("set", "text", "abc"));
+            SoftAssertions.assertSoftly(all -> scripts.forEach(
+                    script -> all.assertThat(evaluate(own, script)).as(script).isEqualTo(evaluate(theirs, script))));
+        }
+    }
+
+    private static String evaluate(RespClient client, String script) {
+        String reply = client.ask("eval", script, "0").toString();
+        return reply.startsWith("-ERR") && !script.startsWith("error(") ? "-ERR" : reply;
     }
 
     @Test

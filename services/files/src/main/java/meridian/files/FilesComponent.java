@@ -7,6 +7,7 @@ import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
 import meridian.files.command.FilesCommand;
+import meridian.files.s3.S3Access;
 import meridian.server.config.Fields;
 
 /** Object storage that S3 clients use. Until the first of them comes it is only a port. */
@@ -24,6 +25,11 @@ public final class FilesComponent implements Component<FilesConfig> {
     @Override
     public FilesConfig configure(Fields section) {
         return FilesConfig.read(section);
+    }
+
+    @Override
+    public List<String> resourceKinds() {
+        return List.of(S3Access.KIND);
     }
 
     @Override

@@ -138,7 +138,7 @@ record FilesPages(
             JsonNode piece = Json.read(question.body().toUtf8());
             Optional<byte[]> whole = uploads.add(
                     List.of(
-                            PageGuard.user(caller),
+                            Caller.nameOf(caller),
                             name.toString(),
                             piece.path("id").asText()),
                     piece.path("at").asLong(),
@@ -168,13 +168,13 @@ record FilesPages(
                         .apply(AccessKey.of(PageProblem.unless(node.store()
                                         .as(caller)
                                         .accounts()
-                                        .createToken(PageGuard.user(caller), "link to a file", LINK))
+                                        .createToken(Caller.nameOf(caller), "link to a file", LINK))
                                 .value()
                                 .secret()))
                 : AccessKey.OPEN;
         node.audit()
                 .record(new AuditEntry(
-                        PageGuard.user(caller),
+                        Caller.nameOf(caller),
                         question.from(),
                         "Files/Share",
                         name.toString(),

@@ -101,20 +101,38 @@ class StrangersTest extends WithFiles {
         assertThat(status(files, request)).isEqualTo("200");
     }
 
+    @Test
+    void a_page_of_another_site_cannot_use_the_default_key() throws IOException {
+        String body = "Content-Length: 0\r\n\r\n";
+        String local = presigned("PUT", KEY, Map.of(), 0);
+
+        assertThat(status(files, presigned("rebound.example", "PUT", KEY, Map.of(), 0) + body))
+                .isEqualTo("403");
+        assertThat(status(files, local + "Origin: https://site.example\r\n" + body))
+                .isEqualTo("403");
+        assertThat(status(files, local + "Origin: http://localhost:3000\r\n" + body))
+                .isEqualTo("200");
+    }
+
     private static String presigned(String method, ObjectName name, Map<String, String> query, int secondsAgo) {
+        return presigned("localhost", method, name, query, secondsAgo);
+    }
+
+    private static String presigned(
+            String host, String method, ObjectName name, Map<String, String> query, int secondsAgo) {
         return method + " "
                 + SigV4.presign(
                                 AccessKey.OPEN,
                                 SigV4.ANY_REGION,
                                 method,
-                                URI.create("http://h"),
+                                URI.create("http://" + host),
                                 name,
                                 query,
                                 Instant.ofEpochMilli(Machine.clock().unixMillis())
                                         .minusSeconds(secondsAgo),
                                 Duration.ofHours(1))
-                        .substring("http://h".length())
-                + " HTTP/1.1\r\nHost: h\r\n";
+                        .substring(("http://" + host).length())
+                + " HTTP/1.1\r\nHost: " + host + "\r\n";
     }
 
     @Test

@@ -124,6 +124,24 @@ class ThreeNodesTest {
         }
 
         @Test
+        void one_grant_covers_all_buckets() {
+            commands.done("role grant clerk read  --prefix --on files --user root");
+            try {
+                commands.until("files ls s3://box --user anna", "small");
+                assertThat(commands.done("role list --user root")).containsPattern("clerk +read +files +\\*");
+            } finally {
+                commands.done("role revoke clerk  --prefix --on files --user root");
+            }
+            commands.until("files ls s3://box --user anna", "AccessDenied");
+        }
+
+        @Test
+        void a_grant_on_an_unknown_kind_is_refused() {
+            assertThat(commands.fails("role grant clerk read box --on bucket --user root"))
+                    .contains("files, keys, space:NAME");
+        }
+
+        @Test
         void the_default_key_is_refused() {
             assertThat(commands.fails("files ls s3://box")).contains("InvalidAccessKeyId");
         }

@@ -9,6 +9,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -17,29 +18,48 @@ import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.component.Grant;
+import meridian.log.delay.DelayRelay;
 import meridian.log.security.Decisions;
 import meridian.log.security.NodeHooks;
 import meridian.server.TlsFiles;
 import org.jspecify.annotations.Nullable;
 
-/** A broker in a process of its own, which ends with its node. All that it has to know it is told, or asks, over pipes. */
+/** The main class of Kafka's process: the broker and the delay relay. {@link BrokerProcess} controls it over its pipes. */
 public final class BrokerMain {
+    static final String FORMAT = "format";
     static final String START = "start";
+    static final String POLL = "poll";
     static final String LOAD = "load";
     static final String CLOSE = "close";
 
+    /** Kafka has thousands of metrics to go through. */
+    private static final Duration RELAY_CHECK_INTERVAL = Duration.ofSeconds(5);
+
     private final LineCalls node;
-    private volatile @Nullable EmbeddedBroker broker;
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private volatile @Nullable Broker broker;
+    private volatile @Nullable DelayRelay relay;
+
+    /** From this machine's clock to the node's, which follows the cluster. */
+    private volatile long clockOffsetMillis;
 
     private BrokerMain(PrintStream out) {
         this.node = new LineCalls(out, this::answer);
     }
 
-    /** What the node says first. */
-    record Beginning(
+    /**
+     * What the process is started with.
+     *
+     * @param brokers the {@link BrokerMap} as JSON
+     * @param client settings for a client of this broker that may do everything
+     */
+    record Launch(
+            String node,
+            String brokers,
             Map<String, String> settings,
-            @Nullable Tls clients,
-            @Nullable Tls nodes) {}
+            Map<String, Object> client,
+            @Nullable Tls clientTls,
+            @Nullable Tls nodeTls) {}
 
     /** {@link TlsFiles} as JSON has them. */
     record Tls(String certificate, String key, @Nullable String authorities) {
@@ -64,45 +84,71 @@ public final class BrokerMain {
         PrintStream out = System.out;
         // Whatever a library prints must not get between the answers.
         System.setOut(System.err);
-        new BrokerMain(out).node.run(System.in);
+        BrokerMain main = new BrokerMain(out);
+        // A signal to the process group, as from Ctrl-C or systemd, arrives before the node asks it to close.
+        Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(main::close));
+        main.node.run(System.in);
         Runtime.getRuntime().halt(0);
     }
 
     private Object answer(String question, JsonNode about) throws Exception {
         return switch (question) {
-            case START -> start(LineCalls.read(about, Beginning.class));
-            case LOAD -> Optional.ofNullable(broker).map(EmbeddedBroker::load).orElse(Broker.Load.UNKNOWN);
+            case FORMAT -> format(LineCalls.read(about, Launch.class));
+            case START -> start(LineCalls.read(about, Launch.class));
+            case POLL -> setTime(about.asLong());
+            case LOAD -> Optional.ofNullable(broker).map(Broker::load).orElse(Broker.Load.UNKNOWN);
             case CLOSE -> close();
             default -> throw new IllegalArgumentException("unknown: " + question);
         };
     }
 
-    private String start(Beginning beginning) throws InterruptedException {
+    private String setTime(long unixMillis) {
+        clockOffsetMillis = unixMillis - Machine.clock().unixMillis();
+        return "";
+    }
+
+    private static String format(Launch launch) {
+        BrokerMap brokers = BrokerMap.parse(launch.brokers);
+        Broker.format(launch.settings, brokers, brokers.of(launch.node));
+        return "";
+    }
+
+    private String start(Launch launch) {
         new NodeHooks(
                         new AskedDecisions(node),
                         Machine.ticker(),
                         Machine.disk(),
-                        Tls.files(beginning.clients),
-                        Tls.files(beginning.nodes))
+                        Tls.files(launch.clientTls),
+                        Tls.files(launch.nodeTls))
                 .install();
-        EmbeddedBroker started = EmbeddedBroker.start(beginning.settings);
+        Broker started = Broker.start(launch.settings);
         broker = started;
-        Thread.ofPlatform().daemon().name("failure").start(() -> {
-            try {
-                System.err.println(started.failure().get());
-            } catch (InterruptedException | ExecutionException e) {
-                System.err.println(e);
-            }
-            Runtime.getRuntime().halt(1);
-        });
+        Thread.ofPlatform().daemon().name("broker-watch").start(() -> watch(started, launch));
         return "";
     }
 
-    private String close() {
-        EmbeddedBroker running = broker;
-        if (running != null) {
-            running.close();
+    /** Starts the delay relay when it is needed, and ends the process if the broker shuts itself down. */
+    private void watch(Broker started, Launch launch) {
+        try {
+            do {
+                if (!started.isRunning() && closing.getCount() > 0) {
+                    System.err.println("The broker has shut itself down.");
+                    Runtime.getRuntime().halt(1);
+                }
+                if (relay == null && started.load().delayed()) {
+                    relay = DelayRelay.start(
+                            launch.client, launch.node, () -> Machine.clock().unixMillis() + clockOffsetMillis);
+                }
+            } while (!closing.await(RELAY_CHECK_INTERVAL.toMillis(), TimeUnit.MILLISECONDS));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
+    }
+
+    private synchronized String close() {
+        closing.countDown();
+        Optional.ofNullable(relay).ifPresent(DelayRelay::close);
+        Optional.ofNullable(broker).ifPresent(Broker::close);
         return "";
     }
 

@@ -53,6 +53,8 @@ final class BrokerSettings {
     /** What somebody may make large who sends requests. */
     private static final Map<String, String> BOUNDED = Map.of(
             "socket.request.max.bytes", "16777216",
+            // Before a login, and not counted among the queued bytes.
+            "sasl.server.max.receive.size", "16384",
             "queued.max.request.bytes", "33554432",
             "max.decompressed.message.bytes", "67108864",
             "fetch.max.bytes", "16777216",

@@ -14,6 +14,7 @@ import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
 import meridian.log.command.LeavingBroker;
 import meridian.log.command.LogCommands;
+import meridian.log.security.Decisions;
 import meridian.server.config.Fields;
 
 /** A durable log and queues that Kafka clients use. Its section is {@code kafka}, since {@code log} is what a node writes down. */
@@ -25,7 +26,7 @@ public final class LogComponent implements Component<LogConfig> {
 
     @Override
     public String meaning() {
-        return "A durable log and queues, by Apache Kafka's own broker in the node.";
+        return "A durable log and queues, by Apache Kafka's own broker in a process beside the node.";
     }
 
     @Override
@@ -47,6 +48,11 @@ public final class LogComponent implements Component<LogConfig> {
         if (hasBroker) {
             LeavingBroker.await(cluster, Decommission.LEAVING + member, member, progress);
         }
+    }
+
+    @Override
+    public List<String> resourceKinds() {
+        return Decisions.KINDS;
     }
 
     @Override

@@ -13,13 +13,12 @@ import meridian.server.config.Kinds;
 /**
  * The section {@code kafka}.
  *
- * @param memory for the heap of a process of its own, in bytes
+ * @param memory the heap of the broker's process, in bytes
  * @param port for clients; the three behind it are for those who log in, for brokers, and for controllers
  * @param settings what goes to the broker as it is
  */
 public record LogConfig(
         Startup startup,
-        Place process,
         long memory,
         PortConfig port,
         Optional<String> advertised,
@@ -30,12 +29,6 @@ public record LogConfig(
         FIRST_USE,
         ALWAYS,
         NEVER
-    }
-
-    /** In which process a broker runs. */
-    public enum Place {
-        NODE,
-        OWN
     }
 
     public LogConfig {
@@ -50,16 +43,8 @@ public record LogConfig(
                 "first-use",
                 "When the broker starts: with the node, never, or once anybody has connected to `kafka.listen` of any node."
                         + " Until then it costs nothing.");
-        Place process = fields.value(
-                "process",
-                Kind.oneOf(Place.class),
-                "node",
-                "Where the broker runs: in the node, or in a process of its own beside it, as heavy traffic wants.");
-        long memory = fields.value(
-                "memory",
-                Kinds.BYTES,
-                "1GiB",
-                "What that process gets as its heap. One in the node shares the node's.");
+        fields.value("process", Kinds.TEXT, "own", "Ignored: the broker always runs in a process of its own.");
+        long memory = fields.value("memory", Kinds.BYTES, "1GiB", "The maximum heap of the broker's process.");
         Address listen = fields.value(
                 "listen",
                 Kinds.ADDRESS,
@@ -70,7 +55,6 @@ public record LogConfig(
         Optional<TlsFiles> tls = fields.optionalGroup("tls", LogConfig::readTls, "TLS for Kafka clients.");
         return new LogConfig(
                 startup,
-                process,
                 memory,
                 new PortConfig(listen, tls),
                 fields.value(

@@ -7,21 +7,19 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
-import java.util.Locale;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.NodePlace;
 import meridian.component.PageGuard;
 import meridian.component.RunningComponent;
-import meridian.log.delay.DelayRelay;
 import meridian.log.feed.Feeds;
 import meridian.log.security.NodeHooks;
 import meridian.log.security.StoreDecisions;
@@ -29,6 +27,7 @@ import meridian.net.TransportSecurity;
 import meridian.raft.Member;
 import meridian.server.HttpPage;
 import meridian.server.Refusal;
+import meridian.server.Supervisor;
 import meridian.store.GroupControl;
 import meridian.store.KeyRangeWatcher;
 import org.apache.kafka.common.Uuid;
@@ -36,23 +35,18 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Kafka on this node, from the first use on. One thread settles with the other nodes who the brokers are, starts this node's, and
- * starts it again should it end; the node itself goes on whatever becomes of it.
- */
-final class LogService implements RunningComponent {
+/** Kafka on this node. From its first use on, it agrees with the other nodes on the brokers, and has this node's supervised. */
+final class LogService implements RunningComponent, Supervisor.Program {
     private static final Logger LOG = LoggerFactory.getLogger(LogService.class);
     private static final String FORMATTED = "meta.properties";
     private static final Duration PAUSE = Duration.ofMillis(100);
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
     /** Kafka has thousands of figures to go through. */
-    private static final int LOOKS_BETWEEN = 5;
+    private static final int ROUNDS_BETWEEN_LOADS = 5;
 
-    private static final int LOOKS_AT_GROUPS_BETWEEN = 15;
+    private static final int ROUNDS_BETWEEN_LAGS = 15;
 
-    private static final Duration RESTART_PAUSE = Duration.ofSeconds(5);
     private static final Duration PATIENCE = Duration.ofSeconds(10);
-    private static final Duration CLOSING_MAX = Duration.ofSeconds(4);
 
     private final LogConfig config;
     private final NodeContext node;
@@ -61,24 +55,15 @@ final class LogService implements RunningComponent {
     private final Path folder;
     private final BrokerRegistry registry;
     private final CountDownLatch used = new CountDownLatch(1);
-    private final CountDownLatch closing = new CountDownLatch(1);
-    private final Thread thread;
     private final LogPages pages;
     private @Nullable KeyRangeWatcher watcher;
     private volatile @Nullable FirstUse door;
-    private volatile State state;
-    private volatile @Nullable Broker broker;
+    private @Nullable Supervisor supervisor;
+    private @Nullable BrokerMap agreed;
+    private volatile String idleSummary;
+    private volatile @Nullable BrokerProcess broker;
     private volatile Broker.Load load = Broker.Load.UNKNOWN;
     private volatile Supplier<Map<String, Double>> lags = Map::of;
-
-    private enum Phase {
-        WAITS,
-        STARTS,
-        RUNS,
-        FAILED
-    }
-
-    private record State(Phase phase, String words) {}
 
     private LogService(LogConfig config, NodeContext node) {
         this.config = config;
@@ -87,14 +72,13 @@ final class LogService implements RunningComponent {
         this.security = node.use(TransportSecurity.class);
         this.folder = node.folder().resolve("kafka");
         this.registry = new BrokerRegistry(node.store());
-        this.thread = Thread.ofPlatform().name("kafka").daemon().unstarted(this::run);
-        this.state = new State(Phase.WAITS, config.port().listen() + " starts it");
+        this.idleSummary = config.port().listen() + " starts it";
         this.pages = new LogPages(node.store(), new PageGuard(node), this::connection);
     }
 
     /** How the node reaches its own broker, while that runs. */
     private Optional<Map<String, Object>> connection() {
-        return state.phase == Phase.RUNS ? Optional.of(BrokerSettings.client(address(), security)) : Optional.empty();
+        return broker != null ? Optional.of(BrokerSettings.client(address(), security)) : Optional.empty();
     }
 
     static LogService start(LogConfig config, NodeContext node) {
@@ -110,36 +94,31 @@ final class LogService implements RunningComponent {
             }
         });
         LogMetrics.bind(node.metrics(), () -> service.load, () -> service.lags.get());
-        service.thread.start();
+        service.supervisor = Supervisor.start(
+                new Supervisor.Settings("kafka", BrokerProcess.memoryBytesMax(config.memory()), POLL_INTERVAL),
+                service,
+                node.ports());
         return service;
     }
 
     /** Somebody else may have the port, as another Kafka; that is no trouble as long as nobody wants this one. */
     private void listen() {
         try {
-            door = FirstUse.await(node.loops(), config.port().listen(), used::countDown);
+            door = FirstUse.await(node.loops(), config.port(), used::countDown);
         } catch (UncheckedIOException e) {
             LOG.warn("Kafka is not offered: {}", e.getMessage());
-            state = new State(Phase.WAITS, "not offered: " + e.getMessage());
+            idleSummary = "not offered: " + e.getMessage();
         }
     }
 
-    private void run() {
-        try {
-            used.await();
-            state = new State(Phase.STARTS, "starting");
-            if (watcher != null) {
-                watcher.close();
-            }
-            while (!Thread.currentThread().isInterrupted()) {
-                BrokerMap brokers = settle();
-                closeDoor();
-                serve(brokers);
-                pause(RESTART_PAUSE);
-            }
-        } catch (InterruptedException _) {
-            // That is how it is closed.
+    @Override
+    public List<String> command() throws InterruptedException {
+        used.await();
+        if (watcher != null) {
+            watcher.close();
         }
+        agreed = settle();
+        return BrokerProcess.command(config.memory());
     }
 
     /** The broker needs the port. */
@@ -147,13 +126,6 @@ final class LogService implements RunningComponent {
         FirstUse open = door;
         if (open != null) {
             open.close();
-        }
-    }
-
-    /** Ends at once when the service does. */
-    private void pause(Duration time) throws InterruptedException {
-        if (closing.await(time.toNanos(), TimeUnit.NANOSECONDS)) {
-            throw new InterruptedException("closed");
         }
     }
 
@@ -171,7 +143,7 @@ final class LogService implements RunningComponent {
                     && now.get().equals(now.get().next(place.id(), address(), directory, voters(), patient))) {
                 return now.get();
             }
-            pause(PAUSE);
+            Thread.sleep(PAUSE);
         }
     }
 
@@ -196,95 +168,120 @@ final class LogService implements RunningComponent {
         return voters;
     }
 
-    /** Returns when the broker has ended. */
-    private void serve(BrokerMap brokers) throws InterruptedException {
-        BrokerMap.Entry self = brokers.of(place.id());
-        Map<String, String> settings =
-                BrokerSettings.of(config, brokers, place.id(), place.host(), place.region(), security, folder);
+    @Override
+    public Supervisor.Instance awaitReady(Process process) throws InterruptedException, ExecutionException {
+        BrokerMap brokers = Objects.requireNonNull(agreed, "set by command");
+        // The node's own Kafka clients take their TLS files from the hooks.
         NodeHooks hooks = hooks();
         hooks.install();
-        try {
-            prepare(settings, brokers, self);
-            // Before it votes for the first time: a founder that lost its folder afterwards must not found again.
-            while (!self.started()
-                    && registry.change(Optional.empty(), map -> map.change(place.id(), BrokerMap.Entry::withStarted))
-                            .isEmpty()) {
-                pause(PAUSE);
-            }
-            LOG.info(
-                    "starting Kafka's broker {} on {}", self.id(), config.port().listen());
-            try (Broker started = start(settings, hooks)) {
-                LOG.info("Kafka serves on {}", config.port().listen());
-                broker = started;
-                state = new State(Phase.RUNS, "");
-                failed(accompany(started));
-            }
-        } catch (ExecutionException | RuntimeException e) {
-            failed(String.valueOf(e.getMessage()));
-            LOG.debug("Kafka's broker", e);
+        BrokerMain.Launch launch = new BrokerMain.Launch(
+                place.id(),
+                brokers.toJson(),
+                BrokerSettings.of(config, brokers, place.id(), place.host(), place.region(), security, folder),
+                BrokerSettings.client(address(), security),
+                BrokerMain.Tls.of(hooks.clients()),
+                BrokerMain.Tls.of(hooks.nodes()));
+        BrokerProcess started =
+                new BrokerProcess(process, hooks.decisions(), node.ports().clock());
+        if (!isFormatted(brokers)) {
+            node.ports().disk().makeFolders(folder);
+            started.format(launch);
         }
+        // Before it votes for the first time: a founder that lost its folder afterwards must not found again.
+        while (!brokers.of(place.id()).started()
+                && registry.change(Optional.empty(), map -> map.change(place.id(), BrokerMap.Entry::withStarted))
+                        .isEmpty()) {
+            Thread.sleep(PAUSE);
+        }
+        closeDoor();
+        started.start(launch);
+        LOG.info(
+                "Kafka broker {} started on {}",
+                brokers.of(place.id()).id(),
+                config.port().listen());
+        return new RunningBroker(started, launch.client());
     }
 
-    private Broker start(Map<String, String> settings, NodeHooks hooks)
-            throws InterruptedException, ExecutionException {
-        return switch (config.process()) {
-            case NODE -> EmbeddedBroker.start(settings);
-            case OWN -> SeparateBroker.start(settings, hooks, config.memory());
-        };
+    private boolean isFormatted(BrokerMap brokers) {
+        Path formatted = folder.resolve(FORMATTED);
+        if (!node.ports().disk().exists(formatted)) {
+            return false;
+        }
+        if (!new String(node.ports().disk().read(formatted), StandardCharsets.ISO_8859_1).contains(brokers.id())) {
+            throw new Refusal(folder + " holds the log of another cluster: move it away, or delete it");
+        }
+        return true;
     }
 
-    /** Does what belongs to a broker beside it, until it ends. Returns why. */
-    private String accompany(Broker running) throws InterruptedException, ExecutionException {
-        Map<String, Object> client = BrokerSettings.client(address(), security);
-        Optional<DelayRelay> delays = Optional.empty();
-        Decommission decommission = new Decommission(node.store(), client);
-        GroupLags groups = new GroupLags(node.store(), client);
-        lags = groups::latest;
-        try (Feeds feeds = new Feeds(node.store(), client)) {
-            for (int looks = 0; true; looks++) {
-                try {
-                    return running.failure().get(LOOK.toMillis(), TimeUnit.MILLISECONDS);
-                } catch (TimeoutException _) {
-                    feeds.look();
-                    if (looks % LOOKS_BETWEEN == 0) {
-                        decommission.look();
-                        load = running.load();
-                        if (delays.isEmpty() && load.delayed()) {
-                            delays = Optional.of(DelayRelay.start(
-                                    client, place.id(), node.ports().clock()));
-                        }
-                    }
-                    if (looks % LOOKS_AT_GROUPS_BETWEEN == 0) {
-                        groups.look();
+    /** A broker that serves, and the jobs that the node runs beside it. */
+    private final class RunningBroker implements Supervisor.Instance {
+        private final BrokerProcess process;
+        private final Feeds feeds;
+        private final Decommission decommission;
+        private final GroupLags groups;
+        private final Thread jobs =
+                Thread.ofPlatform().name("kafka-jobs").daemon().unstarted(this::runJobs);
+
+        RunningBroker(BrokerProcess process, Map<String, Object> client) {
+            this.process = process;
+            this.feeds = new Feeds(node.store(), client);
+            this.decommission = new Decommission(node.store(), client);
+            this.groups = new GroupLags(node.store(), client);
+            lags = groups::latest;
+            broker = process;
+            jobs.start();
+        }
+
+        /** On a thread of their own: they wait for the broker, and the supervisor must not. */
+        private void runJobs() {
+            try (feeds) {
+                for (long round = 0; true; round++) {
+                    Thread.sleep(POLL_INTERVAL);
+                    try {
+                        runJobs(round);
+                    } catch (RuntimeException e) {
+                        LOG.warn("A periodic Kafka job failed; retrying in 1 s", e);
                     }
                 }
+            } catch (InterruptedException _) {
+                // The broker has ended.
             }
-        } finally {
-            delays.ifPresent(DelayRelay::close);
+        }
+
+        private void runJobs(long round) throws InterruptedException {
+            feeds.look();
+            if (round % ROUNDS_BETWEEN_LOADS == 0) {
+                decommission.look();
+                load = process.load();
+            }
+            if (round % ROUNDS_BETWEEN_LAGS == 0) {
+                groups.look();
+            }
+        }
+
+        @Override
+        public boolean poll() {
+            return process.poll();
+        }
+
+        @Override
+        public void close() {
+            broker = null;
+            jobs.interrupt();
+            process.close();
+            try {
+                jobs.join(POLL_INTERVAL);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
             load = Broker.Load.UNKNOWN;
             lags = Map::of;
         }
     }
 
-    private void prepare(Map<String, String> settings, BrokerMap brokers, BrokerMap.Entry self) {
-        Path formatted = folder.resolve(FORMATTED);
-        if (!node.ports().disk().exists(formatted)) {
-            node.ports().disk().makeFolders(folder);
-            EmbeddedBroker.format(settings, brokers, self);
-        } else if (!new String(node.ports().disk().read(formatted), StandardCharsets.ISO_8859_1)
-                .contains(brokers.id())) {
-            throw new Refusal(folder + " holds the log of another cluster: move it away, or delete it");
-        }
-    }
-
-    private void failed(String reason) {
-        state = new State(Phase.FAILED, reason);
-        LOG.warn("Kafka's broker ended and is started again: {}", reason);
-    }
-
     private NodeHooks hooks() {
         return new NodeHooks(
-                new StoreDecisions(node.use(GroupControl.class), node.audit()),
+                new StoreDecisions(node.use(GroupControl.class), node.access(), node.audit()),
                 node.ports().ticker(),
                 node.ports().disk(),
                 config.port().tls(),
@@ -293,15 +290,21 @@ final class LogService implements RunningComponent {
 
     @Override
     public Optional<ComponentStatus> status() {
-        State now = state;
+        Supervisor.Status now =
+                Objects.requireNonNull(supervisor, "set by start").status();
+        BrokerProcess running = broker;
         ObjectNode details = JsonNodeFactory.instance.objectNode();
         details.put("listen", config.port().listen().toString());
         details.put("tls", config.port().tls().isPresent());
-        details.put("state", now.phase.name().toLowerCase(Locale.ROOT));
-        Broker running = broker;
-        if (now.phase != Phase.RUNS || running == null) {
-            return Optional.of(new ComponentStatus(now.phase != Phase.FAILED, now.words, details));
+        if (now.state() == Supervisor.State.FAILED) {
+            return Optional.of(new ComponentStatus(false, now.error(), details.put("state", "failed")));
         }
+        if (running == null) {
+            boolean idle = used.getCount() > 0;
+            return Optional.of(new ComponentStatus(
+                    true, idle ? idleSummary : "starting", details.put("state", idle ? "waits" : "starts")));
+        }
+        details.put("state", "runs");
         Broker.Load load = running.load();
         details.put("leaders", load.leaders());
         details.put("partitions", load.partitions());
@@ -322,16 +325,10 @@ final class LogService implements RunningComponent {
     @Override
     public void close() {
         pages.close();
-        closing.countDown();
-        thread.interrupt();
+        Objects.requireNonNull(supervisor, "set by start").close();
         if (watcher != null) {
             watcher.close();
         }
         closeDoor();
-        try {
-            thread.join(CLOSING_MAX);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
     }
 }

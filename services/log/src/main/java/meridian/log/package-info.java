@@ -1,5 +1,5 @@
 /**
- * Apache Kafka's own broker and controller within the node. {@link meridian.log.Broker} is the only class that starts and stops
+ * Apache Kafka's own broker and controller in a supervised process. {@link meridian.log.Broker} is the only class that starts and stops
  * them.
  */
 @NullMarked

@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,8 +29,11 @@ import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
@@ -53,7 +60,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One node's Kafka as its clients see it. A process can have only one embedded broker, so all tests share it. */
+/** One node's Kafka as its clients see it. A broker takes seconds to start, so all tests share one. */
 @Tag("node")
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -88,7 +95,11 @@ class KafkaTest {
     }
 
     @BeforeAll
-    void theFirstUseStartsTheBroker() {
+    void theFirstUseStartsTheBroker() throws IOException {
+        try (Socket browser = new Socket(InetAddress.getLoopbackAddress(), port)) {
+            browser.getOutputStream().write("POST / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+            assertThat(browser.getInputStream().read()).isEqualTo(-1);
+        }
         assertThat(commands.done("status")).containsPattern("kafka +healthy +n1 +127.0.0.1:" + port + " starts it");
         createTopic("first");
     }
@@ -350,6 +361,35 @@ class KafkaTest {
                                 .get())
                         .isInstanceOf(ExecutionException.class)
                         .hasCauseInstanceOf(TopicAuthorizationException.class);
+            }
+        }
+
+        @Test
+        void an_unauthenticated_client_sees_no_names() throws Exception {
+            try (Admin root = Admin.create(login("root", "secret"));
+                    Admin admin = Admin.create(anonymous())) {
+                root.alterConsumerGroupOffsets(
+                                "hidden", Map.of(new TopicPartition("first", 0), new OffsetAndMetadata(0)))
+                        .all()
+                        .get();
+                List<Integer> brokers = root.describeCluster().nodes().get().stream()
+                        .map(Node::id)
+                        .toList();
+
+                assertThat(admin.listTopics().names().get()).isEmpty();
+                assertThat(admin.listGroups().all().get()).isEmpty();
+                assertThatThrownBy(() ->
+                                admin.describeLogDirs(brokers).allDescriptions().get())
+                        .hasCauseInstanceOf(ClusterAuthorizationException.class);
+            }
+        }
+
+        @Test
+        void a_large_request_before_the_login_is_not_read() throws IOException {
+            try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port + 1)) {
+                client.setSoTimeout(10_000);
+                new DataOutputStream(client.getOutputStream()).writeInt(500_000);
+                assertThat(client.getInputStream().read()).isEqualTo(-1);
             }
         }
 

@@ -29,9 +29,11 @@ record Space(
         long accessRevision,
         List<Member> founders,
         Optional<Configuration> paxos) {
+    static final String KIND_PREFIX = "space:";
+
     /** Roles grant its keys as things of this kind. */
     String permissionKind() {
-        return "space:" + name;
+        return KIND_PREFIX + name;
     }
 
     Space withHome(String region) {

@@ -29,6 +29,11 @@ public final class SpacesComponent implements Component<SpacesConfig> {
     }
 
     @Override
+    public List<String> resourceKinds() {
+        return List.of(Space.KIND_PREFIX);
+    }
+
+    @Override
     public RunningComponent start(SpacesConfig config, NodeContext node) throws InterruptedException {
         RunningSpaces spaces = new RunningSpaces(config, node);
         node.offer(Spaces.class, spaces);

@@ -74,6 +74,11 @@ public final class Starter {
     }
 
     private Started launch(LocalNode node, List<String> javaOptions) {
+        // It holds messages, objects and the audit log, and other users of this machine may be able to enter its
+        // parent.
+        Path data = node.config().node().data();
+        disk.makeFolders(data);
+        disk.hide(data);
         List<String> command = new ArrayList<>();
         // In a session of its own, so that closing the terminal or Ctrl-C in it does not reach the node.
         if (Files.isExecutable(SETSID)) {

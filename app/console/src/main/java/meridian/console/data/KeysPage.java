@@ -16,7 +16,6 @@ import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Timestamp;
-import meridian.component.PageGuard;
 import meridian.component.PageProblem;
 import meridian.console.Json;
 import meridian.server.HttpAnswer;
@@ -54,7 +53,7 @@ public final class KeysPage {
         Reply<KeyBrowser.Listing> reply = store.as(caller).browser().list(look).join();
         if (reply instanceof Reply.Refused<?>(StoreError.AccessRefused(AccessProblem problem))
                 && problem == AccessProblem.PERMISSION_DENIED) {
-            return HttpAnswer.json(HttpAnswer.OK, permitted(PageGuard.user(caller), prefix));
+            return HttpAnswer.json(HttpAnswer.OK, permitted(Caller.nameOf(caller), prefix));
         }
         Reply.Done<KeyBrowser.Listing> done = PageProblem.unless(CompletableFuture.completedFuture(reply));
         return HttpAnswer.json(
@@ -218,7 +217,7 @@ public final class KeysPage {
         }
         if (audit.wantsWrites()) {
             audit.record(new AuditEntry(
-                    PageGuard.user(caller), question.from(), action, key.toString(), AuditEntry.Outcome.ALLOWED, ""));
+                    Caller.nameOf(caller), question.from(), action, key.toString(), AuditEntry.Outcome.ALLOWED, ""));
         }
         return HttpAnswer.json(
                 HttpAnswer.OK,

@@ -3,11 +3,13 @@ package meridian.etcd.service;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.access.AccessChange;
 import meridian.access.ApiToken;
 import meridian.access.Permission;
 import meridian.base.Bytes;
+import meridian.component.ResourceKinds;
 import meridian.etcd.AuthInterceptor;
 import meridian.etcd.CallContext;
 import meridian.etcd.EtcdErrors;
@@ -35,6 +37,13 @@ public final class AccessService {
     private static final long SECONDS_MAX = Duration.ofDays(36_525).toSeconds();
     private static final Status BAD_TIME = Status.INVALID_ARGUMENT.withDescription(
             "meridian: a token's time is 0, for one without end, or up to " + SECONDS_MAX + " seconds");
+
+    private final Optional<ResourceKinds> kinds;
+
+    /** @param kinds empty if every kind is accepted */
+    public AccessService(Optional<ResourceKinds> kinds) {
+        this.kinds = kinds;
+    }
 
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
         return ServerServiceDefinition.builder(AccessGrpc.SERVICE_NAME)
@@ -86,6 +95,10 @@ public final class AccessService {
 
     private CompletableFuture<GrantPermissionResponse> grant(CallContext context, GrantPermissionRequest request) {
         Resource resource = request.getPermission().getResource();
+        if (kinds.isPresent() && !kinds.get().contains(resource.getKind())) {
+            throw EtcdErrors.because(Status.INVALID_ARGUMENT.withDescription(
+                    "meridian: unknown resource kind; the kinds are " + kinds.get()));
+        }
         Permission.Action action =
                 switch (request.getPermission().getAction()) {
                     case READ -> Permission.Action.READ;
@@ -144,8 +157,8 @@ public final class AccessService {
                         })
                 .setResource(Resource.newBuilder()
                         .setKind(permission.kind())
-                        .setName(ByteStrings.of(permission.name()))
-                        .setPrefix(permission.isPrefix()))
+                        .setName(ByteStrings.of(permission.isForAll() ? Bytes.EMPTY : permission.name()))
+                        .setPrefix(permission.isForAll() || permission.isPrefix()))
                 .build();
     }
 

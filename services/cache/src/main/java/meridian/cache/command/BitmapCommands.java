@@ -50,6 +50,8 @@ final class BitmapCommands {
         Keyspace.Text text = call.string(key);
         long length = (lastBit >>> 3) + 1;
         if (text != null && length <= text.length()) {
+            // A field of 64 bits spans up to nine bytes.
+            call.db().keys().saveText(key, (int) Math.max(0, length - Long.BYTES - 1), (int) length);
             return text;
         }
         call.requireRoom(length);

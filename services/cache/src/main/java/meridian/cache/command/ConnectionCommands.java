@@ -293,7 +293,8 @@ final class ConnectionCommands {
             switch (call.option(i)) {
                 case "redirect" -> {
                     redirect = call.number(++i);
-                    if (call.cache().client(redirect) == null) {
+                    Client target = call.cache().client(redirect);
+                    if (target == null || !target.user().equals(call.client().user())) {
                         throw new CommandError("ERR The client ID you want redirect to does not exist");
                     }
                 }

@@ -62,6 +62,7 @@ final class GeoCommands {
             OF.write(
                             "georadius",
                             -6,
+                            Keys.withStore(6),
                             "Finds places around a point.",
                             call -> Search.readAround(call, false).reply())
                     .with(Flag.MOVABLEKEYS),
@@ -73,6 +74,7 @@ final class GeoCommands {
             OF.write(
                             "georadiusbymember",
                             -5,
+                            Keys.withStore(5),
                             "Finds places around another one.",
                             call -> Search.readAround(call, true).reply())
                     .with(Flag.MOVABLEKEYS),

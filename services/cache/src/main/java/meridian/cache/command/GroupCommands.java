@@ -39,7 +39,7 @@ final class GroupCommands {
             }
             case "destroy" -> {
                 Stream stream = StreamCommands.require(call, call.word(2), NO_STREAM);
-                boolean removed = stream.groups().remove(call.text(3)) != null;
+                boolean removed = stream.removeGroup(call.text(3));
                 call.settle(call.word(2), stream, Event.STREAM, "xgroup-destroy");
                 call.reply().truth(removed);
             }
@@ -97,7 +97,7 @@ final class GroupCommands {
             throw new CommandError("BUSYGROUP Consumer Group name already exists");
         }
         StreamId place = place(call, stream, 4);
-        stream.groups().put(call.text(3), new StreamGroup(place, read(call, stream, place, make ? 6 : 5)));
+        stream.addGroup(call.text(3), new StreamGroup(place, read(call, stream, place, make ? 6 : 5)));
         call.settle(key, stream, Event.STREAM, "xgroup-create");
         call.reply().ok();
     }

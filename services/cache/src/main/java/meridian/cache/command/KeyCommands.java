@@ -74,7 +74,7 @@ final class KeyCommands {
                 }
             }),
             OF.write("restore", -4, "Makes a key from such a text.", KeyCommands::restore),
-            OF.write("sort", -2, "Returns the elements of a collection in order.", SortCommand::run)
+            OF.write("sort", -2, Keys.withStore(2), "Returns the elements of a collection in order.", SortCommand::run)
                     .with(Flag.MOVABLEKEYS),
             OF.read("sort_ro", -2, "Returns the elements of a collection in order.", SortCommand::run)
                     .with(Flag.MOVABLEKEYS));

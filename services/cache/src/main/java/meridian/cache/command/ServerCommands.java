@@ -12,6 +12,7 @@ import java.util.TreeMap;
 import meridian.cache.data.Keyspace;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Call;
+import meridian.cache.engine.CallerText;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Command.Flag;
 import meridian.cache.engine.CommandError;
@@ -377,7 +378,10 @@ final class ServerCommands {
     private static void access(Call call) {
         String user = call.client().user().isEmpty() ? "default" : call.client().user();
         switch (call.option(1)) {
-            case "whoami" -> call.reply().bulk(user);
+            // A router adds an argument.
+            case "whoami" ->
+                call.reply()
+                        .bulk(call.count() > 2 ? CallerText.format(call.client().caller()) : user);
             case "users" -> {
                 call.reply().array(1);
                 call.reply().bulk(user);

@@ -71,13 +71,10 @@ final class SortCommand {
         }
     }
 
-    /** Patterns and the target are keys that the command does not name as its own. */
+    /** A pattern can read any key. */
     private void requireAccess() {
         if ((by != null && contains(by, '*')) || got.stream().anyMatch(pattern -> contains(pattern, '*'))) {
             call.requireAllowed(Words.of("keys", "*"));
-        }
-        if (target != null) {
-            call.requireAllowed(Words.of("del", target));
         }
     }
 

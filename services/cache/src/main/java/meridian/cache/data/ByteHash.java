@@ -44,6 +44,7 @@ public final class ByteHash extends Collection {
     public boolean replace(byte[] field, byte[] value) {
         long before = fields.bytes();
         byte[] old = fields.put(field, value);
+        UndoLog.onRollback(old == null ? () -> remove(field) : () -> replace(field, old));
         grew(fields.bytes() - before + Sizes.of(value) - (old == null ? 0 : Sizes.of(old)));
         return old == null;
     }
@@ -54,6 +55,7 @@ public final class ByteHash extends Collection {
         if (old == null) {
             return false;
         }
+        UndoLog.onRollback(() -> replace(field, old));
         grew(fields.bytes() - before - Sizes.of(old));
         if (!ends.isEmpty()) {
             setEnd(field, NEVER);
@@ -68,6 +70,8 @@ public final class ByteHash extends Collection {
     }
 
     public void setEnd(byte[] field, long unixMillis) {
+        long old = end(field);
+        UndoLog.onRollback(() -> setEnd(field, old));
         long before = ends.bytes();
         if (unixMillis == NEVER) {
             ends.remove(field);

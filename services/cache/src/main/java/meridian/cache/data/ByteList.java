@@ -35,11 +35,14 @@ public final class ByteList extends Collection {
     }
 
     public void set(int index, byte[] element) {
-        grew(Sizes.of(element) - (long) Sizes.of(get(index)));
+        byte[] old = get(index);
+        UndoLog.onRollback(() -> set(index, old));
+        grew(Sizes.of(element) - (long) Sizes.of(old));
         ring[slot(index)] = element;
     }
 
     public void addFirst(byte[] element) {
+        UndoLog.onRollback(this::removeFirst);
         reserve();
         first = (first - 1) & (ring.length - 1);
         ring[first] = element;
@@ -48,6 +51,7 @@ public final class ByteList extends Collection {
     }
 
     public void addLast(byte[] element) {
+        UndoLog.onRollback(this::removeLast);
         reserve();
         ring[slot(size)] = element;
         size++;
@@ -56,6 +60,7 @@ public final class ByteList extends Collection {
 
     public byte[] removeFirst() {
         byte[] element = get(0);
+        UndoLog.onRollback(() -> addFirst(element));
         ring[first] = null;
         first = slot(1);
         removed(element);
@@ -64,6 +69,7 @@ public final class ByteList extends Collection {
 
     public byte[] removeLast() {
         byte[] element = get(size - 1);
+        UndoLog.onRollback(() -> addLast(element));
         ring[slot(size - 1)] = null;
         removed(element);
         return element;
@@ -80,6 +86,7 @@ public final class ByteList extends Collection {
     /** What is at that place and behind it moves. */
     public void add(int index, byte[] element) {
         addLast(element);
+        saveAll();
         for (int i = size - 1; i > index; i--) {
             ring[slot(i)] = ring[slot(i - 1)];
         }
@@ -99,6 +106,7 @@ public final class ByteList extends Collection {
             }
         }
         if (found > 0) {
+            saveAll();
             int kept = 0;
             for (int i = 0; i < going.length; i++) {
                 if (!going[i]) {
@@ -112,6 +120,21 @@ public final class ByteList extends Collection {
             grew(-(long) found * Sizes.of(element));
         }
         return found;
+    }
+
+    private void saveAll() {
+        if (UndoLog.isRecording()) {
+            byte[] @Nullable [] oldRing = ring.clone();
+            int oldFirst = first;
+            int oldSize = size;
+            long oldBytes = bytes();
+            UndoLog.onRollback(() -> {
+                ring = oldRing;
+                first = oldFirst;
+                size = oldSize;
+                grew(oldBytes - bytes());
+            });
+        }
     }
 
     private void reserve() {

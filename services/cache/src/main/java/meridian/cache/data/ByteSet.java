@@ -27,6 +27,9 @@ public final class ByteSet extends Collection {
         long before = members.bytes();
         boolean added = members.put(member, Boolean.TRUE) == null;
         grew(members.bytes() - before);
+        if (added) {
+            UndoLog.onRollback(() -> remove(member));
+        }
         return added;
     }
 
@@ -34,6 +37,9 @@ public final class ByteSet extends Collection {
         long before = members.bytes();
         boolean removed = members.remove(member) != null;
         grew(members.bytes() - before);
+        if (removed) {
+            UndoLog.onRollback(() -> add(member));
+        }
         return removed;
     }
 

@@ -330,6 +330,9 @@ public final class Keyspace {
     }
 
     public void setEnd(long address, long unixMillis) {
+        if (UndoLog.isRecording()) {
+            save(key(address));
+        }
         ending += (unixMillis == NEVER ? 0 : 1) - (end(address) == NEVER ? 0 : 1);
         LONG.set(slab(address), offset(address) + END, unixMillis);
     }
@@ -415,6 +418,7 @@ public final class Keyspace {
 
     /** Replaces what was there. */
     public long put(byte[] key, byte[] text, long end, int time) {
+        save(key);
         if (text.length <= TEXT_BYTES_MAX) {
             return put(key, TEXT, text, end, time);
         }
@@ -424,8 +428,43 @@ public final class Keyspace {
 
     /** Replaces what was there. */
     public long put(byte[] key, Collection collection, long end, int time) {
+        save(key);
         objectBytes += collection.report();
         return put(key, OBJECT, reference(collection), end, time);
+    }
+
+    private void save(byte[] key) {
+        if (!UndoLog.isRecording()) {
+            return;
+        }
+        long address = find(key);
+        if (address == NONE) {
+            UndoLog.onRollback(() -> remove(key));
+            return;
+        }
+        long end = end(address);
+        int time = touched(address);
+        Object value = isObject(address) ? object(address) : text(address).copy();
+        UndoLog.onRollback(() -> {
+            remove(key);
+            switch (value) {
+                case Collection collection -> put(key, collection, end, time);
+                case byte[] text -> put(key, text, end, time);
+                case null, default -> throw new IllegalStateException("an entry had the value " + value);
+            }
+        });
+    }
+
+    /** Call it before this part of a string is changed in place. */
+    public void saveText(byte[] key, int from, int to) {
+        if (UndoLog.isRecording()) {
+            Text text = text(find(key));
+            byte[] old = Arrays.copyOfRange(text.array, text.offset + from, text.offset + to);
+            UndoLog.onRollback(() -> {
+                Text now = text(find(key));
+                System.arraycopy(old, 0, now.array, now.offset + from, old.length);
+            });
+        }
     }
 
     /** To be told when a collection has changed. */
@@ -491,6 +530,7 @@ public final class Keyspace {
     }
 
     public boolean remove(byte[] key) {
+        save(key);
         int hash = Hashing.hash(key);
         int number = hash >>> (Integer.SIZE - SEGMENT_BITS);
         long[] table = segments[number];

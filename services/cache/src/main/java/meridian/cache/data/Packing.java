@@ -151,7 +151,7 @@ public final class Packing {
                     group.deliver(id(in), consumer, in.u64(), in.varint());
                 }
             }
-            stream.groups().put(name, group);
+            stream.addGroup(name, group);
         }
         return stream;
     }

@@ -84,6 +84,7 @@ public final class SortedSet extends Collection {
         double plain = score + 0.0;
         long before = scores.bytes();
         Double old = scores.put(member, plain);
+        UndoLog.onRollback(old == null ? () -> remove(member) : () -> put(member, old));
         if (old != null) {
             if (old == plain) {
                 return false;
@@ -101,6 +102,7 @@ public final class SortedSet extends Collection {
         if (old == null) {
             return false;
         }
+        UndoLog.onRollback(() -> put(member, old));
         removeFromOrder(Item.of(member, old));
         grew(scores.bytes() - before - Sizes.OBJECT * 4L - Sizes.REFERENCE);
         return true;

@@ -28,10 +28,23 @@ public final class Stream extends Collection {
 
     /** @param fields names and values in turn */
     public void add(StreamId id, List<byte[]> fields) {
+        saveCounters();
+        UndoLog.save(entries, id);
         entries.put(id, fields);
         last = id;
         added++;
         grew(size(fields));
+    }
+
+    private void saveCounters() {
+        StreamId oldLast = last;
+        StreamId oldMaxDeleted = maxDeleted;
+        long oldAdded = added;
+        long oldBytes = bytes();
+        UndoLog.onRollback(() -> {
+            set(oldLast, oldAdded, oldMaxDeleted);
+            grew(oldBytes - bytes());
+        });
     }
 
     private static long size(List<byte[]> fields) {
@@ -39,6 +52,8 @@ public final class Stream extends Collection {
     }
 
     public boolean remove(StreamId id) {
+        saveCounters();
+        UndoLog.save(entries, id);
         List<byte[]> removed = entries.remove(id);
         if (removed == null) {
             return false;
@@ -61,6 +76,17 @@ public final class Stream extends Collection {
         return entries;
     }
 
+    public void addGroup(String name, StreamGroup group) {
+        UndoLog.save(groups, name);
+        groups.put(name, group);
+    }
+
+    public boolean removeGroup(String name) {
+        UndoLog.save(groups, name);
+        return groups.remove(name) != null;
+    }
+
+    /** For reading only. */
     public Map<String, StreamGroup> groups() {
         return groups;
     }
@@ -80,6 +106,7 @@ public final class Stream extends Collection {
     }
 
     public void set(StreamId newLast, @Nullable Long newAdded, @Nullable StreamId newMaxDeleted) {
+        saveCounters();
         last = newLast;
         added = newAdded == null ? added : newAdded;
         maxDeleted = newMaxDeleted == null ? maxDeleted : newMaxDeleted;

@@ -55,10 +55,14 @@ public final class StreamGroup {
         }
 
         public void sawAt(long now) {
+            long old = seen;
+            UndoLog.onRollback(() -> seen = old);
             seen = now;
         }
 
         public void gotAt(long now) {
+            long old = active;
+            UndoLog.onRollback(() -> active = old);
             active = now;
         }
     }
@@ -88,11 +92,13 @@ public final class StreamGroup {
         }
 
         public void again(long now) {
-            time = now;
-            count++;
+            set(now, count + 1);
         }
 
         public void set(long newTime, long newCount) {
+            long oldTime = time;
+            long oldCount = count;
+            UndoLog.onRollback(() -> set(oldTime, oldCount));
             time = newTime;
             count = newCount;
         }
@@ -100,6 +106,7 @@ public final class StreamGroup {
 
     /** Makes the consumer if there is none of that name. */
     public Consumer consumer(String name, long now) {
+        UndoLog.save(consumers, name);
         return consumers.computeIfAbsent(name, key -> new Consumer(key, now));
     }
 
@@ -109,10 +116,12 @@ public final class StreamGroup {
 
     /** With all that it had. Returns how many entries that were. */
     public int removeConsumer(String name) {
+        UndoLog.save(consumers, name);
         Consumer removed = consumers.remove(name);
         if (removed == null) {
             return 0;
         }
+        UndoLog.onRollback(() -> pending.putAll(removed.pending));
         removed.pending.keySet().forEach(pending::remove);
         return removed.pending.size();
     }
@@ -126,6 +135,7 @@ public final class StreamGroup {
     public Delivery deliver(StreamId id, Consumer consumer, long now, long count) {
         acknowledge(id);
         Delivery delivery = new Delivery(consumer, now, count);
+        UndoLog.onRollback(() -> acknowledge(id));
         pending.put(id, delivery);
         consumer.pending.put(id, delivery);
         return delivery;
@@ -136,6 +146,10 @@ public final class StreamGroup {
         if (delivery == null) {
             return false;
         }
+        UndoLog.onRollback(() -> {
+            pending.put(id, delivery);
+            delivery.consumer.pending.put(id, delivery);
+        });
         delivery.consumer.pending.remove(id);
         return true;
     }
@@ -149,6 +163,9 @@ public final class StreamGroup {
     }
 
     public void set(StreamId newLast, long newRead) {
+        StreamId oldLast = last;
+        long oldRead = read;
+        UndoLog.onRollback(() -> set(oldLast, oldRead));
         last = newLast;
         read = newRead;
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.base.Ports;
 import meridian.cache.data.Keyspace;
@@ -49,7 +50,7 @@ final class Sandbox implements AccessRules {
         cache.broadcast((channel, text) -> messages.add(new Message(Bytes.wrap(channel), Bytes.wrap(text))));
         Database database = cache.database(0);
         Client client = cache.connect(new Nowhere());
-        client.setUser(asker.user());
+        client.setCaller(asker.caller());
         client.speak(asker.isThird());
         rows = before;
         try {
@@ -108,12 +109,12 @@ final class Sandbox implements AccessRules {
     }
 
     @Override
-    public boolean isStranger(String user, boolean local) {
-        return rules.isStranger(user, local);
+    public boolean isUnauthenticated(Caller caller, boolean local) {
+        return rules.isUnauthenticated(caller, local);
     }
 
     @Override
-    public void login(Client client, String user, String secret, Consumer<Optional<String>> answer) {
+    public void login(Client client, String user, String secret, Consumer<Optional<Caller>> answer) {
         answer.accept(Optional.empty());
     }
 }

@@ -2,10 +2,11 @@ package meridian.cache.engine;
 
 import java.util.Optional;
 import java.util.function.Consumer;
+import meridian.access.Caller;
 
-/** Who may what. Asked by the cache's thread, which must not wait. */
+/** Authentication and authorization. Called by the cache's thread, so it must not block. */
 public interface AccessRules {
-    /** For a cache that is nobody's but its owner's. */
+    /** Allows everything. */
     AccessRules NONE = new AccessRules() {
         @Override
         public Optional<String> refusal(Client client, Command command, byte[][] words) {
@@ -13,27 +14,32 @@ public interface AccessRules {
         }
 
         @Override
-        public boolean isStranger(String user, boolean local) {
+        public boolean isUnauthenticated(Caller caller, boolean local) {
             return false;
         }
 
         @Override
-        public void login(Client client, String user, String secret, Consumer<Optional<String>> answer) {
-            answer.accept(Optional.of(user));
+        public void login(Client client, String user, String secret, Consumer<Optional<Caller>> result) {
+            result.accept(Optional.of(user.isEmpty() ? Caller.NOBODY : new Caller.Certified(user)));
         }
     };
 
-    /** The error for a command that the client must not use so; nothing if it may. */
+    /** The error reply if the client may not run this command. */
     Optional<String> refusal(Client client, Command command, byte[][] words);
 
-    /**
-     * Has somebody still to say who it is?
-     *
-     * @param user who it has proved to be; empty for nobody
-     * @param local is it on this machine?
-     */
-    boolean isStranger(String user, boolean local);
+    /** As {@link #refusal}, for a command that the client has not sent: it leaves no entry in the audit log. */
+    default boolean allows(Client client, Command command, byte[][] words) {
+        return refusal(client, command, words).isEmpty();
+    }
 
-    /** @param answer gets the user, or nothing if that is wrong; called on the cache's thread, now or later */
-    void login(Client client, String user, String secret, Consumer<Optional<String>> answer);
+    /** @param local whether the client is on the same machine */
+    boolean isUnauthenticated(Caller caller, boolean local);
+
+    /** @param result gets the caller, or nothing if the login failed; called on the cache's thread, now or later */
+    void login(Client client, String user, String secret, Consumer<Optional<Caller>> result);
+
+    /** Returns true once after each change that can affect connected clients. */
+    default boolean pollChange() {
+        return false;
+    }
 }

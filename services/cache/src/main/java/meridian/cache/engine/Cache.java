@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.base.Clock;
 import meridian.base.Randomness;
+import meridian.cache.data.UndoLog;
 import meridian.cache.engine.Command.Flag;
 import meridian.cache.engine.Waiting.Waiter;
 import meridian.cache.engine.Waiting.Watched;
@@ -44,7 +45,7 @@ public final class Cache {
     private final Map<Watched, Set<Client>> watchers = new HashMap<>();
     private final Waiting waiting = new Waiting();
     private final Topics topics = new Topics(outbox);
-    private final NearCaches nearCaches = new NearCaches(this, outbox);
+    private final NearCaches nearCaches;
     private final Reclaimer reclaimer = new Reclaimer(this);
     private final Counts counts = new Counts();
 
@@ -64,6 +65,7 @@ public final class Cache {
     public Cache(CommandTable commands, Settings settings, AccessRules rules, Clock clock, Randomness randomness) {
         this.commands = commands;
         this.remove = commands.find("del").orElseThrow();
+        this.nearCaches = new NearCaches(this, outbox, commands);
         this.settings = settings;
         this.rules = rules;
         this.clock = clock;
@@ -237,8 +239,8 @@ public final class Cache {
         return outbox.isDue();
     }
 
-    public boolean isStranger(Client client) {
-        return rules.isStranger(client.user(), client.outlet().isLocal());
+    public boolean isUnauthenticated(Client client) {
+        return rules.isUnauthenticated(client.caller(), client.outlet().isLocal());
     }
 
     /** Does it wait for something, so that its next command is not to be run yet? */
@@ -325,6 +327,12 @@ public final class Cache {
         acting = client;
         boolean writes = command.is(Flag.WRITE) && command.group() != Command.Group.SCRIPTING;
         try {
+            if (frame == Call.Frame.TRANSACTION || frame == Call.Frame.AGAIN) {
+                // The permission may have been revoked since the command arrived.
+                rules.refusal(client, command, words).ifPresent(error -> {
+                    throw new CommandError(error);
+                });
+            }
             if (writes && frame.isClients()) {
                 listener.admit(command);
             }
@@ -334,7 +342,7 @@ public final class Cache {
             Call call = new Call(this, client, command, words, reply, frame);
             command.handler().accept(call);
             if (writes && frame != Call.Frame.REPEAT && reply.isGoodSince(length)) {
-                call.write(journal);
+                call.replicate();
                 if (frame.isClients()) {
                     listener.wrote(client.database(), command, words);
                 }
@@ -524,7 +532,7 @@ public final class Cache {
 
     /** As above, and to the subscribers of other shards and regions, who are not counted. */
     public int publishEverywhere(byte[] channel, byte[] message) {
-        broadcast.accept(channel, message);
+        UndoLog.onCommit(() -> broadcast.accept(channel, message));
         return publish(Topics.Kind.CHANNEL, channel, message);
     }
 
@@ -610,7 +618,11 @@ public final class Cache {
 
     /** What goes by itself does not go by itself elsewhere. */
     void wroteRemoval(Database database, byte[] key) {
-        journal.changed(database, now, remove, new byte[][] {REMOVE, key});
+        replicate(database, remove, new byte[][] {REMOVE, key});
+    }
+
+    void replicate(Database database, Command command, byte[][] words) {
+        UndoLog.onCommit(() -> journal.changed(database, now, command, words));
     }
 
     /** Removes some of what has ended and nobody has asked for since. Called several times a second. */

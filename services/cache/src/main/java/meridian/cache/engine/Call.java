@@ -8,6 +8,7 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import meridian.access.Caller;
 import meridian.cache.data.ByteHash;
 import meridian.cache.data.Collection;
 import meridian.cache.data.Keyspace;
@@ -90,13 +91,13 @@ public final class Call {
         instead = others;
     }
 
-    void write(Journal journal) {
+    void replicate() {
         List<byte[]> others = instead;
         if (others == null) {
-            journal.changed(db(), cache.now(), command, words);
+            cache.replicate(db(), command, words);
         } else if (!others.isEmpty()) {
             Command other = Objects.requireNonNull(cache.commands().find(others.getFirst()));
-            journal.changed(db(), cache.now(), other, others.toArray(byte[][]::new));
+            cache.replicate(db(), other, others.toArray(byte[][]::new));
         }
     }
 
@@ -327,7 +328,7 @@ public final class Call {
         untrack();
         client.use(cache.database(0));
         client.setName("");
-        client.setUser("");
+        client.setCaller(Caller.NOBODY);
         client.speak(false);
     }
 
@@ -341,7 +342,7 @@ public final class Call {
                         secret,
                         known -> goOn.accept(answer -> {
                             if (known.isPresent()) {
-                                client.setUser(known.get());
+                                client.setCaller(known.get());
                                 welcome.accept(client.reply());
                             } else {
                                 answer.error("WRONGPASS invalid username-password pair or user is disabled.");

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import meridian.access.Caller;
 import meridian.base.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +34,7 @@ public final class Client {
     private String name = "";
     private String library = "";
     private String libraryVersion = "";
-    private String user = "";
+    private Caller caller = Caller.NOBODY;
     private @Nullable List<byte[][]> queued;
     private long queuedBytes;
     private long heldBytes;
@@ -172,13 +173,17 @@ public final class Client {
         libraryVersion = newVersion == null ? libraryVersion : newVersion;
     }
 
-    /** Empty for somebody who has not logged in. */
+    /** Empty for an unauthenticated client. */
     public String user() {
-        return user;
+        return Caller.nameOf(caller);
     }
 
-    public void setUser(String newUser) {
-        user = newUser;
+    public Caller caller() {
+        return caller;
+    }
+
+    public void setCaller(Caller next) {
+        caller = next;
     }
 
     /** What the cache keeps in memory for it. */
@@ -337,7 +342,7 @@ public final class Client {
                 + topics(Topics.Kind.PATTERN).size()
                 + " ssub=" + topics(Topics.Kind.SHARD).size() + " multi="
                 + (queued == null ? -1 : queued.size()) + " watch=" + watched.size() + " cmd="
-                + (lastCommand.isEmpty() ? "NULL" : lastCommand) + " user=" + (user.isEmpty() ? "default" : user)
+                + (lastCommand.isEmpty() ? "NULL" : lastCommand) + " user=" + (user().isEmpty() ? "default" : user())
                 + " resp=" + (third ? 3 : 2) + " lib-name=" + library + " lib-ver=" + libraryVersion;
     }
 

@@ -1,5 +1,6 @@
 package meridian.cache.engine;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
@@ -86,6 +87,25 @@ public record Command(
                 int found = count == null || count < 0 ? 0 : (int) Math.min(count, words.length - place - 1L);
                 return IntStream.concat(Arrays.stream(before), IntStream.range(place + 1, place + 1 + found))
                         .toArray();
+            };
+        }
+
+        /**
+         * The first argument, and the one after each {@code STORE} or {@code STOREDIST}.
+         *
+         * @param options the place of the first option
+         */
+        static Keys withStore(int options) {
+            return words -> {
+                IntStream.Builder places = IntStream.builder().add(1);
+                for (int i = options; i + 1 < words.length; i++) {
+                    switch (new String(words[i], StandardCharsets.UTF_8).toLowerCase(Locale.ROOT)) {
+                        case "store", "storedist" -> places.add(++i);
+                        case "by", "get" -> i++;
+                        default -> {}
+                    }
+                }
+                return places.build().toArray();
             };
         }
     }

@@ -3,6 +3,7 @@ package meridian.cache.engine;
 import meridian.cache.data.Collection;
 import meridian.cache.data.Keyspace;
 import meridian.cache.data.Packing;
+import meridian.cache.data.UndoLog;
 import org.jspecify.annotations.Nullable;
 
 /** One of the numbered databases. What has ended is not there for anybody. */
@@ -45,6 +46,11 @@ public final class Database {
         if (address != Keyspace.NONE && isOver(address)) {
             expire(key);
             return Keyspace.NONE;
+        }
+        Collection found = address != Keyspace.NONE && UndoLog.isRecording() ? keys.collection(address) : null;
+        if (found != null) {
+            // This runs after the inverses of the changes that follow, and corrects the count of used memory.
+            UndoLog.onRollback(() -> keys.changed(found));
         }
         return address;
     }
@@ -135,10 +141,13 @@ public final class Database {
     }
 
     public void clear() {
+        Keyspace old = keys;
+        UndoLog.onRollback(() -> keys = old);
         keys = new Keyspace();
     }
 
     void swapWith(Database other) {
+        UndoLog.onRollback(() -> swapWith(other));
         Keyspace own = keys;
         keys = other.keys;
         other.keys = own;

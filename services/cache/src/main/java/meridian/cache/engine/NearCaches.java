@@ -25,9 +25,11 @@ final class NearCaches {
     private final Set<Client> broadcast = new HashSet<>();
     private final Cache cache;
     private final Outbox outbox;
+    private final Command get;
     private long bytes;
 
-    NearCaches(Cache cache, Outbox outbox) {
+    NearCaches(Cache cache, Outbox outbox, CommandTable commands) {
+        this.get = commands.find("get").orElseThrow();
         this.cache = cache;
         this.outbox = outbox;
     }
@@ -79,7 +81,8 @@ final class NearCaches {
             Tracking tracking = client.tracking();
             if (tracking != null
                     && (tracking.prefixes().isEmpty()
-                            || tracking.prefixes().stream().anyMatch(prefix -> isPrefix(prefix, key)))) {
+                            || tracking.prefixes().stream().anyMatch(prefix -> isPrefix(prefix, key)))
+                    && cache.rules().allows(client, get, Words.of("get", key))) {
                 tell(client, key, by);
             }
         }
@@ -113,7 +116,8 @@ final class NearCaches {
     /** @param key nothing for all keys */
     private void push(Client client, Tracking tracking, byte @Nullable [] key) {
         Client to = tracking.redirect() == 0 ? client : cache.client(tracking.redirect());
-        if (to != null && (to.isThird() || to != client)) {
+        // A RESP2 client that has not subscribed would take the message for the reply to its next command.
+        if (to != null && to.user().equals(client.user()) && (to.isThird() || (to != client && to.isSubscribed()))) {
             outbox.push(to, key == null ? 0 : key.length, reply -> write(reply, key));
         }
     }

@@ -2,16 +2,27 @@ package meridian.cache.engine;
 
 /** Patterns with {@code *}, {@code ?}, {@code [a-z]} and {@code \}. */
 public final class Pattern {
+    private static final int STEPS_PER_BYTE = 64;
+
     private Pattern() {}
 
-    /** Takes time in proportion to the product of both lengths at most, whatever the pattern. */
+    /**
+     * Takes time in proportion to the sum of both lengths.
+     *
+     * @throws CommandError if the pattern would backtrack for longer
+     */
     public static boolean matches(byte[] pattern, byte[] text) {
         int p = 0;
         int t = 0;
         int star = -1;
         int retry = 0;
+        long steps = STEPS_PER_BYTE * ((long) pattern.length + text.length);
         while (t < text.length) {
             int next = p < pattern.length && pattern[p] != '*' ? step(pattern, p, text[t]) : -1;
+            steps -= Math.max(1, Math.abs(next) - p);
+            if (steps < 0) {
+                throw new CommandError("ERR pattern is too complex");
+            }
             if (next >= 0) {
                 p = next;
                 t++;
@@ -31,7 +42,7 @@ public final class Pattern {
         return p == pattern.length;
     }
 
-    /** Behind the part of the pattern that is for one byte, or -1 if that is another byte. */
+    /** Behind the part of the pattern that is for one byte, or a negative number if that is another byte. */
     private static int step(byte[] pattern, int at, byte c) {
         return switch (pattern[at]) {
             case '?' -> at + 1;
@@ -63,6 +74,7 @@ public final class Pattern {
                 found |= pattern[at] == c;
             }
         }
-        return found == not ? -1 : Math.min(at + 1, pattern.length);
+        int end = Math.min(at + 1, pattern.length);
+        return found == not ? -end : end;
     }
 }

@@ -64,6 +64,11 @@ public final class Reply {
         return overflowed;
     }
 
+    /** Is there no room for more elements? */
+    public boolean isFull() {
+        return overflowed || out.writerIndex() > out.maxCapacity() - out.maxCapacity() / 8;
+    }
+
     /** Puts an error in place of what was written since, if that was too much. */
     void refuseOverflow(int length) {
         if (overflowed) {
@@ -125,6 +130,15 @@ public final class Reply {
 
     public void truth(boolean value) {
         number(value ? 1 : 0);
+    }
+
+    public void bool(boolean value) {
+        if (third) {
+            out.writeByte('#');
+            line(value ? "t" : "f");
+        } else {
+            truth(value);
+        }
     }
 
     private void head(char kind, long value) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import meridian.cache.data.UndoLog;
 
 /** Who wants to be told what is published where. */
 public final class Topics {
@@ -126,12 +127,23 @@ public final class Topics {
         int told = tell(listening, kind, channel, message);
         if (kind == Kind.CHANNEL) {
             for (Map.Entry<Topic, Set<Client>> each : subscribers(Kind.PATTERN).entrySet()) {
-                if (Pattern.matches(each.getKey().name, channel)) {
+                if (matches(each.getKey(), channel, each.getValue())) {
                     told += tell(each.getValue(), Kind.PATTERN, each.getKey().name, channel, message);
                 }
             }
         }
         return told;
+    }
+
+    /** Subscribers of a pattern that is too complex are disconnected, so that it does not fail the publisher. */
+    private boolean matches(Topic pattern, byte[] channel, Set<Client> subscribers) {
+        try {
+            return Pattern.matches(pattern.name, channel);
+        } catch (CommandError _) {
+            subscribers.forEach(Client::close);
+            subscribers.forEach(outbox::add);
+            return false;
+        }
     }
 
     private int tell(Set<Client> clients, Kind kind, byte[]... parts) {
@@ -144,6 +156,10 @@ public final class Topics {
                 reply.bulk(part);
             }
         };
+        if (UndoLog.isRecording()) {
+            UndoLog.onCommit(() -> tell(clients, kind, parts));
+            return clients.size();
+        }
         int told = 0;
         for (Client client : clients) {
             told += outbox.push(client, bytes, message) ? 1 : 0;

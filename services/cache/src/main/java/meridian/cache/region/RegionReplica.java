@@ -17,6 +17,7 @@ import meridian.base.Timestamp;
 import meridian.cache.data.Collection;
 import meridian.cache.data.Keyspace;
 import meridian.cache.data.Packing;
+import meridian.cache.data.UndoLog;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.ChangeListener;
 import meridian.cache.engine.Command;
@@ -53,7 +54,7 @@ final class RegionReplica implements ChangeListener {
         this.region = region;
         this.clock = new HybridClock(cache::now);
         this.writer = cache.randomness().nextLong() >>> Short.SIZE | 1;
-        this.news = news;
+        this.news = (delta, from) -> UndoLog.onCommit(() -> news.accept(delta, from));
         this.sweep = states.scan();
     }
 

@@ -11,11 +11,18 @@ import org.luaj.vm2.LuaString;
 import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 
-/** Replies as values of Lua, and values as replies. */
-record Conversion(Reply reply) {
+/**
+ * Converts replies to Lua values, and Lua values to replies.
+ *
+ * @param resp3 whether the script has called {@code redis.setresp(3)}
+ */
+record Conversion(Reply reply, boolean resp3) {
+    private static final int LINE_LENGTH_MAX = 64 << 10;
+    private static final int DEPTH_MAX = 200;
     private static final double WHOLE_MAX = 1e15;
 
     static byte[] bytes(LuaString text) {
+        Limits.current().requireMemory(text.m_length);
         return Arrays.copyOfRange(text.m_bytes, text.m_offset, text.m_offset + text.m_length);
     }
 
@@ -34,36 +41,43 @@ record Conversion(Reply reply) {
         return Numbers.format(value);
     }
 
-    /** Reads one reply in the second version of the protocol. */
     static LuaValue read(ByteBuf in) {
+        Limits.current().step();
         byte kind = in.readByte();
         String line = line(in);
         return switch (kind) {
-            case '+' -> table("ok", line);
-            case '-' -> table("err", line);
+            case '+' -> table("ok", LuaValue.valueOf(line));
+            case '-' -> table("err", LuaValue.valueOf(line));
             case ':' -> LuaValue.valueOf(Double.parseDouble(line));
-            case '$' -> {
-                int length = Integer.parseInt(line);
-                if (length < 0) {
-                    yield LuaValue.FALSE;
-                }
-                byte[] text = new byte[length];
-                in.readBytes(text).skipBytes(2);
-                yield LuaString.valueUsing(text);
+            case '$' -> line.equals("-1") ? LuaValue.FALSE : bulk(in, Integer.parseInt(line));
+            case '*' -> line.equals("-1") ? LuaValue.FALSE : collection(in, kind, Integer.parseInt(line));
+            case '%' -> table("map", collection(in, kind, Integer.parseInt(line)));
+            case '~' -> table("set", collection(in, kind, Integer.parseInt(line)));
+            case ',' -> table("double", LuaValue.valueOf(Double.parseDouble(line.replace("inf", "Infinity"))));
+            case '=' -> {
+                LuaString text = bulk(in, Integer.parseInt(line));
+                LuaTable verbatim = table("format", text.substring(0, "txt".length()));
+                verbatim.rawset("string", text.substring("txt:".length(), text.length()));
+                yield table("verbatim_string", verbatim);
             }
-            case '*' -> {
-                int size = Integer.parseInt(line);
-                if (size < 0) {
-                    yield LuaValue.FALSE;
-                }
-                LuaTable list = new LuaTable(size, 0);
-                for (int i = 1; i <= size; i++) {
-                    list.rawset(i, read(in));
-                }
-                yield list;
-            }
+            case '_' -> LuaValue.NIL;
             default -> throw new IllegalStateException("a reply begins with " + (char) kind);
         };
+    }
+
+    private static LuaString bulk(ByteBuf in, int length) {
+        byte[] text = new byte[length];
+        in.readBytes(text).skipBytes(2);
+        return LuaString.valueUsing(text);
+    }
+
+    private static LuaTable collection(ByteBuf in, byte kind, int size) {
+        LuaTable table = new LuaTable(kind == '*' ? size : 0, 0);
+        for (int i = 1; i <= size; i++) {
+            LuaValue key = kind == '*' ? LuaValue.valueOf(i) : read(in);
+            table.rawset(key, kind == '~' ? LuaValue.TRUE : read(in));
+        }
+        return table;
     }
 
     private static String line(ByteBuf in) {
@@ -73,50 +87,66 @@ record Conversion(Reply reply) {
         return line;
     }
 
-    private static LuaTable table(String field, String text) {
+    static LuaTable table(String field, LuaValue value) {
         LuaTable table = new LuaTable();
-        table.rawset(field, LuaValue.valueOf(text));
+        table.rawset(field, value);
         return table;
     }
 
-    void write(LuaValue value) {
+    void write(LuaValue value, int depth) {
+        Limits.current().step();
+        if (depth > DEPTH_MAX || reply.isFull()) {
+            throw new Limits.Exceeded("Script aborted: its reply is too large or too deeply nested");
+        }
         switch (value.type()) {
             case LuaValue.TSTRING -> reply.bulk(bytes(value.checkstring()));
             case LuaValue.TNUMBER, LuaValue.TINT -> reply.number((long) value.todouble());
             case LuaValue.TBOOLEAN -> {
-                if (value.toboolean()) {
+                if (resp3) {
+                    reply.bool(value.toboolean());
+                } else if (value.toboolean()) {
                     reply.number(1);
                 } else {
                     reply.nothing();
                 }
             }
-            case LuaValue.TTABLE -> write((LuaTable) value);
+            case LuaValue.TTABLE -> writeTable((LuaTable) value, depth + 1);
             default -> reply.nothing();
         }
     }
 
-    private void write(LuaTable table) {
+    private void writeTable(LuaTable table, int depth) {
         if (table.rawget("err").isstring()) {
-            reply.error(table.rawget("err").tojstring());
+            reply.error(oneLine(table.rawget("err").tojstring()));
         } else if (table.rawget("ok").isstring()) {
-            reply.simple(table.rawget("ok").tojstring());
+            reply.simple(oneLine(table.rawget("ok").tojstring()));
         } else if (table.rawget("double").isnumber()) {
             reply.real(table.rawget("double").todouble());
-        } else if (table.rawget("map").istable()) {
-            LuaTable map = (LuaTable) table.rawget("map");
+        } else if (table.rawget("map") instanceof LuaTable map) {
             LuaValue[] keys = map.keys();
             reply.map(keys.length);
             for (LuaValue key : keys) {
-                write(key);
-                write(map.rawget(key));
+                write(key, depth);
+                write(map.rawget(key), depth);
             }
+        } else if (table.rawget("set") instanceof LuaTable set) {
+            LuaValue[] members = set.keys();
+            reply.set(members.length);
+            Arrays.stream(members).forEach(member -> write(member, depth));
         } else {
             List<LuaValue> elements = new ArrayList<>();
             for (int i = 1; !table.rawget(i).isnil(); i++) {
                 elements.add(table.rawget(i));
             }
             reply.array(elements.size());
-            elements.forEach(this::write);
+            elements.forEach(element -> write(element, depth));
         }
+    }
+
+    /** A line break would end the reply early, and the rest would pass for another one. */
+    static String oneLine(String text) {
+        return text.substring(0, Math.min(text.length(), LINE_LENGTH_MAX))
+                .replace('\r', ' ')
+                .replace('\n', ' ');
     }
 }

@@ -1,9 +1,6 @@
 package meridian.cache.script;
 
-import java.math.BigDecimal;
-import java.math.MathContext;
 import java.nio.charset.StandardCharsets;
-import meridian.cache.engine.Numbers;
 import org.luaj.vm2.LuaError;
 import org.luaj.vm2.LuaString;
 import org.luaj.vm2.LuaTable;
@@ -42,23 +39,19 @@ final class Json {
         return library;
     }
 
-    private static void write(String text, ScriptOutput out) {
-        out.writeBytes(text.getBytes(StandardCharsets.ISO_8859_1));
-    }
-
     private static void write(LuaValue value, ScriptOutput out, int depth) {
         if (depth > DEPTH_MAX) {
             throw new LuaError("Cannot serialise, excessive depth (" + depth + ")");
         }
         switch (value.type()) {
-            case LuaValue.TNIL -> write("null", out);
-            case LuaValue.TBOOLEAN -> write(value.toboolean() ? "true" : "false", out);
+            case LuaValue.TNIL -> out.write("null");
+            case LuaValue.TBOOLEAN -> out.write(value.toboolean() ? "true" : "false");
             case LuaValue.TNUMBER, LuaValue.TINT -> {
                 double number = value.todouble();
                 if (Double.isNaN(number) || Double.isInfinite(number)) {
                     throw new LuaError("Cannot serialise number: must not be NaN or Inf");
                 }
-                write(number(number), out);
+                out.write(NumberFormat.of(number));
             }
             case LuaValue.TSTRING -> writeText(Conversion.bytes(value.checkstring()), out);
             case LuaValue.TTABLE -> writeTable((LuaTable) value, out, depth);
@@ -66,32 +59,26 @@ final class Json {
                 if (!value.isuserdata(Json.class)) {
                     throw new LuaError("Cannot serialise " + value.typename() + ": type not supported");
                 }
-                write("null", out);
+                out.write("null");
             }
         }
-    }
-
-    /** With 14 digits, as C would write it. */
-    private static String number(double number) {
-        double rounded = new BigDecimal(number).round(new MathContext(14)).doubleValue();
-        return Numbers.format(rounded);
     }
 
     private static void writeText(byte[] text, ScriptOutput out) {
         out.write('"');
         for (byte c : text) {
             switch (c) {
-                case '"' -> write("\\\"", out);
-                case '\\' -> write("\\\\", out);
-                case '/' -> write("\\/", out);
-                case '\b' -> write("\\b", out);
-                case '\f' -> write("\\f", out);
-                case '\n' -> write("\\n", out);
-                case '\r' -> write("\\r", out);
-                case '\t' -> write("\\t", out);
+                case '"' -> out.write("\\\"");
+                case '\\' -> out.write("\\\\");
+                case '/' -> out.write("\\/");
+                case '\b' -> out.write("\\b");
+                case '\f' -> out.write("\\f");
+                case '\n' -> out.write("\\n");
+                case '\r' -> out.write("\\r");
+                case '\t' -> out.write("\\t");
                 default -> {
                     if ((c >= 0 && c < ' ') || c == 0x7F) {
-                        write("\\u00" + DIGITS.charAt(c >>> 4) + DIGITS.charAt(c & 15), out);
+                        out.write("\\u00" + DIGITS.charAt(c >>> 4) + DIGITS.charAt(c & 15));
                     } else {
                         out.write(c);
                     }
@@ -158,6 +145,7 @@ final class Json {
         }
 
         LuaValue value(int depth) {
+            Limits.current().step();
             if (depth > DEPTH_MAX) {
                 throw new LuaError("Found too many nested data structures (" + depth + ")");
             }

@@ -37,6 +37,7 @@ final class MessagePack {
                 try {
                     while (in.hasRemaining()) {
                         values.add(read(in));
+                        Library.requireFewResults(values.size(), "too many return values at once");
                     }
                 } catch (BufferUnderflowException _) {
                     throw new LuaError("Missing bytes in input.");
@@ -134,6 +135,7 @@ final class MessagePack {
     }
 
     private static LuaValue read(ByteBuffer in) {
+        Limits.current().step();
         int head = in.get() & 0xFF;
         if (head <= 0x7F) {
             return LuaValue.valueOf(head);
@@ -189,7 +191,7 @@ final class MessagePack {
 
     private static LuaTable list(ByteBuffer in, int size) {
         requireLeft(in, size);
-        LuaTable list = new LuaTable(size, 0);
+        LuaTable list = new LuaTable();
         for (int i = 1; i <= size; i++) {
             list.rawset(i, read(in));
         }
@@ -198,7 +200,7 @@ final class MessagePack {
 
     private static LuaTable map(ByteBuffer in, int size) {
         requireLeft(in, size);
-        LuaTable map = new LuaTable(0, size);
+        LuaTable map = new LuaTable();
         for (int i = 0; i < size; i++) {
             LuaValue key = read(in);
             LuaValue value = read(in);

@@ -21,22 +21,22 @@ public final class ScriptCommands {
                         "eval",
                         "Runs a script.",
                         Set.of(Flag.NOSCRIPT, Flag.WRITE),
-                        call -> scripts.run(call, scripts.add(call.word(1)))),
+                        call -> scripts.run(call, scripts.add(call.word(1)), false)),
                 run(
                         "evalsha",
                         "Runs a script that was sent before.",
                         Set.of(Flag.NOSCRIPT, Flag.WRITE),
-                        call -> scripts.run(call, call.option(1))),
+                        call -> scripts.run(call, call.option(1), false)),
                 run(
                         "eval_ro",
                         "Runs a script that only reads.",
                         Set.of(Flag.NOSCRIPT),
-                        call -> scripts.run(call, scripts.add(call.word(1)))),
+                        call -> scripts.run(call, scripts.add(call.word(1)), true)),
                 run(
                         "evalsha_ro",
                         "Runs a script that only reads, and was sent before.",
                         Set.of(Flag.NOSCRIPT),
-                        call -> scripts.run(call, call.option(1))),
+                        call -> scripts.run(call, call.option(1), true)),
                 new Command(
                         "script",
                         Command.Group.SCRIPTING,

@@ -1,29 +1,49 @@
 package meridian.cache.script;
 
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import org.luaj.vm2.LuaString;
 
-/** What a library writes for a script. Tables that hold one another several times can become very long. */
+/** Builds a string within the script's limits. */
 class ScriptOutput extends ByteArrayOutputStream {
-    private static final int ROOM = 64;
+    private static final int INITIAL_BYTES = 64;
+
+    private final Limits limits = Limits.current();
 
     ScriptOutput() {
-        super(ROOM);
+        super(INITIAL_BYTES);
+    }
+
+    private void reserve(int more) {
+        limits.step();
+        if (more > buf.length - count) {
+            limits.reserve((long) count + more);
+        }
     }
 
     @Override
     public synchronized void write(int c) {
-        Limits.requireShort(count);
+        reserve(1);
         super.write(c);
     }
 
     @Override
     public synchronized void write(byte[] bytes, int from, int length) {
-        Limits.requireShort((long) count + length);
+        reserve(length);
         super.write(bytes, from, length);
     }
 
+    void write(LuaString text) {
+        write(text.m_bytes, text.m_offset, text.m_length);
+    }
+
+    /** One byte for each character. */
+    void write(String text) {
+        writeBytes(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
     LuaString text() {
+        limits.reserve(count);
         return LuaString.valueUsing(toByteArray());
     }
 }

@@ -1,24 +1,21 @@
 package meridian.cache.script;
 
-import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
-import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import meridian.cache.data.UndoLog;
 import meridian.cache.engine.Call;
 import meridian.cache.engine.CommandError;
-import meridian.cache.engine.Reply;
-import org.jspecify.annotations.Nullable;
 import org.luaj.vm2.Globals;
-import org.luaj.vm2.LoadState;
 import org.luaj.vm2.LuaClosure;
 import org.luaj.vm2.LuaError;
 import org.luaj.vm2.LuaString;
@@ -28,61 +25,67 @@ import org.luaj.vm2.Prototype;
 import org.luaj.vm2.Varargs;
 import org.luaj.vm2.compiler.LuaC;
 import org.luaj.vm2.lib.BaseLib;
-import org.luaj.vm2.lib.MathLib;
 import org.luaj.vm2.lib.PackageLib;
-import org.luaj.vm2.lib.StringLib;
-import org.luaj.vm2.lib.TableLib;
 import org.luaj.vm2.lib.TwoArgFunction;
-import org.luaj.vm2.lib.VarArgFunction;
-import org.luaj.vm2.lib.ZeroArgFunction;
+import org.luaj.vm2.lib.jse.JseMathLib;
 
-/** The scripts that were sent, and the Lua that runs them. A script changes nothing that another one can see. */
+/** The script cache, and the interpreter that runs scripts. No Lua value that a script can change outlives its run. */
 final class Scripts {
     private static final String CHUNK = "@user_script";
-    private static final Pattern PLACE = Pattern.compile("@?user_script:(\\d+):? ");
+    private static final Pattern LINE = Pattern.compile("^@user_script:(\\d+) ");
+    private static final Pattern SHEBANG = Pattern.compile("#!lua(?: +flags=(\\S*))? *\r?");
+    private static final Set<String> FLAGS =
+            Set.of("", "no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
     private static final int KEPT_MAX = 10_000;
 
     /** Of their sources. Compiled they take up to some twenty times as much. */
     private static final int KEPT_BYTES_MAX = 4 << 20;
 
-    /** What leads out of a script, or lets one change what others use. */
-    private static final List<String> FORBIDDEN =
-            List.of("dofile", "loadfile", "package", "require", "print", "_G", "collectgarbage");
+    /** LuaJ's own global functions that scripts get. */
+    private static final List<String> FROM_LUAJ = List.of(
+            "getmetatable",
+            "setmetatable",
+            "ipairs",
+            "pairs",
+            "next",
+            "rawequal",
+            "rawget",
+            "rawset",
+            "select",
+            "type",
+            "math");
 
-    private final Globals globals = new Globals();
-    private final LuaTable visible;
-    private final Limits limits = new Limits();
+    private static final LuaTable LIBRARIES = libraries();
+
     private final SequencedMap<String, Compiled> known = new LinkedHashMap<>();
     private int keptBytes;
-    private @Nullable Call running;
 
-    private record Compiled(Prototype code, int sourceBytes) {}
+    private record Compiled(Prototype code, boolean readOnly, int sourceBytes) {}
 
-    @SuppressWarnings("StaticAssignmentInConstructor") // That is how the library has it.
-    Scripts() {
-        globals.load(new BaseLib());
-        globals.load(new PackageLib());
-        globals.load(new TableLib());
-        globals.load(new StringLib());
-        globals.load(new MathLib());
-        LoadState.install(globals);
-        LuaC.install(globals);
-        globals.set("redis", redis());
-        globals.set("cjson", Json.library());
-        globals.set("cmsgpack", MessagePack.library());
-        globals.set("struct", Struct.library());
-        globals.set("bit", Bits.library());
-        globals.set("unpack", globals.get("table").get("unpack"));
-        TextLibrary.limit(globals, limits);
-        globals.set("loadstring", globals.get("load"));
-        FORBIDDEN.forEach(name -> globals.set(name, LuaValue.NIL));
-        globals.debuglib = limits;
-        visible = ReadOnlyTable.copy(globals);
+    private static LuaTable libraries() {
+        Globals luaj = new Globals();
+        luaj.load(new BaseLib());
+        luaj.load(new PackageLib());
+        luaj.load(new JseMathLib());
+        LuaTable all = new LuaTable();
+        FROM_LUAJ.forEach(name -> all.set(name, luaj.get(name)));
+        new Library(all.get("math"))
+                .define("log10", arguments -> LuaValue.valueOf(Math.log10(arguments.checkdouble(1))))
+                .define("mod", all.get("math").get("fmod")::invoke);
+        BaseLibrary.install(all);
+        all.set("_VERSION", "Lua 5.1");
+        all.set("string", StringLibrary.library());
+        all.set("table", TableLibrary.library());
+        all.set("redis", RedisLibrary.library());
+        all.set("cjson", Json.library());
+        all.set("cmsgpack", MessagePack.library());
+        all.set("struct", Struct.library());
+        all.set("bit", Bits.library());
+        LuaTable shared = ReadOnlyTable.copy(all);
         LuaString.s_metatable =
-                ReadOnlyTable.copy(LuaValue.tableOf(new LuaValue[] {LuaValue.INDEX, visible.get("string")}));
+                ReadOnlyTable.copy(LuaValue.tableOf(new LuaValue[] {LuaValue.INDEX, shared.get("string")}));
+        return shared;
     }
-
-    // What was sent.
 
     boolean knows(String digest) {
         return known.containsKey(digest);
@@ -101,32 +104,87 @@ final class Scripts {
         }
     }
 
-    /** Returns by what it can be called. */
-    String add(byte[] text) {
-        String digest = digest(text);
+    /** Returns the digest by which the script can be called. */
+    String add(byte[] source) {
+        String digest = digest(source);
         if (!known.containsKey(digest)) {
+            int header = headerLength(source);
+            boolean readOnly = header > 0
+                    && flags(new String(source, 0, header, StandardCharsets.ISO_8859_1))
+                            .contains("no-writes");
             try {
-                Limits.requireShortSource(text.length);
-                Prototype compiled = globals.compilePrototype(new ByteArrayInputStream(text), CHUNK);
-                known.put(digest, new Compiled(compiled, text.length));
-                keptBytes += text.length;
-                while (known.size() > KEPT_MAX || keptBytes > KEPT_BYTES_MAX) {
-                    keptBytes -= known.pollFirstEntry().getValue().sourceBytes;
-                }
-            } catch (LuaError | IOException e) {
+                known.put(digest, new Compiled(compile(source, header, CHUNK), readOnly, source.length));
+            } catch (LuaError e) {
                 throw new CommandError("ERR Error compiling script (new function): " + e.getMessage());
+            }
+            keptBytes += source.length;
+            while (known.size() > KEPT_MAX || keptBytes > KEPT_BYTES_MAX) {
+                keptBytes -= known.pollFirstEntry().getValue().sourceBytes;
             }
         }
         return digest;
     }
 
-    // What runs.
+    /** Of a first line that starts with {@code #!}, without its newline. */
+    private static int headerLength(byte[] source) {
+        int length = 0;
+        if (source.length > 1 && source[0] == '#' && source[1] == '!') {
+            while (length < source.length && source[length] != '\n') {
+                length++;
+            }
+        }
+        return length;
+    }
 
-    void run(Call call, String digest) {
+    private static List<String> flags(String header) {
+        Matcher shebang = SHEBANG.matcher(header);
+        List<String> flags = shebang.matches() && shebang.group(1) != null
+                ? List.of(shebang.group(1).split(",", FLAGS.size() + 1))
+                : List.of();
+        if (!shebang.matches() || !FLAGS.containsAll(flags)) {
+            throw new CommandError("ERR Unexpected engine, option or flag in script shebang");
+        }
+        return flags;
+    }
+
+    /** Only source code: LuaJ does not verify bytecode. */
+    private static Prototype compile(byte[] source, int from, String name) {
+        Limits.requireShortSource(source.length);
+        try {
+            return LuaC.instance.compile(new ByteArrayInputStream(source, from, source.length - from), name);
+        } catch (IOException | IndexOutOfBoundsException | IllegalArgumentException e) {
+            throw new LuaError(e);
+        }
+    }
+
+    /** A script that raises an error keeps its writes, as in Redis. One that exceeds a limit is rolled back. */
+    void run(Call call, String digest, boolean readOnly) {
         Compiled script = known.get(digest);
         if (script == null) {
             throw new CommandError("NOSCRIPT No matching script. Please use EVAL.");
         }
+        Limits limits = new Limits();
+        LuaClosure main = new LuaClosure(script.code, environment(call, limits));
+        RedisLibrary redis = new RedisLibrary(call, readOnly || script.readOnly);
+        try {
+            UndoLog.atomically(() -> limits.enforce(() -> redis.serve(() -> {
+                try {
+                    LuaValue result = main.call();
+                    new Conversion(call.reply(), redis.isResp3()).write(result, 0);
+                } catch (LuaError e) {
+                    call.reply().error(message(e, digest));
+                }
+            })));
+        } catch (Limits.Exceeded e) {
+            throw new CommandError("ERR " + e.getMessage() + "; its writes were rolled back. script: " + digest);
+        } catch (StackOverflowError _) {
+            throw new CommandError(
+                    "ERR Script aborted: stack overflow; its writes were rolled back. script: " + digest);
+        }
+    }
+
+    /** LuaJ calls the limits only for functions whose environment is a {@link Globals}. */
+    private static Globals environment(Call call, Limits limits) {
         long keys = call.number(2);
         if (keys < 0) {
             throw new CommandError("ERR Number of keys can't be negative");
@@ -134,26 +192,12 @@ final class Scripts {
         if (keys > call.count() - 3) {
             throw new CommandError("ERR Number of keys can't be greater than number of args");
         }
-        // Only within such a table is anybody asked before each instruction.
         Globals environment = new Globals();
         environment.debuglib = limits;
         environment.rawset("KEYS", list(call, 3, 3 + (int) keys));
         environment.rawset("ARGV", list(call, 3 + (int) keys, call.count()));
-        environment.setmetatable(new Outside(visible));
-        running = call;
-        limits.begin();
-        try {
-            LuaValue result = new LuaClosure(script.code, environment).call();
-            new Conversion(call.reply()).write(result);
-        } catch (LuaError e) {
-            throw new CommandError(message(e, digest));
-        } catch (Limits.Exceeded | StackOverflowError | OutOfMemoryError e) {
-            throw new CommandError(
-                    "ERR " + (e instanceof Limits.Exceeded ? e.getMessage() : "the script needs too much memory")
-                            + " script: " + digest);
-        } finally {
-            running = null;
-        }
+        environment.setmetatable(Protection.METATABLE);
+        return environment;
     }
 
     private static LuaTable list(Call call, int from, int to) {
@@ -165,130 +209,50 @@ final class Scripts {
     }
 
     private static String message(LuaError error, String digest) {
-        LuaValue message = error.getMessageObject();
-        LuaValue own = message != null && message.istable() ? message.get("err") : LuaValue.NIL;
-        Matcher place = PLACE.matcher(String.valueOf(error.getMessage()));
-        String line = place.find() ? place.group(1) : "1";
-        String text = own.isstring()
-                ? own.tojstring()
-                : "ERR " + place.replaceFirst("user_script:$1: ").strip();
-        return text + " script: " + digest + ", on " + CHUNK + ":" + line + ".";
+        LuaValue value = BaseLibrary.valueOf(error);
+        LuaValue coded = value.istable() ? value.rawget("err") : LuaValue.NIL;
+        String text = coded.isstring() ? coded.tojstring() : "ERR " + value.tojstring();
+        Matcher line = LINE.matcher(String.valueOf(error.getMessage()));
+        return Conversion.oneLine(text) + " script: " + digest + ", on " + CHUNK + ":"
+                + (line.find() ? line.group(1) : "1") + ".";
     }
 
-    /** What a script sees besides its own. */
-    private static final class Outside extends LuaTable {
-        private Outside(LuaTable visible) {
-            rawset(LuaValue.INDEX, new TwoArgFunction() {
+    /** Gives a script's environment the libraries, and refuses new global variables. */
+    private static final class Protection {
+        private static final LuaTable METATABLE = metatable();
+
+        private static LuaTable metatable() {
+            LuaTable metatable = new Library()
+                    .define("__newindex", _ -> {
+                        throw new LuaError("Attempt to modify a readonly table");
+                    })
+                    .table();
+            metatable.set(LuaValue.INDEX, new TwoArgFunction() {
                 @Override
-                public LuaValue call(LuaValue own, LuaValue name) {
-                    LuaValue found = visible.rawget(name);
-                    if (found.isnil()) {
-                        throw new LuaError(
-                                "Script attempted to access nonexistent global variable '" + name.tojstring() + "'");
-                    }
-                    return found;
+                public LuaValue call(LuaValue environment, LuaValue name) {
+                    LuaValue found = LIBRARIES.rawget(name);
+                    return found.isnil() ? boundTo(environment, name.tojstring()) : found;
                 }
             });
-            rawset(LuaValue.NEWINDEX, new VarArgFunction() {
-                @Override
-                public Varargs invoke(Varargs arguments) {
-                    throw new LuaError("Attempt to modify a readonly table");
-                }
-            });
-            rawset(LuaValue.METATABLE, LuaValue.FALSE);
+            metatable.set(LuaValue.METATABLE, LuaValue.FALSE);
+            return metatable;
         }
-    }
 
-    // The library that calls commands.
-
-    private LuaTable redis() {
-        LuaTable redis = new LuaTable();
-        redis.set("call", command(true));
-        redis.set("pcall", command(false));
-        redis.set("sha1hex", new org.luaj.vm2.lib.OneArgFunction() {
-            @Override
-            public LuaValue call(LuaValue text) {
-                return valueOf(digest(Conversion.bytes(text.checkstring())));
-            }
-        });
-        redis.set("error_reply", reply("err"));
-        redis.set("status_reply", reply("ok"));
-        redis.set("log", new VarArgFunction() {
-            @Override
-            public Varargs invoke(Varargs arguments) {
-                return NONE;
-            }
-        });
-        redis.set("setresp", new org.luaj.vm2.lib.OneArgFunction() {
-            @Override
-            public LuaValue call(LuaValue version) {
-                return NONE;
-            }
-        });
-        redis.set("replicate_commands", new ZeroArgFunction() {
-            @Override
-            public LuaValue call() {
-                return TRUE;
-            }
-        });
-        int level = 0;
-        for (String name : List.of("LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING")) {
-            redis.set(name, LuaValue.valueOf(level++));
+        private static LuaValue boundTo(LuaValue environment, String name) {
+            return switch (name) {
+                case "_G" -> environment;
+                case "loadstring" -> Library.function(arguments -> load(arguments.checkstring(1), environment));
+                default -> throw new LuaError("Script attempted to access nonexistent global variable '" + name + "'");
+            };
         }
-        return redis;
-    }
 
-    private static LuaValue reply(String field) {
-        return new org.luaj.vm2.lib.OneArgFunction() {
-            @Override
-            public LuaValue call(LuaValue text) {
-                LuaTable reply = new LuaTable();
-                String given = text.checkjstring();
-                boolean coded = field.equals("ok") || given.matches("-?[A-Z]+ .*");
-                reply.set(field, valueOf(coded ? given.replaceFirst("^-", "") : "ERR " + given));
-                return reply;
+        private static Varargs load(LuaString source, LuaValue environment) {
+            Limits.requireShortSource(source.length());
+            try {
+                return new LuaClosure(compile(Conversion.bytes(source), 0, "@loadstring"), environment);
+            } catch (LuaError e) {
+                return LuaValue.varargsOf(LuaValue.NIL, BaseLibrary.valueOf(e));
             }
-        };
-    }
-
-    /** @param raises does an error end the script, unless it is caught? */
-    private LuaValue command(boolean raises) {
-        return new VarArgFunction() {
-            @Override
-            public Varargs invoke(Varargs arguments) {
-                LuaValue result = Scripts.this.call(arguments);
-                if (raises
-                        && result.istable()
-                        && !((LuaTable) result).rawget("err").isnil()) {
-                    throw new LuaError(result);
-                }
-                return result;
-            }
-        };
-    }
-
-    private LuaValue call(Varargs arguments) {
-        Call call = running;
-        if (call == null || arguments.narg() == 0) {
-            throw new LuaError("Please specify at least one argument for this redis.call() call");
-        }
-        List<byte[]> words = new ArrayList<>();
-        long length = 0;
-        for (int i = 1; i <= arguments.narg(); i++) {
-            LuaValue word = arguments.arg(i);
-            if (!word.isstring()) {
-                throw new LuaError("Lua redis lib command arguments must be strings or integers");
-            }
-            length += Limits.length(word);
-            limits.text(length);
-            words.add(Conversion.text(word));
-        }
-        ByteBuf out = Unpooled.buffer(0, Reply.BYTES_MAX);
-        try {
-            call.cache().runInScript(call, words.toArray(byte[][]::new), out, false);
-            return Conversion.read(out);
-        } finally {
-            out.release();
         }
     }
 }

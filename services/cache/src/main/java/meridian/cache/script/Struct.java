@@ -22,7 +22,7 @@ final class Struct {
             @Override
             public Varargs invoke(Varargs arguments) {
                 Format format = new Format(arguments.checkjstring(1));
-                ByteArrayOutputStream out = new ByteArrayOutputStream();
+                ByteArrayOutputStream out = new ScriptOutput();
                 int next = 2;
                 while (format.next(out.size())) {
                     out.writeBytes(new byte[format.padding]);
@@ -45,6 +45,7 @@ final class Struct {
                 while (format.next(at)) {
                     at += format.padding;
                     at = format.read(text, at, values);
+                    Library.requireFewResults(values.size(), "too many results");
                 }
                 values.add(valueOf(at + 1));
                 return varargsOf(values.toArray(LuaValue[]::new));
@@ -134,7 +135,7 @@ final class Struct {
         void write(LuaValue value, ByteArrayOutputStream out) {
             switch (kind) {
                 case 's', 'c' -> {
-                    byte[] given = Conversion.text(value);
+                    byte[] given = Conversion.bytes(Library.string(value));
                     int length = kind == 's' || size == 0 ? given.length : size;
                     if (given.length < length) {
                         throw new LuaError("string too short");

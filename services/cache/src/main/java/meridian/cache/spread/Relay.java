@@ -13,10 +13,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.IntPredicate;
+import meridian.access.Caller;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.NodeId;
 import meridian.cache.engine.Cache;
+import meridian.cache.engine.CallerText;
 import meridian.net.Service;
 import meridian.net.Transport;
 import org.jspecify.annotations.Nullable;
@@ -174,16 +176,16 @@ final class Relay {
         }
     }
 
-    /** @param user who the client has proved to be; empty for nobody in particular */
-    Conversation pass(NodeId owner, int shard, Session.Line client, String user) {
+    Conversation pass(NodeId owner, int shard, Session.Line client, Caller caller) {
         Passed next = new Passed(owner, shard, ++last, client);
         passed.put(next.id, next);
         next.send(
-                message(next.id, OPEN, client.address().length() + user.length())
+                message(next.id, OPEN, client.address().length())
                         .varint(shard)
                         .text(client.address())
                         .bool(client.isLocal())
-                        .text(user)
+                        .text(Caller.nameOf(caller))
+                        .text(CallerText.format(caller))
                         .toArray(),
                 0);
         return next;
@@ -210,7 +212,9 @@ final class Relay {
                 int shard = in.number();
                 if (shard < caches.size() && isOwner.test(shard)) {
                     RemoteLine next = new RemoteLine(visitor, shard, in.text(), in.bool());
-                    next.session = new Session(caches.get(shard), next, around, in.text());
+                    String user = in.text();
+                    Caller caller = CallerText.parse(in.hasMore() ? in.text() : user);
+                    next.session = new Session(caches.get(shard), next, around, caller);
                     visitors.put(visitor, next);
                 } else {
                     links.call(from, BACK, message(visitor.id, CLOSE, 0).toArray(), PATIENCE);

@@ -2,8 +2,11 @@ package meridian.cache.spread;
 
 import io.netty.buffer.ByteBuf;
 import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import meridian.cache.engine.Words;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,10 @@ final class RequestDecoder {
     private static final int LINE_MAX = 64 << 10;
     private static final int WORDS_MAX = 1 << 20;
     private static final int WORDS_USUAL = 256;
+    private static final int DIGITS_MAX = 10;
+
+    /** A web page can make a browser send an HTTP request here, whose body would be run as inline commands. */
+    private static final Set<String> HTTP = Set.of("post", "host:");
 
     /** Enough for a login. */
     private static final int WORDS_OF_STRANGERS_MAX = 10;
@@ -136,7 +143,7 @@ final class RequestDecoder {
                 in.readerIndex(at + 2);
                 return negative ? -value : value;
             }
-            if (digit < 0 || digit > 9 || value > Integer.MAX_VALUE / 10 - 1) {
+            if (digit < 0 || digit > 9 || at - first >= DIGITS_MAX || value > Integer.MAX_VALUE / 10 - 1) {
                 throw new Malformed(problem);
             }
             value = value * 10 + digit;
@@ -155,7 +162,12 @@ final class RequestDecoder {
         byte[] line = new byte[end - in.readerIndex()];
         in.readBytes(line).skipBytes(1);
         int length = line.length > 0 && line[line.length - 1] == '\r' ? line.length - 1 : line.length;
-        return split(line, length);
+        byte[][] words = split(line, length);
+        if (words.length > 0
+                && HTTP.contains(new String(words[0], StandardCharsets.ISO_8859_1).toLowerCase(Locale.ROOT))) {
+            throw new Malformed("this port does not serve HTTP");
+        }
+        return words;
     }
 
     /** At blanks, but for those between quotes. */

@@ -18,6 +18,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import meridian.access.Caller;
+import meridian.cache.engine.CallerText;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Command.Flag;
 import meridian.cache.engine.Words;
@@ -68,7 +70,7 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
     private final RoutedTransaction transaction;
     private final ClientMemory.Account account;
     private boolean redirects;
-    private String user;
+    private Caller caller;
     private boolean third;
     private byte @Nullable [][] postponed;
     private byte @Nullable [][] caching;
@@ -80,11 +82,10 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
     private boolean closing;
     private boolean ended;
 
-    /** @param user who the client has proved to be; empty for nobody in particular */
-    Router(Spread spread, Session.Line client, String user) {
+    Router(Spread spread, Session.Line client, Caller caller) {
         this.spread = spread;
         this.client = client;
-        this.user = user;
+        this.caller = caller;
         this.decoder = new RequestDecoder(spread.around().requestMax());
         this.arms = new ArrayList<>(Arrays.asList(new Arm[spread.caches().size()]));
         this.transaction = new RoutedTransaction(arms.size(), this);
@@ -160,7 +161,7 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
 
     private byte @Nullable [][] next() {
         try {
-            return decoder.next(incoming.bytes(), isStranger());
+            return decoder.next(incoming.bytes(), isUnauthenticated());
         } catch (RequestDecoder.Malformed e) {
             say("-ERR Protocol error: " + e.getMessage());
             closing = true;
@@ -228,7 +229,7 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
             return known;
         }
         Arm next = new Arm(client, this);
-        return spread.open(shard, next, user)
+        return spread.open(shard, next, caller)
                 .map(conversation -> {
                     next.begin(conversation);
                     habits.values().forEach(words -> next.ask(words, 1, Arm.Taker.NOBODY));
@@ -334,11 +335,11 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
         };
     }
 
-    /** Returns false if the command is served here. A stranger is told to log in, and not where keys are. */
+    /** Returns false if the command is served here. An unauthenticated client is told to log in, and not where keys are. */
     private boolean redirect(Command command, byte[][] words) {
         OptionalInt slot = Route.slot(words, command.keys().find(words));
         Optional<String> owner =
-                slot.isPresent() && !isStranger() ? spread.elsewhere(slot.getAsInt()) : Optional.empty();
+                slot.isPresent() && !isUnauthenticated() ? spread.elsewhere(slot.getAsInt()) : Optional.empty();
         owner.ifPresent(address -> {
             transaction.spoil();
             say("-MOVED " + slot.getAsInt() + " " + address);
@@ -346,8 +347,8 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
         return owner.isPresent();
     }
 
-    private boolean isStranger() {
-        return spread.around().rules().isStranger(user, client.isLocal());
+    private boolean isUnauthenticated() {
+        return spread.around().rules().isUnauthenticated(caller, client.isLocal());
     }
 
     private boolean route(Command command, byte[][] words) {
@@ -401,11 +402,11 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
                 habits.put(name, new byte[][] {words[0], words[1]});
             }
             held = true;
-            ask(HOME, Words.of("acl", "whoami"), 1, (who, _) -> {
+            ask(HOME, Words.of("acl", "whoami", "caller"), 1, (who, _) -> {
                 if (!Replies.isError(who)) {
                     String line = who.toString(StandardCharsets.UTF_8);
-                    String known = line.substring(line.indexOf('\n') + 1).strip();
-                    user = known.equals("default") ? "" : known;
+                    caller = CallerText.parse(
+                            line.substring(line.indexOf('\n') + 1).strip());
                 }
                 who.release();
                 held = false;
@@ -513,6 +514,7 @@ final class Router implements Conversation, Arm.Owner, RoutedTransaction.Sender 
         }
         boolean free = arm.isIdle()
                 && !closing
+                && !isUnauthenticated()
                 && !habits.containsKey("tracking")
                 && !transaction.holdsSession()
                 && topics.isEmpty();

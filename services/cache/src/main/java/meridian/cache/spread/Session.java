@@ -3,6 +3,7 @@ package meridian.cache.spread;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.PooledByteBufAllocator;
 import java.util.concurrent.Future;
+import meridian.access.Caller;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Client;
 import meridian.cache.engine.Reply;
@@ -61,8 +62,7 @@ public final class Session implements Conversation, Client.Outlet {
         Future<?> later(long millis, Runnable task);
     }
 
-    /** @param user who the client has proved to be; empty for nobody in particular */
-    Session(Cache cache, Line line, Spread.Around around, String user) {
+    Session(Cache cache, Line line, Spread.Around around, Caller caller) {
         this.cache = cache;
         this.line = line;
         this.decoder = new RequestDecoder(around.requestMax());
@@ -70,7 +70,7 @@ public final class Session implements Conversation, Client.Outlet {
         this.repliesMax = Math.clamp(2L * around.requestMax(), Reply.BYTES_MAX, Integer.MAX_VALUE);
         this.outgoing = fresh();
         this.client = cache.connect(this);
-        client.setUser(user);
+        client.setCaller(caller);
     }
 
     private ByteBuf fresh() {
@@ -101,7 +101,7 @@ public final class Session implements Conversation, Client.Outlet {
         try {
             cache.tick();
             while (!ended && !client.isClosing() && !cache.isWaiting(client) && line.isReady()) {
-                byte[][] words = decoder.next(incoming.bytes(), cache.isStranger(client));
+                byte[][] words = decoder.next(incoming.bytes(), cache.isUnauthenticated(client));
                 if (words == null) {
                     break;
                 }

@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import meridian.access.Caller;
 import meridian.base.Address;
 import meridian.base.ByteReader;
 import meridian.base.NodeId;
@@ -18,6 +19,7 @@ import meridian.cache.durable.DurableKeys;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.CommandTable;
+import meridian.cache.engine.Revocation;
 import meridian.cache.engine.Slot;
 import meridian.cache.engine.Topology;
 import meridian.cache.region.RegionSync;
@@ -229,6 +231,9 @@ public final class Spread {
 
     /** Called several times a second. */
     public void look() {
+        if (around.rules().pollChange()) {
+            caches.forEach(Revocation::apply);
+        }
         if (cluster == null) {
             caches.forEach(cache -> {
                 cache.settings().share(caches.size());
@@ -284,19 +289,19 @@ public final class Spread {
 
     /**
      * Nothing as long as nobody can serve the client.
-     *
-     * @param user who the client has proved to be; empty for nobody in particular
      */
-    public Optional<Conversation> open(Session.Line client, String user) {
-        return caches.size() == 1 && !redirects() ? open(0, client, user) : Optional.of(new Router(this, client, user));
+    public Optional<Conversation> open(Session.Line client, Caller caller) {
+        return caches.size() == 1 && !redirects()
+                ? open(0, client, caller)
+                : Optional.of(new Router(this, client, caller));
     }
 
-    Optional<Conversation> open(int shard, Session.Line client, String user) {
+    Optional<Conversation> open(int shard, Session.Line client, Caller caller) {
         if (isHere(shard)) {
-            return Optional.of(new Session(caches.get(shard), client, around, user));
+            return Optional.of(new Session(caches.get(shard), client, around, caller));
         }
         return owner(shard)
-                .flatMap(
-                        node -> Optional.ofNullable(cluster).map(there -> there.relay.pass(node, shard, client, user)));
+                .flatMap(node ->
+                        Optional.ofNullable(cluster).map(there -> there.relay.pass(node, shard, client, caller)));
     }
 }

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import meridian.access.Caller;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.cache.command.Commands;
@@ -107,7 +108,8 @@ class RelayTest {
     void who_sends_on_while_it_waits_is_not_heard_until_it_is_served() throws Exception {
         there.start(_ -> true);
         here.start(_ -> false);
-        Conversation passed = loop.submit(() -> here.pass(OWNER, 0, client, "")).get();
+        Conversation passed =
+                loop.submit(() -> here.pass(OWNER, 0, client, Caller.NOBODY)).get();
         loop.submit(() -> passed.receive(text("BLPOP list 0\r\n"))).get();
         settle();
         int pieces = 0;

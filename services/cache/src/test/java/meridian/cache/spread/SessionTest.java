@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import meridian.access.Caller;
 import meridian.base.Machine;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.AccessRules;
@@ -31,7 +32,7 @@ class SessionTest {
     private final List<Future<?>> timers = new ArrayList<>();
 
     private Session ask(String command) {
-        Session session = new Session(cache, new Stopped(), around, "");
+        Session session = new Session(cache, new Stopped(), around, Caller.NOBODY);
         session.receive(Unpooled.copiedBuffer(command + "\r\n", StandardCharsets.US_ASCII));
         session.run();
         return session;

@@ -108,9 +108,7 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
                 parts.matches() && time.startsWith(parts.group(3)),
                 "The credential is not KEY/DATE/REGION/s3/aws4_request.");
         String id = parts.group(1);
-        boolean open = id.equals(AccessKey.OPEN.id())
-                && !users.known().enabled()
-                && request.exchange.from().isLoopbackAddress();
+        boolean open = id.equals(AccessKey.OPEN.id()) && !users.known().enabled() && request.isLocal();
         Optional<Access.Token> token = open ? Optional.empty() : Optional.of(token(id));
         SigV4 key = new SigV4(
                 token.map(AccessKey::of)

@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import meridian.access.Caller;
-import meridian.component.PageGuard;
 import meridian.files.http.StreamingExchange;
 import meridian.files.meta.Digests;
 import meridian.files.meta.ObjectVersion;
@@ -25,12 +25,15 @@ import meridian.s3.Xml;
 /** A request in S3's terms: which object, which parameters, and who has signed it. */
 final class S3Request {
     private static final int DOCUMENT_BYTES_MAX = 2 << 20;
+    private static final Pattern LOOPBACK =
+            Pattern.compile("(?i)(https?://)?(([\\w.-]+\\.)?localhost|127(\\.\\d+){3}|0\\.0\\.0\\.0|\\[::1])(:\\d+)?");
 
     final StreamingExchange exchange;
     final String method;
     final String path;
     final Map<String, String> query;
     final ObjectName name;
+    private final String domain;
     Signed signed = Signed.ANONYMOUS;
 
     record Signed(Caller caller, Optional<SigV4> key, String signature) {
@@ -44,6 +47,7 @@ final class S3Request {
                         && exchange.head().uri().startsWith("/"),
                 "That is no request of HTTP/1.1, or its head is too long.");
         this.exchange = exchange;
+        this.domain = domain;
         String[] target = exchange.head().uri().split("\\?", 2);
         method = exchange.head().method().name();
         path = decodePath(target[0]);
@@ -51,6 +55,16 @@ final class S3Request {
         String host = header("host").orElse("").split(":", 2)[0];
         name = ObjectName.parse(
                 host.endsWith("." + domain) ? host.substring(0, host.length() - domain.length() - 1) + path : path);
+    }
+
+    /** Is it from this machine, and not from another site's page in a browser, directly or by DNS rebinding? */
+    boolean isLocal() {
+        String host = header("host").orElse("");
+        return exchange.from().isLoopbackAddress()
+                && (LOOPBACK.matcher(host).matches() || ("." + host.split(":", 2)[0]).endsWith("." + domain))
+                && header("origin")
+                        .map(origin -> LOOPBACK.matcher(origin).matches())
+                        .orElse(true);
     }
 
     static String decodePath(String raw) {
@@ -122,7 +136,7 @@ final class S3Request {
     }
 
     String user() {
-        return PageGuard.user(signed.caller);
+        return Caller.nameOf(signed.caller);
     }
 
     String document() throws IOException {

@@ -8,10 +8,11 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -23,6 +24,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.clients.consumer.ConsumerRebalanceListener;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -60,6 +62,9 @@ public final class DelayRelay implements AutoCloseable {
     private static final String METADATA_MILLIS = "3000";
 
     private static final int BATCH = 5_000;
+
+    /** A compressed batch of 1 MB can hold a thousand times as much, and a poll decompresses all that it returns. */
+    private static final int RECORDS_PER_POLL = 4;
 
     /** Of what waits, so much is kept in memory; the rest is read again when it is due. */
     private static final long KEPT_BYTES_MAX = 32 << 20;
@@ -121,9 +126,7 @@ public final class DelayRelay implements AutoCloseable {
             producer.initTransactions();
             consumer.subscribe(Pattern.compile(".+" + Pattern.quote(DELAYED)), new Assignment(consumer));
             while (isOpen()) {
-                for (ConsumerRecord<byte[], byte[]> record : consumer.poll(untilNextDue())) {
-                    take(record);
-                }
+                receive(consumer);
                 steer(consumer);
                 breaker.check(
                         queues(partitions.keySet()),
@@ -141,6 +144,18 @@ public final class DelayRelay implements AutoCloseable {
         }
     }
 
+    /** Waits until a message is due or arrives, and takes up to a batch of those that have arrived. */
+    private void receive(KafkaConsumer<byte[], byte[]> consumer) {
+        Duration timeout = untilNextDue();
+        for (int count = 0; count < BATCH; count += RECORDS_PER_POLL) {
+            ConsumerRecords<byte[], byte[]> records = consumer.poll(count == 0 ? timeout : Duration.ZERO);
+            records.forEach(this::take);
+            if (records.count() < RECORDS_PER_POLL) {
+                return;
+            }
+        }
+    }
+
     private static Set<String> queues(Set<TopicPartition> partitions) {
         return partitions.stream().map(TopicPartition::topic).collect(Collectors.toSet());
     }
@@ -154,7 +169,7 @@ public final class DelayRelay implements AutoCloseable {
         settings.put("enable.auto.commit", "false");
         settings.put("auto.offset.reset", "earliest");
         settings.put("isolation.level", "read_committed");
-        settings.put("max.poll.records", BATCH);
+        settings.put("max.poll.records", RECORDS_PER_POLL);
         settings.put("allow.auto.create.topics", "false");
         settings.putAll(more);
         return new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
@@ -191,7 +206,11 @@ public final class DelayRelay implements AutoCloseable {
         if (keeps) {
             keptBytes += bytes(delivery.message);
         }
-        waiting.add(record.offset(), delivery.due, keeps ? Optional.of(delivery.message) : Optional.empty());
+        waiting.add(
+                record.offset(),
+                delivery.due,
+                bytes(delivery.message),
+                keeps ? Optional.of(delivery.message) : Optional.empty());
     }
 
     /** What becomes of a delayed message, and when. */
@@ -294,16 +313,13 @@ public final class DelayRelay implements AutoCloseable {
             TopicPartition partition,
             List<Waiting<ProducerRecord<byte[], byte[]>>> taken,
             KafkaConsumer<byte[], byte[]> again) {
-        Map<Long, ProducerRecord<byte[], byte[]>> found = new TreeMap<>();
-        taken.stream()
-                .filter(each -> each.message().isEmpty())
-                .mapToLong(Waiting::offset)
-                .sorted()
-                .forEach(offset -> {
-                    if (!found.containsKey(offset)) {
-                        read(partition, offset, again, found);
-                    }
-                });
+        Map<Long, ProducerRecord<byte[], byte[]>> found = read(
+                partition,
+                taken.stream()
+                        .filter(each -> each.message().isEmpty())
+                        .map(Waiting::offset)
+                        .collect(Collectors.toCollection(TreeSet::new)),
+                again);
         return taken.stream()
                 .map(each -> each.message()
                         .map(kept -> {
@@ -314,20 +330,28 @@ public final class DelayRelay implements AutoCloseable {
                 .toList();
     }
 
-    private void read(
-            TopicPartition partition,
-            long offset,
-            KafkaConsumer<byte[], byte[]> again,
-            Map<Long, ProducerRecord<byte[], byte[]>> found) {
-
-        again.assign(List.of(partition));
-        again.seek(partition, offset);
-        while (!found.containsKey(offset)) {
+    /** Keeps only the wanted messages, and skips gaps that are longer than a batch. */
+    private Map<Long, ProducerRecord<byte[], byte[]>> read(
+            TopicPartition partition, NavigableSet<Long> wanted, KafkaConsumer<byte[], byte[]> again) {
+        Map<Long, ProducerRecord<byte[], byte[]>> found = new HashMap<>();
+        long position = Long.MIN_VALUE;
+        while (!wanted.isEmpty()) {
             if (!isOpen()) {
                 throw new WakeupException();
             }
-            again.poll(POLL_MAX).forEach(record -> found.put(record.offset(), Delivery.of(record).message));
+            if (wanted.first() > position + BATCH) {
+                position = wanted.first();
+                again.assign(List.of(partition));
+                again.seek(partition, position);
+            }
+            for (ConsumerRecord<byte[], byte[]> record : again.poll(POLL_MAX)) {
+                position = record.offset();
+                if (wanted.remove(record.offset())) {
+                    found.put(record.offset(), Delivery.of(record).message);
+                }
+            }
         }
+        return found;
     }
 
     /** The topic keeps its messages for ever, so those that have left are deleted here. */

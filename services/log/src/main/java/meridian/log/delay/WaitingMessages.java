@@ -29,6 +29,9 @@ final class WaitingMessages<M> {
 
     private static final int SHARE_MOVED = 4;
 
+    /** One call takes no further message once it has this many bytes. They are all in memory until they are sent. */
+    static final long TAKEN_BYTES_MAX = 16 << 20;
+
     private final PriorityQueue<Waiting<M>> waiting = new PriorityQueue<>(
             Comparator.<Waiting<M>>comparingLong(Waiting::due).thenComparingLong(Waiting::offset));
     private final BitSet gone;
@@ -36,7 +39,7 @@ final class WaitingMessages<M> {
     private long next;
 
     /** @param message nothing where it has to be read again */
-    record Waiting<M>(long offset, long due, Optional<M> message) {}
+    record Waiting<M>(long offset, long due, long bytes, Optional<M> message) {}
 
     /** @param notes one bit for each message behind the position */
     record Position(long offset, String notes) {}
@@ -67,11 +70,11 @@ final class WaitingMessages<M> {
     }
 
     /** Takes in the next message, unless it was moved already. Numbers that are left out are no messages. */
-    void add(long offset, long due, Optional<M> message) {
+    void add(long offset, long due, long bytes, Optional<M> message) {
         gone.set((int) (next - first), (int) (offset - first));
         next = offset + 1;
         if (!gone.get((int) (offset - first))) {
-            waiting.add(new Waiting<>(offset, due, message));
+            waiting.add(new Waiting<>(offset, due, bytes, message));
         }
     }
 
@@ -83,10 +86,12 @@ final class WaitingMessages<M> {
     /** Takes out those that are due, the earliest first. */
     List<Waiting<M>> take(long now, int max) {
         List<Waiting<M>> due = new ArrayList<>();
-        while (due.size() < max && !waiting.isEmpty() && waiting.element().due <= now) {
+        long bytes = 0;
+        while (due.size() < max && bytes < TAKEN_BYTES_MAX && !waiting.isEmpty() && waiting.element().due <= now) {
             Waiting<M> each = waiting.remove();
             gone.set((int) (each.offset - first));
             due.add(each);
+            bytes += each.bytes;
         }
         return due;
     }
@@ -99,8 +104,11 @@ final class WaitingMessages<M> {
         if (!isFull() || waiting.size() > SPAN_MAX / 2) {
             return List.of();
         }
+        long[] bytes = {0};
         List<Waiting<M>> oldest = waiting.stream()
                 .filter(each -> each.offset - first < SPAN_MAX / SHARE_MOVED)
+                .sorted(Comparator.comparingLong(Waiting::offset))
+                .takeWhile(each -> (bytes[0] += each.bytes) - each.bytes < TAKEN_BYTES_MAX)
                 .toList();
         waiting.removeAll(new HashSet<>(oldest));
         oldest.forEach(each -> gone.set((int) (each.offset - first)));

@@ -8,6 +8,9 @@ import meridian.component.Grant;
 
 /** What the broker asks its node about those who call. It may be another process that answers. */
 public interface Decisions {
+    List<String> KINDS =
+            List.of(RoleAuthorizer.TOPIC, RoleAuthorizer.GROUP, RoleAuthorizer.TRANSACTION, RoleAuthorizer.CLUSTER);
+
     /** @param secret a password, or a token */
     boolean isUser(String name, String secret);
 

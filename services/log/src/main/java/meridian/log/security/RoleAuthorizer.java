@@ -57,7 +57,10 @@ public final class RoleAuthorizer implements Authorizer {
             .toList();
 
     private static final Duration GOOD = Duration.ofSeconds(1);
-    private static final int ANSWERS_MAX = 100_000;
+    private static final int ANSWERS_MAX = 20_000;
+
+    /** A longer name is not cached, and is truncated in the audit log. A topic's name has at most 249 characters. */
+    private static final int NAME_LENGTH_MAX = 256;
 
     private final Map<Question, Answer> answers = new ConcurrentHashMap<>();
 
@@ -102,19 +105,21 @@ public final class RoleAuthorizer implements Authorizer {
                             who.user(),
                             context.clientAddress().getHostAddress(),
                             "Kafka/" + ApiKeys.forId(context.requestType()).name,
-                            type.name().toLowerCase(Locale.ROOT) + " " + name,
+                            type.name().toLowerCase(Locale.ROOT) + " "
+                                    + name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX)),
                             AuditEntry.Outcome.REFUSED,
                             action.operation() + " is not allowed"));
         }
         return allowed ? AuthorizationResult.ALLOWED : AuthorizationResult.DENIED;
     }
 
-    /** What clients ask before they do anything, and what costs nothing. */
+    /** Kafka also asks for DESCRIBE on the cluster to list all groups, partitions and ACLs, which needs a permission. */
     private static boolean isForEverybody(
             AuthorizableRequestContext context, ResourceType type, AclOperation operation) {
         return type == ResourceType.CLUSTER
-                && (operation == AclOperation.DESCRIBE || operation == AclOperation.IDEMPOTENT_WRITE)
-                && context.requestType() != ApiKeys.DESCRIBE_ACLS.id;
+                && (operation == AclOperation.IDEMPOTENT_WRITE
+                        || (operation == AclOperation.DESCRIBE
+                                && context.requestType() == ApiKeys.DESCRIBE_CLUSTER.id));
     }
 
     private static Need need(ResourceType type, AclOperation operation) {
@@ -154,7 +159,9 @@ public final class RoleAuthorizer implements Authorizer {
             if (answers.size() >= ANSWERS_MAX) {
                 answers.clear();
             }
-            answers.put(question, new Answer(decided.get(), hooks.ticker().nanos()));
+            if (question.name.length() <= NAME_LENGTH_MAX) {
+                answers.put(question, new Answer(decided.get(), hooks.ticker().nanos()));
+            }
             return decided.get();
         }
         return known != null && known.allowed;

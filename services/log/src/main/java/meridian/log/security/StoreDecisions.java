@@ -12,13 +12,13 @@ import meridian.access.AuditTrail;
 import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.base.Bytes;
-import meridian.component.Callers;
+import meridian.component.AccessControl;
 import meridian.component.Grant;
 import meridian.store.GroupControl;
 import meridian.store.Reply;
 
 /** Decides by the accounts in the store. */
-public record StoreDecisions(GroupControl group, AuditTrail audit) implements Decisions {
+public record StoreDecisions(GroupControl group, AccessControl access, AuditTrail audit) implements Decisions {
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     /** Kafka does not tell from where. */
@@ -26,11 +26,7 @@ public record StoreDecisions(GroupControl group, AuditTrail audit) implements De
 
     @Override
     public boolean isUser(String name, String secret) {
-        return !name.isEmpty()
-                && new Callers(group.store().accounts())
-                        .login(name, secret, FROM)
-                        .join()
-                        .isPresent();
+        return !name.isEmpty() && access.login(name, secret, FROM).join().isPresent();
     }
 
     @Override

@@ -17,7 +17,7 @@ class WaitingMessagesTest {
     private static WaitingMessages<String> of(long... due) {
         WaitingMessages<String> messages = WaitingMessages.resume(START);
         for (int i = 0; i < due.length; i++) {
-            messages.add(i, due[i], Optional.of("message " + i));
+            messages.add(i, due[i], 1, Optional.of("message " + i));
         }
         return messages;
     }
@@ -44,7 +44,7 @@ class WaitingMessagesTest {
         Position position = messages.position();
         WaitingMessages<String> successor = WaitingMessages.resume(position);
         for (int i = 0; i < 4; i++) {
-            successor.add(i, 10L * i, Optional.empty());
+            successor.add(i, 10L * i, 1, Optional.empty());
         }
 
         assertThat(position.offset()).isZero();
@@ -54,8 +54,8 @@ class WaitingMessagesTest {
     @Test
     void numbers_without_messages_do_not_hold_the_position_back() {
         WaitingMessages<String> messages = WaitingMessages.resume(START);
-        messages.add(3, 1, Optional.empty());
-        messages.add(7, 1, Optional.empty());
+        messages.add(3, 1, 1, Optional.empty());
+        messages.add(7, 1, 1, Optional.empty());
 
         messages.take(1, 10);
 
@@ -65,9 +65,9 @@ class WaitingMessagesTest {
     @Test
     void one_that_waits_long_does_not_keep_others_from_coming_in() {
         WaitingMessages<String> messages = WaitingMessages.resume(START);
-        messages.add(0, Long.MAX_VALUE, Optional.empty());
+        messages.add(0, Long.MAX_VALUE, 1, Optional.empty());
         for (int i = 1; i < WaitingMessages.SPAN_MAX; i++) {
-            messages.add(i, 0, Optional.empty());
+            messages.add(i, 0, 1, Optional.empty());
         }
         messages.take(0, WaitingMessages.SPAN_MAX);
         assertThat(messages.isFull()).isTrue();
@@ -90,7 +90,7 @@ class WaitingMessagesTest {
                 WaitingMessages<String> messages = WaitingMessages.resume(written);
                 int reads = random.nextInt(count + 1);
                 for (long offset = messages.next(); offset < count && reads-- > 0; offset++) {
-                    messages.add(offset, due[(int) offset], Optional.empty());
+                    messages.add(offset, due[(int) offset], 1, Optional.empty());
                 }
                 List<Long> taken = offsets(messages.take(now, 1 + random.nextInt(count)));
                 Position position = messages.position();

@@ -1,0 +1,109 @@
+package meridian.cache.script;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.List;
+import java.util.regex.Pattern;
+import meridian.cache.engine.Call;
+import meridian.cache.engine.Command;
+import meridian.cache.engine.Reply;
+import org.jspecify.annotations.Nullable;
+import org.luaj.vm2.LuaTable;
+import org.luaj.vm2.LuaValue;
+import org.luaj.vm2.Varargs;
+
+/** The library {@code redis}, by which a script runs commands. */
+final class RedisLibrary {
+    private static final ScopedValue<RedisLibrary> CURRENT = ScopedValue.newInstance();
+    private static final Pattern ERROR_CODE = Pattern.compile("-?[A-Z]+ .*", Pattern.DOTALL);
+
+    private final Call call;
+    private final boolean readOnly;
+    private boolean resp3;
+
+    RedisLibrary(Call call, boolean readOnly) {
+        this.call = call;
+        this.readOnly = readOnly;
+    }
+
+    /** Did the script ask for replies in RESP3? */
+    boolean isResp3() {
+        return resp3;
+    }
+
+    void serve(Runnable script) {
+        ScopedValue.where(CURRENT, this).run(script);
+    }
+
+    static LuaTable library() {
+        LuaTable redis = new Library()
+                .define("call", arguments -> raiseError(CURRENT.get().run(arguments)))
+                .define("pcall", arguments -> CURRENT.get().run(arguments))
+                .define("setresp", arguments -> CURRENT.get().setProtocol(arguments.checkint(1)))
+                .define(
+                        "sha1hex",
+                        arguments ->
+                                LuaValue.valueOf(Scripts.digest(Conversion.bytes(Library.string(arguments.arg1())))))
+                .define("error_reply", arguments -> errorReply(arguments.checkjstring(1)))
+                .define("status_reply", arguments -> Conversion.table("ok", arguments.checkstring(1)))
+                .define("log", _ -> LuaValue.NONE)
+                .define("replicate_commands", _ -> LuaValue.TRUE)
+                .table();
+        List<String> levels = List.of("LOG_DEBUG", "LOG_VERBOSE", "LOG_NOTICE", "LOG_WARNING");
+        levels.forEach(name -> redis.set(name, levels.indexOf(name)));
+        return redis;
+    }
+
+    private static LuaTable errorReply(String text) {
+        return Conversion.table(
+                "err",
+                LuaValue.valueOf(ERROR_CODE.matcher(text).matches() ? text.replaceFirst("^-", "") : "ERR " + text));
+    }
+
+    private static LuaValue raiseError(LuaValue reply) {
+        if (reply.istable() && !reply.rawget("err").isnil()) {
+            throw new BaseLibrary.Raised(reply);
+        }
+        return reply;
+    }
+
+    private Varargs setProtocol(int version) {
+        if (version != 2 && version != 3) {
+            throw new BaseLibrary.Raised(errorReply("ERR RESP version must be 2 or 3."));
+        }
+        resp3 = version == 3;
+        return LuaValue.NONE;
+    }
+
+    private LuaValue run(Varargs arguments) {
+        if (arguments.narg() == 0) {
+            return errorReply("Please specify at least one argument for this redis lib call");
+        }
+        byte[][] words = new byte[arguments.narg()][];
+        long length = 0;
+        for (int i = 0; i < words.length; i++) {
+            LuaValue word = arguments.arg(i + 1);
+            if (!word.isstring()) {
+                return errorReply("Lua redis lib command arguments must be strings or integers");
+            }
+            words[i] = Conversion.text(word);
+            length += words[i].length;
+            Limits.current().reserve(length);
+        }
+        if (readOnly && writes(call.cache().commands().find(words[0]))) {
+            return errorReply("ERR Write commands are not allowed from read-only scripts.");
+        }
+        ByteBuf out = Unpooled.buffer(0, Reply.BYTES_MAX);
+        try {
+            call.cache().runInScript(call, words, out, resp3);
+            return Conversion.read(out);
+        } finally {
+            out.release();
+        }
+    }
+
+    private static boolean writes(@Nullable Command command) {
+        return command != null
+                && (command.is(Command.Flag.WRITE) || command.name().endsWith("publish"));
+    }
+}

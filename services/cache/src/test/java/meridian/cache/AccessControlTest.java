@@ -1,0 +1,248 @@
+package meridian.cache;
+
+import static meridian.testcluster.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import meridian.cache.command.Commands;
+import meridian.cache.engine.Command;
+import meridian.cache.tool.RespClient;
+import meridian.store.Reply;
+import meridian.terminal.ClusterCommands;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("node")
+@Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class AccessControlTest {
+    @AutoClose
+    private final CacheNodes nodes = CacheNodes.start("", "local");
+
+    private final ClusterCommands commands = nodes.commands();
+
+    /** It sent {@code AUTH root} with a wrong password while access control was off. */
+    @AutoClose
+    private final RespClient early = nodes.client(0);
+
+    @BeforeAll
+    void enable() {
+        assertThat(early.ask("auth", "root", "anything")).isEqualTo("+OK");
+        commands.enableAccessControl(
+                "readwrite own: --prefix --on cache",
+                "write drop: --prefix --on cache",
+                "read shown: --prefix --on cache",
+                "readwrite news: --prefix --on channel");
+    }
+
+    private RespClient login(String... credentials) {
+        RespClient client = nodes.client(0);
+        List<String> command = new ArrayList<>(List.of("auth"));
+        command.addAll(List.of(credentials));
+        assertThat(client.ask(command.toArray(String[]::new))).isEqualTo("+OK");
+        return client;
+    }
+
+    private String asRoot(String line) {
+        return commands.pipe("secret\nsecret\n", (line + " --user root").split(" ", -1));
+    }
+
+    private String loginToken(String user) {
+        Reply<String> reply = nodes.cluster()
+                .node(0)
+                .store()
+                .accounts()
+                .login(user, "secret", "::1")
+                .join();
+        return ((Reply.Done<String>) reply).value();
+    }
+
+    private static void assertClosed(RespClient client) {
+        assertThatThrownBy(client::read)
+                .isInstanceOf(UncheckedIOException.class)
+                .satisfies(failure -> assertThat(failure.getCause()).isNotInstanceOf(SocketTimeoutException.class));
+    }
+
+    @Test
+    void a_login_from_before_access_control_proves_nothing() {
+        assertThat(early.ask("get", "k")).isEqualTo("-NOAUTH Authentication required.");
+    }
+
+    @Test
+    void a_user_without_permissions_can_only_manage_its_own_connection() {
+        asRoot("user add idle");
+        Set<String> allowed =
+                Set.of("ping", "echo", "select", "quit", "reset", "auth", "hello", "client", "acl", "command");
+        try (RespClient client = login("idle", "secret")) {
+            for (Command command : Commands.table().all()) {
+                if (!allowed.contains(command.name())) {
+                    List<String> words = new ArrayList<>(Collections.nCopies(Math.abs(command.arity()), "1"));
+                    words.set(0, command.name());
+                    assertThat(client.ask(words.toArray(String[]::new)))
+                            .as(command.name())
+                            .asString()
+                            .startsWith("-NOPERM");
+                }
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "georadius own:g 15 37 200 km store other",
+                "georadiusbymember own:g a 200 km storedist shown:x",
+                "sort own:l store shown:x",
+                "getex drop:a",
+                "set drop:a v get",
+                "incr drop:a",
+                "lpop drop:l",
+                "rename drop:a own:a",
+                "sunionstore own:s drop:s",
+                "keys *",
+                "scan 0",
+                "randomkey",
+                "client list",
+                "client kill id 1",
+                "client unblock 1",
+                "script flush",
+                "publish other m",
+                "subscribe news:a other",
+                "psubscribe news*",
+                "psubscribe __key*",
+                "pubsub channels"
+            })
+    void is_denied(String line) {
+        try (RespClient client = login("anna", "secret")) {
+            assertThat(client.ask(line.split(" ", -1))).asString().startsWith("-NOPERM");
+        }
+    }
+
+    @Test
+    void needs_no_more_than_the_command_uses() {
+        try (RespClient client = login("anna", "secret")) {
+            assertThat(client.ask("set", "drop:a", "get")).isEqualTo("+OK");
+            assertThat(client.ask("sunionstore", "drop:s", "shown:s")).isEqualTo(":0");
+            assertThat(client.ask("copy", "shown:a", "drop:b")).isEqualTo(":0");
+            assertThat(client.ask("publish", "news:a", "m")).isEqualTo(":0");
+            assertThat(client.ask("psubscribe", "news:x*")).isEqualTo(List.of("$psubscribe", "$news:x*", ":1"));
+        }
+    }
+
+    @Test
+    void broadcast_tracking_names_only_readable_keys() {
+        try (RespClient root = login("root", "secret");
+                RespClient tracking = login("anna", "secret");
+                RespClient listening = login("anna", "secret")) {
+            String id = listening.ask("client", "id").toString().substring(1);
+            listening.ask("subscribe", "news:tracking");
+            assertThat(tracking.ask("client", "tracking", "on", "bcast", "redirect", id))
+                    .isEqualTo("+OK");
+
+            root.ask("set", "hidden", "v");
+            root.ask("set", "shown:tracked", "v");
+
+            assertThat(listening.read())
+                    .isEqualTo(List.of("$message", "$__redis__:invalidate", List.of("$shown:tracked")));
+        }
+    }
+
+    @Test
+    void tracking_cannot_be_redirected_to_another_user() {
+        try (RespClient root = login("root", "secret");
+                RespClient anna = login("anna", "secret")) {
+            String id = root.ask("client", "id").toString().substring(1);
+            assertThat(anna.ask("client", "tracking", "on", "bcast", "redirect", id))
+                    .asString()
+                    .startsWith("-ERR");
+        }
+    }
+
+    @Test
+    void a_revoked_token_closes_its_connections() {
+        String token = asRoot("token create --for anna --name revoked").strip();
+        try (RespClient client = login(token)) {
+            asRoot("token revoke " + token.split("_", -1)[1]);
+            assertClosed(client);
+        }
+    }
+
+    @Test
+    void a_changed_password_invalidates_connections_and_login_tokens() {
+        asRoot("user add bert");
+        String token = loginToken("bert");
+        try (RespClient client = login(token);
+                RespClient later = nodes.client(0)) {
+            nodes.cluster()
+                    .node(0)
+                    .store()
+                    .accounts()
+                    .changePassword("bert", "other")
+                    .join();
+            assertClosed(client);
+            assertThat(later.ask("auth", token)).asString().startsWith("-WRONGPASS");
+        }
+    }
+
+    @Test
+    void the_token_of_a_deleted_user_is_not_that_of_a_new_one() {
+        asRoot("user add carl");
+        String token = loginToken("carl");
+        List.of("user delete carl", "user add carl", "user grant carl root").forEach(this::asRoot);
+        try (RespClient client = nodes.client(0)) {
+            assertThat(client.ask("auth", token)).asString().startsWith("-WRONGPASS");
+        }
+    }
+
+    @Test
+    void a_revoked_permission_stops_subscriptions_and_blocked_and_queued_commands() {
+        asRoot("role grant clerk readwrite temp --on cache");
+        asRoot("role grant clerk read temp --on channel");
+        try (RespClient root = login("root", "secret");
+                RespClient subscribed = login("anna", "secret");
+                RespClient blocked = login("anna", "secret");
+                RespClient queued = login("anna", "secret")) {
+            subscribed.ask("subscribe", "temp");
+            queued.ask("multi");
+            assertThat(queued.ask("llen", "temp")).isEqualTo("+QUEUED");
+            blocked.send("blpop", "temp", "0");
+            await(true, () -> root.ask("info").toString().contains("blocked_clients:1"));
+
+            asRoot("role revoke clerk temp --on cache");
+            asRoot("role revoke clerk temp --on channel");
+            root.ask("rpush", "temp", "secret");
+
+            assertClosed(subscribed);
+            assertThat(blocked.read()).asString().startsWith("-NOPERM");
+            assertThat(queued.ask("exec")).asString().startsWith("[-NOPERM");
+        }
+    }
+
+    @Test
+    void wrong_passwords_lock_out_only_their_address() throws IOException {
+        asRoot("user add dora");
+        InetAddress other = InetAddress.ofLiteral("127.0.0.2");
+        try (Socket attacker = new Socket(InetAddress.getLoopbackAddress(), nodes.port(0), other, 0)) {
+            attacker.getOutputStream()
+                    .write(("auth dora wrong\r\n".repeat(10) + "quit\r\n").getBytes(StandardCharsets.US_ASCII));
+            attacker.getInputStream().readAllBytes();
+        }
+        login("dora", "secret").close();
+    }
+}
