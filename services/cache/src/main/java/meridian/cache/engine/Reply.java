@@ -66,7 +66,7 @@ public final class Reply {
 
     /** Is there no room for more elements? */
     public boolean isFull() {
-        return overflowed || out.writerIndex() > out.maxCapacity() - out.maxCapacity() / 8;
+        return out.writerIndex() > out.maxCapacity() - out.maxCapacity() / 8;
     }
 
     /** Puts an error in place of what was written since, if that was too much. */

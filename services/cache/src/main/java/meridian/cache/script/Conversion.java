@@ -95,6 +95,10 @@ record Conversion(Reply reply, boolean resp3) {
 
     void write(LuaValue value, int depth) {
         Limits.current().step();
+        if (reply.hasOverflowed()) {
+            // The script takes effect, and the client is told that its reply was too large.
+            return;
+        }
         if (depth > DEPTH_MAX || reply.isFull()) {
             throw new Limits.Exceeded("Script aborted: its reply is too large or too deeply nested");
         }
