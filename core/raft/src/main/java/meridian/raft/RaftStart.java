@@ -39,6 +39,7 @@ final class RaftStart {
                 .setStateMachine(adapter)
                 .setProperties(RaftSettings.properties(config))
                 .setParameters(parameters)
+                .setThreadGroup(RatisThreads.GROUP)
                 .build();
     }
 
