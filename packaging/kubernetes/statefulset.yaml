@@ -54,7 +54,6 @@ spec:
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/region']"}}
             - name: ZONE
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
-            - {name: MERIDIAN_JAVA_OPTIONS, value: "-Xmx640m"}
             # With "always" each node has a Kafka broker, too, and wants 512 MiB more.
             - {name: KAFKA, value: never}
           resources:

@@ -17,7 +17,7 @@ set -- meridian.main.Main "$@"
 run=exec
 if [ "$2" = aot-train ]; then
   run=
-  set -- -XX:AOTCacheOutput="$cache.new" "$@"
+  set -- -XX:AOTCacheOutput="$cache.new" -XX:+UseSerialGC -Xmx640m "$@"
 elif [ -f "$cache" ]; then
   set -- -XX:AOTCache="$cache" "$@"
 fi

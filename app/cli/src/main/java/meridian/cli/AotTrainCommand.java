@@ -22,6 +22,7 @@ import meridian.cli.local.Starter;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.Screen;
+import meridian.component.Component;
 import meridian.node.NodeProcess;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
@@ -68,6 +69,9 @@ final class AotTrainCommand implements Callable<Integer> {
             TrainingLoad.send(endpoints.stream().map(Address::parse).toList());
         } else {
             trainCluster();
+            for (Component<?> component : installation.components()) {
+                component.trainAot(installation.build());
+            }
         }
         return ExitCode.OK;
     }

@@ -99,7 +99,7 @@ final class DoctorCommand implements Callable<Integer> {
 
     private static Stream<JsonNode> ports(JsonNode node) {
         String id = node.path("id").asText();
-        Stream<JsonNode> closed = node.path("members")
+        return node.path("members")
                 .valueStream()
                 .filter(member -> member.path("id").asText().equals(id))
                 .map(member -> RemoteOptions.parse(member.path("client").asText()))
@@ -107,14 +107,6 @@ final class DoctorCommand implements Callable<Integer> {
                 .map(address -> problem(
                         id + " runs, but " + address + " cannot be reached from here",
                         "Clients cannot fail over to it. Look at firewalls, and at client.listen."));
-        return Stream.concat(
-                closed,
-                node.path("components")
-                        .propertyStream()
-                        .filter(each -> each.getValue().path("summary").asText().matches("(not offered|no port).*"))
-                        .map(each -> problem(
-                                each.getKey() + " has no port on " + id,
-                                each.getValue().path("summary").asText())));
     }
 
     private static Stream<JsonNode> voters(JsonNode node) {

@@ -53,6 +53,8 @@ final class Console implements RunningComponent {
         SettingsPage settings = new SettingsPage(report);
         AccessPage access =
                 new AccessPage(node.store().accounts(), report, node.ports().clock());
+        PageGuard guard = new PageGuard(node);
+        SessionPage session = new SessionPage(node, guard);
         NodeQuestions questions = NodeQuestions.open(
                 node.links(),
                 () -> members(node),
@@ -66,14 +68,15 @@ final class Console implements RunningComponent {
                         SettingsPage.ABOUT,
                         _ -> settings.tell(),
                         AccessPage.ABOUT,
-                        _ -> access.tell()));
+                        _ -> access.tell(),
+                        SessionPage.LOGOUT,
+                        session::revoke));
         ClusterWatch watch =
                 ClusterWatch.start(node.cluster(), node.use(NodePlace.class).id(), folder, questions, node.ports());
         node.operations().handle(Operations.Kind.INSPECT, () -> ClusterPage.inspection(watch.afresh()));
-        PageGuard guard = new PageGuard(node);
         Map<String, HttpPage> pages = new HashMap<>();
         addSite(pages);
-        addSession(pages, new SessionPage(node, guard), guard);
+        addSession(pages, session, guard, questions);
         EventsPage events = new EventsPage(watch, guard);
         pages.put("GET /api/cluster", guard.forUsers(_ -> HttpAnswer.json(HttpAnswer.OK, cluster(watch))));
         pages.put("GET /api/places", guard.forUsers(_ -> places(config)));
@@ -107,10 +110,11 @@ final class Console implements RunningComponent {
         pages.put("GET /console/*", site::answer);
     }
 
-    private static void addSession(Map<String, HttpPage> pages, SessionPage session, PageGuard guard) {
+    private static void addSession(
+            Map<String, HttpPage> pages, SessionPage session, PageGuard guard, NodeQuestions nodes) {
         pages.put("GET /api/session", guard.forAll(session::show));
         pages.put("POST /api/session", guard.forAll(session::logIn));
-        pages.put("DELETE /api/session", guard.forAll(session::logOut));
+        pages.put("DELETE /api/session", guard.forAll(question -> session.logOut(question, nodes)));
     }
 
     private static void addKeys(Map<String, HttpPage> pages, NodeContext node, PageGuard guard) {

@@ -4,16 +4,20 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import meridian.access.AuditEntry;
 import meridian.access.AuditTrail;
 import meridian.access.Caller;
 import meridian.access.Permission;
+import meridian.component.AccessControl;
 import meridian.component.NodeContext;
 import meridian.component.PageGuard;
 import meridian.component.PageProblem;
+import meridian.console.cluster.NodeQuestions;
 import meridian.server.HttpAnswer;
 import meridian.server.HttpQuestion;
 import meridian.store.Accounts;
@@ -25,16 +29,22 @@ import meridian.store.Store;
  * that no script can read and that it sends to nobody's pages but ours.
  */
 final class SessionPage {
+    /** Its name among the requests between nodes. */
+    static final String LOGOUT = "logout";
+
     private static final String ROOT = "root";
+    private static final Duration LOGOUT_TIMEOUT = Duration.ofSeconds(2);
 
     private final PageGuard guard;
     private final Store store;
     private final AuditTrail audit;
+    private final AccessControl access;
 
     SessionPage(NodeContext node, PageGuard guard) {
         this.guard = guard;
         this.store = node.store();
         this.audit = node.audit();
+        this.access = node.access();
     }
 
     HttpAnswer show(HttpQuestion question) {
@@ -71,7 +81,21 @@ final class SessionPage {
         return new AuditEntry(user, question.from(), AuditEntry.LOGIN, "", outcome, reason);
     }
 
-    HttpAnswer logOut(HttpQuestion question) {
+    /** Revokes the token on this node. */
+    JsonNode revoke(JsonNode request) {
+        return Json.object().put("revoked", access.logOut(request.path("token").asText()));
+    }
+
+    /** Tokens are not in the replicated state, so every node is told. */
+    HttpAnswer logOut(HttpQuestion question, NodeQuestions nodes) {
+        Optional<String> token = question.token().filter(access::logOut);
+        if (token.isPresent()) {
+            try {
+                nodes.ask(LOGOUT, Json.object().put("token", token.get()), LOGOUT_TIMEOUT);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        }
         return HttpAnswer.json(HttpAnswer.OK, Json.object()).with("set-cookie", cookie(question, "", "; Max-Age=0"));
     }
 

@@ -65,7 +65,8 @@ public final class GreetingComponent implements Component<GreetingComponent.Conf
         HttpServer server = PortOwner.claim(
                 "greeting.listen",
                 config.listen,
-                () -> HttpServer.start(node.loops(), config.listen, Optional.empty(), Map.of("GET /", greet)));
+                () -> HttpServer.start(
+                        node.loops(), "greeting.listen", config.listen, Optional.empty(), Map.of("GET /", greet)));
         return new Running(server, given);
     }
 

@@ -23,6 +23,7 @@ import meridian.cache.engine.Eviction;
 import meridian.cache.region.Regions;
 import meridian.cache.spread.Spread;
 import meridian.component.Component;
+import meridian.component.Startup;
 import meridian.console.ConsoleConfig;
 import meridian.coordination.CoordinationConfig;
 import meridian.edge.GatewayComponent;
@@ -61,7 +62,13 @@ class NodeConfigTest {
 
         assertThat(config.node())
                 .isEqualTo(new NodeConfig.Self(
-                        new NodeId("n1"), "local", "local", FOLDER.resolve("data/n1"), Duration.ofSeconds(10), 0));
+                        new NodeId("n1"),
+                        "local",
+                        "local",
+                        FOLDER.resolve("data/n1"),
+                        Duration.ofSeconds(10),
+                        0,
+                        2L << 30));
         assertThat(config.cluster()).isEqualTo(new NodeConfig.Cluster("meridian", List.of()));
         assertThat(config.peer().port()).isEqualTo(plain("127.0.0.1:2380"));
         assertThat(config.client()).isEqualTo(plain("127.0.0.1:2379"));
@@ -73,7 +80,7 @@ class NodeConfigTest {
     @Test
     void every_key_reaches_its_place() {
         String yaml = """
-                node: {id: n2, region: eu, zone: a, data: /var/lib/meridian, stop-timeout: 20s, event-loops: 3}
+                node: {id: n2, region: eu, zone: a, data: /var/lib/meridian, stop-timeout: 20s, event-loops: 3, disk-reserve: 5GiB}
                 cluster:
                   name: orders
                   members:
@@ -182,6 +189,8 @@ class NodeConfigTest {
                 edge: {config: edge.yaml}
                 kafka:
                   startup: always
+                  enabled: true
+                  public-group-names: true
                   tiered-storage: {url: "https://s3.example.org/old", region: eu, credentials: o, authorities: p.pem}
                   process: own
                   memory: 3GiB
@@ -190,6 +199,7 @@ class NodeConfigTest {
                   advertised-host: kafka.example.org
                   settings: {num.io.threads: 8}
                 cache:
+                  startup: always
                   enabled: false
                   listen: 10.0.0.2:6380
                   tls: {certificate: j.pem, key: k.pem, authorities: l.pem}
@@ -205,13 +215,14 @@ class NodeConfigTest {
                   durable: ["lock:"]
                   warm-start: 0s
                 files:
+                  startup: always
                   enabled: false
                   listen: 10.0.0.2:9001
                   master-key: q.key
                   tls: {certificate: m.pem, key: n.pem}
                   domain: s3.example.org
                   requests-max: 9
-                  disk-reserve: 1GiB
+                  memory: 1GiB
                   user-quota: 3MiB
                   upkeep: 7s
                   garbage-grace: 0s
@@ -240,7 +251,13 @@ class NodeConfigTest {
         assertThat(config)
                 .isEqualTo(new NodeConfig(
                         new NodeConfig.Self(
-                                new NodeId("n2"), "eu", "a", Path.of("/var/lib/meridian"), Duration.ofSeconds(20), 3),
+                                new NodeId("n2"),
+                                "eu",
+                                "a",
+                                Path.of("/var/lib/meridian"),
+                                Duration.ofSeconds(20),
+                                3,
+                                5L << 30),
                         new NodeConfig.Cluster("orders", List.of(member(2), member(3))),
                         new NodeConfig.Peer(
                                 new PortConfig(Address.parse("10.0.0.2:2380"), tls("a.pem", "b.pem", "/c.pem")),
@@ -322,7 +339,7 @@ class NodeConfigTest {
                                         new HttpLimits(17, Duration.ofSeconds(7))),
                                 new GatewayComponent.Config(Optional.of(FOLDER.resolve("edge.yaml")), Optional.empty()),
                                 new LogConfig(
-                                        LogConfig.Startup.ALWAYS,
+                                        Startup.ALWAYS,
                                         3L << 30,
                                         new PortConfig(Address.parse("10.0.0.2:9092"), tls("g.pem", "h.pem", "i.pem")),
                                         Optional.of("kafka.example.org"),
@@ -331,9 +348,10 @@ class NodeConfigTest {
                                                 "eu",
                                                 Optional.of(FOLDER.resolve("o")),
                                                 Optional.of(FOLDER.resolve("p.pem")))),
+                                        true,
                                         Map.of("num.io.threads", "8")),
                                 new CacheConfig(
-                                        false,
+                                        Startup.NEVER,
                                         new PortConfig(Address.parse("10.0.0.2:6380"), tls("j.pem", "k.pem", "l.pem")),
                                         1 << 30,
                                         Eviction.VOLATILE_TTL,
@@ -346,7 +364,7 @@ class NodeConfigTest {
                                         List.of("lock:"),
                                         Duration.ZERO),
                                 new FilesConfig(
-                                        false,
+                                        Startup.NEVER,
                                         new PortConfig(
                                                 Address.parse("10.0.0.2:9001"),
                                                 Optional.of(new TlsFiles(

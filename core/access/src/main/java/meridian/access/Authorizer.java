@@ -18,6 +18,15 @@ public final class Authorizer {
         this.caller = caller;
     }
 
+    /** For a caller that was identified earlier: its API token may have expired since. */
+    public static Authorizer at(long unixMillis, Access access, Caller caller) {
+        boolean expired = caller instanceof Caller.Token(String _, String id)
+                && access.token(id)
+                        .filter(token -> token.content().hasEnded(unixMillis))
+                        .isPresent();
+        return new Authorizer(access, expired ? Caller.STRANGER : caller);
+    }
+
     /** What everybody may who has logged in. */
     public Optional<AccessProblem> login() {
         if (isOpen()) {
@@ -55,6 +64,12 @@ public final class Authorizer {
     /** Does the caller have any permission on resources of this kind? */
     public boolean hasAny(String kind) {
         return isUnlimited() || rights().hasAny(kind);
+    }
+
+    /** What every user may who has a role. */
+    public Optional<AccessProblem> anyRole() {
+        return login().or(() ->
+                isOpen() || user().filter(user -> !user.roles().isEmpty()).isPresent() ? Optional.empty() : denied());
     }
 
     /** Users may look at themselves. */

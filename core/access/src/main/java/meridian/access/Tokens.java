@@ -5,6 +5,7 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,9 @@ public final class Tokens {
     private final Ticker ticker;
     private final Randomness randomness;
     private final Map<String, Use> uses;
+
+    /** Revoked tokens that are too young to have expired. */
+    private final Map<String, Content> revoked = new HashMap<>();
 
     public Tokens(AccessConfig config, Clock clock, Ticker ticker, Randomness randomness) {
         this.timeToLive = config.tokenTimeToLive();
@@ -86,6 +90,9 @@ public final class Tokens {
 
     /** Reads the token; if it is valid, that counts as a use of it. */
     public synchronized Reading read(String token, Access access) {
+        if (revoked.containsKey(token)) {
+            return new Reading.Ended();
+        }
         Use known = uses.get(token);
         if (known != null && known.key.equals(access.tokenKey())) {
             return use(token, known.content, access.tokenKey(), sinceLastUse(known));
@@ -93,6 +100,15 @@ public final class Tokens {
         return open(token, access.tokenKey())
                 .map(content -> use(token, content, access.tokenKey(), sinceGiven(content)))
                 .orElseGet(Reading.Unknown::new);
+    }
+
+    /** Returns whether the token was issued with the current key. */
+    public synchronized boolean revoke(String token, Access access) {
+        revoked.values().removeIf(content -> sinceGiven(content).compareTo(timeToLive) > 0);
+        uses.remove(token);
+        Optional<Content> content = open(token, access.tokenKey());
+        content.ifPresent(each -> revoked.put(token, each));
+        return content.isPresent();
     }
 
     private Reading use(String token, Content content, Bytes key, Duration unused) {

@@ -28,10 +28,17 @@ public final class AccessControl {
 
     /** Decides by the users and roles that this node has applied. Never blocks. */
     public Authorizer authorizer(Caller caller) {
-        Access access = store.access();
-        boolean expired = caller instanceof Caller.Token(String _, String id)
-                && access.token(id).filter(this::isExpired).isPresent();
-        return new Authorizer(access, expired ? Caller.STRANGER : caller);
+        return Authorizer.at(clock.unixMillis(), store.access(), caller);
+    }
+
+    /** The users and roles that this node has applied. */
+    public Access state() {
+        return store.access();
+    }
+
+    /** @param listener is called on the thread that applies the log, and must not block */
+    public void onChange(Runnable listener) {
+        store.onAccessChange(listener);
     }
 
     private boolean isExpired(Access.Token token) {
@@ -69,6 +76,11 @@ public final class AccessControl {
                     ? CompletableFuture.completedFuture(caller)
                     : accounts.login(name, secret, host).thenCompose(login -> identify(login, name));
         });
+    }
+
+    /** Makes this node refuse a login token. Returns whether it was one. */
+    public boolean logOut(String token) {
+        return store.logOut(token);
     }
 
     private CompletableFuture<Optional<Caller>> identify(Reply<String> login, String name) {

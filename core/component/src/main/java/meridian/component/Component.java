@@ -1,5 +1,6 @@
 package meridian.component;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import meridian.base.KeyRange;
@@ -49,6 +50,9 @@ public interface Component<C> {
      * @param progress is told how far it is
      */
     default void decommission(ClusterConnection cluster, String member, Consumer<String> progress) {}
+
+    /** Creates the AOT caches of its child processes in the folder of a build. */
+    default void trainAot(Path build) throws InterruptedException {}
 
     /** Its keys that describe these very nodes. A cluster that is restored from a snapshot begins without them. */
     default List<KeyRange> keysNotRestored() {

@@ -15,6 +15,11 @@ public record ComponentStatus(boolean healthy, String summary, JsonNode details)
         return new ComponentStatus(true, summary, JsonNodeFactory.instance.objectNode());
     }
 
+    public static ComponentStatus failed(String error) {
+        return new ComponentStatus(
+                false, error, JsonNodeFactory.instance.objectNode().put("state", "failed"));
+    }
+
     /** Nothing is wrong, but it is not in sync yet. */
     public static ComponentStatus starting(String summary) {
         return new ComponentStatus(

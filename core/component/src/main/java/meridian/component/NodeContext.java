@@ -10,7 +10,11 @@ import meridian.base.Clock;
 import meridian.base.Ports;
 import meridian.net.Transport;
 import meridian.server.EventLoops;
+import meridian.server.Listener;
 import meridian.server.Metrics;
+import meridian.server.PortConfig;
+import meridian.server.Sockets;
+import meridian.server.Watchdog;
 import meridian.store.GroupControl;
 import meridian.store.Store;
 
@@ -65,7 +69,7 @@ public final class NodeContext {
         return offers.get(Clock.class) instanceof Clock clock ? ports.with(clock) : ports;
     }
 
-    /** Those of the process, for a server's {@link meridian.server.Sockets}. */
+    /** Those of the process, for a server's {@link Sockets}. */
     public EventLoops loops() {
         return loops;
     }
@@ -93,6 +97,23 @@ public final class NodeContext {
 
     public AccessControl access() {
         return new AccessControl(use(GroupControl.class), ports.clock());
+    }
+
+    public DiskAlarm diskAlarm() {
+        return use(DiskAlarm.class);
+    }
+
+    public Watchdog watchdog() {
+        return use(Watchdog.class);
+    }
+
+    /**
+     * Binds a component's port on the node's event loops.
+     *
+     * @throws Listener.PortUnavailable which the node reports as the component's status, if {@link Component#start} throws it
+     */
+    public Listener listen(String section, PortConfig port, int connectionsMax) {
+        return Listener.bind(Sockets.on(loops), section, port, connectionsMax, ports.disk());
     }
 
     public AuditTrail audit() {

@@ -6,6 +6,19 @@ import meridian.server.HttpPage;
 
 /** A component while its node runs. */
 public interface RunningComponent extends AutoCloseable {
+    /** Stands in for a component that could not start. */
+    static RunningComponent failed(String error) {
+        return new RunningComponent() {
+            @Override
+            public Optional<ComponentStatus> status() {
+                return Optional.of(ComponentStatus.failed(error));
+            }
+
+            @Override
+            public void close() {}
+        };
+    }
+
     /** How it is. Nothing if there is nothing to tell, as of what nobody has configured. */
     default Optional<ComponentStatus> status() {
         return Optional.empty();

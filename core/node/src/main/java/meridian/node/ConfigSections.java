@@ -107,7 +107,12 @@ record ConfigSections(List<Component<?>> components, String text) {
                         "event-loops",
                         Kinds.COUNT_OR_NONE,
                         "0",
-                        "Threads that carry all connections of clients and nodes. 0 takes one for each processor, and two at least."));
+                        "Threads that carry all connections of clients and nodes. 0 takes one for each processor, and two at least."),
+                fields.value(
+                        "disk-reserve",
+                        Kinds.BYTES,
+                        "2GiB",
+                        "Free space that is kept for the store and the logs; at most a tenth of the disk. At the reserve Kafka, S3, durable cache keys and backups refuse writes."));
     }
 
     private static NodeConfig.Cluster readCluster(Fields fields) {

@@ -18,9 +18,12 @@ import java.util.function.Supplier;
 import meridian.access.AccessConfig;
 import meridian.access.AuditLog;
 import meridian.access.AuditTrail;
+import meridian.access.RefusalLimit;
 import meridian.base.Bytes;
+import meridian.base.DiskReserve;
 import meridian.base.NodeId;
 import meridian.base.Ports;
+import meridian.component.DiskAlarm;
 import meridian.component.HealthCheck;
 import meridian.component.NodeContext;
 import meridian.component.NodePlace;
@@ -39,12 +42,14 @@ import meridian.raft.RatisReplicator;
 import meridian.server.EventLoops;
 import meridian.server.HttpPage;
 import meridian.server.HttpServer;
+import meridian.server.Listener;
 import meridian.server.Metrics;
 import meridian.server.PortConfig;
 import meridian.server.PortOwner;
 import meridian.server.Refusal;
 import meridian.server.ReloadedFiles;
 import meridian.server.Sockets;
+import meridian.server.Watchdog;
 import meridian.store.GroupControl;
 import meridian.store.ReplicatedStore;
 import meridian.store.Store;
@@ -62,6 +67,8 @@ public final class Node implements AutoCloseable {
 
     /** One would keep the group waiting whenever a client's request takes long, also on a single processor. */
     private static final int EVENT_LOOPS_MIN = 2;
+
+    private static final Duration WATCHDOG_INTERVAL = Duration.ofSeconds(1);
 
     private final NodeConfig config;
     private final Ports ports;
@@ -131,6 +138,16 @@ public final class Node implements AutoCloseable {
                                 .peer()
                                 .host()));
 
+        Watchdog watchdog = keep(new Watchdog(WATCHDOG_INTERVAL));
+        loops.all().forEach(loop -> watchdog.watch("network", "loop", loop));
+        context.offer(Watchdog.class, watchdog);
+        DiskAlarm diskAlarm = new DiskAlarm(
+                new DiskReserve(
+                        ports.disk(), config.node().data(), config.node().diskReserve()),
+                transport,
+                ports.ticker());
+        add("disk", diskAlarm);
+        context.offer(DiskAlarm.class, diskAlarm);
         startComponents(context, true);
         ReplicatedStore store = openStore(folder, transport, context.ports());
         context.offer(GroupControl.class, store.control());
@@ -141,18 +158,14 @@ public final class Node implements AutoCloseable {
         context.offer(
                 ResourceKinds.class,
                 ResourceKinds.of(config.components().stream().map(ConfiguredComponent::component)));
-        context.offer(
-                AuditTrail.class,
-                keep(AuditLog.open(
-                        folder.audit(),
-                        config.audit(),
-                        ports.disk(),
-                        context.ports().clock())));
+        AuditLog audit = keep(AuditLog.open(
+                folder.audit(), config.audit(), ports.disk(), context.ports().clock()));
+        context.offer(AuditTrail.class, new RefusalLimit(audit, ports.ticker(), diskAlarm::wasAtReserve));
         Supplier<Duration> uptime = () -> ports.ticker().since(started);
         Supplier<Optional<CertificateLife>> certificate = () -> CertificateLife.shortest(
                 config, ports.disk(), context.ports().clock().unixMillis());
         StatusPage status = new StatusPage(
-                config, uptime, store::status, transport::links, certificate, () -> running, ports.disk());
+                config, uptime, store::status, transport::links, certificate, () -> running, watchdog, ports.disk());
         context.offer(NodeReport.class, status);
         startComponents(context, false);
         file.ifPresent(path -> add("config", new ConfigReload(config, path, store.control(), running, ports.disk())));
@@ -195,8 +208,19 @@ public final class Node implements AutoCloseable {
     private void startComponents(NodeContext context, boolean beforeStore) throws InterruptedException {
         for (ConfiguredComponent<?> each : config.components()) {
             if (each.component().startsBeforeStore() == beforeStore) {
-                add(each.component().name(), each.start(context));
+                add(each.component().name(), start(each, context));
             }
+        }
+    }
+
+    /** Another program may have a component's usual port. The node then runs without that component. */
+    private static RunningComponent start(ConfiguredComponent<?> component, NodeContext context)
+            throws InterruptedException {
+        try {
+            return component.start(context);
+        } catch (Listener.PortUnavailable e) {
+            LOG.error("Failed to start {}: {}", component.component().name(), e.getMessage());
+            return RunningComponent.failed(String.valueOf(e.getMessage()));
         }
     }
 
@@ -241,7 +265,7 @@ public final class Node implements AutoCloseable {
         PortConfig port = config.metrics().plainOnLoopback();
         keep(PortOwner.claim("metrics.listen", port.listen(), () -> {
             Optional<ReloadedFiles<SslContext>> tls = port.tls().map(files -> MetricsTls.open(files, ports.disk()));
-            return HttpServer.start(loops, port.listen(), tls, all);
+            return HttpServer.start(loops, "metrics.listen", port.listen(), tls, all);
         }));
     }
 

@@ -111,7 +111,8 @@ public record NodeConfig(
     }
 
     /** Which node this is. */
-    public record Self(NodeId id, String region, String zone, Path data, Duration stopTimeout, int eventLoops) {}
+    public record Self(
+            NodeId id, String region, String zone, Path data, Duration stopTimeout, int eventLoops, long diskReserve) {}
 
     /** @param members the nodes a new cluster starts with; empty for this node alone */
     public record Cluster(String name, List<ConfiguredMember> members) {

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -12,12 +13,14 @@ import java.util.function.Supplier;
 import meridian.base.Disk;
 import meridian.base.NodeId;
 import meridian.base.Version;
+import meridian.component.ComponentStatus;
 import meridian.component.NodeReport;
 import meridian.component.RunningComponent;
 import meridian.net.LinkStatus;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.server.HttpAnswer;
+import meridian.server.Watchdog;
 import meridian.store.Store;
 import meridian.store.state.FeatureLevel;
 
@@ -29,6 +32,7 @@ record StatusPage(
         Supplier<List<LinkStatus>> links,
         Supplier<Optional<CertificateLife>> certificate,
         Supplier<Map<String, RunningComponent>> components,
+        Watchdog watchdog,
         Disk disk)
         implements NodeReport {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -98,16 +102,24 @@ record StatusPage(
         ArrayNode peers = page.putArray("links");
         links.get().forEach(link -> peers.add(describe(link)));
         ObjectNode described = page.putObject("components");
+        statuses()
+                .forEach((name, status) -> described
+                        .putObject(name)
+                        .put("healthy", status.healthy())
+                        .put("summary", status.summary())
+                        .set("details", status.details()));
+        return page;
+    }
+
+    /** A component with a stuck thread is not asked: it might block. */
+    private Map<String, ComponentStatus> statuses() {
+        Map<String, ComponentStatus> statuses = new LinkedHashMap<>();
+        watchdog.errors().forEach((name, error) -> statuses.put(name, ComponentStatus.failed(error)));
         components
                 .get()
-                .forEach((name, component) -> component
-                        .status()
-                        .ifPresent(status -> described
-                                .putObject(name)
-                                .put("healthy", status.healthy())
-                                .put("summary", status.summary())
-                                .set("details", status.details())));
-        return page;
+                .forEach((name, component) ->
+                        statuses.computeIfAbsent(name, _ -> component.status().orElse(null)));
+        return statuses;
     }
 
     private static ObjectNode describe(Member member) {

@@ -46,7 +46,8 @@ public enum S3Error {
     InternalError(500),
     NotImplemented(501),
     ServiceUnavailable(503),
-    SlowDown(503);
+    SlowDown(503),
+    InsufficientStorage(507);
 
     private final int status;
 

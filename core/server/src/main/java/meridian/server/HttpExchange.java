@@ -11,13 +11,10 @@ import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.security.cert.X509Certificate;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Semaphore;
-import javax.net.ssl.SSLPeerUnverifiedException;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +27,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final String ALL_BELOW = "/*";
 
     private final Map<String, HttpPage> pages;
-    private final ConnectionLimit.Connection connection;
+    private final Listener.Client client;
     private final boolean onLoopback;
     private final Semaphore streams;
     private boolean asked;
@@ -39,10 +36,9 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
      * @param onLoopback is nobody asked who he is, because only this machine reaches the port?
      * @param streams a permit for each answer that goes on and on
      */
-    HttpExchange(
-            Map<String, HttpPage> pages, ConnectionLimit.Connection connection, boolean onLoopback, Semaphore streams) {
+    HttpExchange(Map<String, HttpPage> pages, Listener.Client client, boolean onLoopback, Semaphore streams) {
         this.pages = pages;
-        this.connection = connection;
+        this.client = client;
         this.onLoopback = onLoopback;
         this.streams = streams;
     }
@@ -53,7 +49,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
             return;
         }
         asked = true;
-        connection.asked();
+        client.slot().asked();
         HttpResponder responder = new HttpResponder(context, streams);
         if (request.decoderResult().isFailure()) {
             responder.send(HttpAnswer.text(HttpAnswer.BAD_REQUEST, "This is not HTTP."));
@@ -82,7 +78,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
                 headers,
                 address(channel),
                 channel.pipeline().get(SslHandler.class) != null,
-                certified(channel));
+                client.certificateName());
         Thread.ofVirtual().name("http " + uri.path()).start(() -> responder.send(answer(page, question)));
     }
 
@@ -90,18 +86,6 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
         return channel.remoteAddress() instanceof InetSocketAddress remote
                 ? remote.getAddress().getHostAddress()
                 : "";
-    }
-
-    private static Optional<String> certified(Channel channel) {
-        SslHandler tls = channel.pipeline().get(SslHandler.class);
-        try {
-            return tls == null
-                    ? Optional.empty()
-                    : CertificateNames.common(
-                            (X509Certificate) tls.engine().getSession().getPeerCertificates()[0]);
-        } catch (SSLPeerUnverifiedException _) {
-            return Optional.empty();
-        }
     }
 
     private static HttpAnswer answer(HttpPage page, HttpQuestion question) {

@@ -38,6 +38,8 @@ public final class PortOwner {
     public static <T> T claim(String setting, Address address, Supplier<T> start) {
         try {
             return start.get();
+        } catch (Listener.PortUnavailable e) {
+            throw new Refusal(String.valueOf(e.getMessage()));
         } catch (UncheckedIOException e) {
             throw new Refusal(refusal(setting, address, e));
         } catch (IllegalArgumentException e) {

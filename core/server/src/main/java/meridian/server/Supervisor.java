@@ -8,7 +8,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import meridian.base.Backoff;
 import meridian.base.Ports;
 import org.slf4j.Logger;
@@ -31,13 +33,17 @@ public final class Supervisor implements AutoCloseable {
     /** After this many polls the back-off starts again. */
     private static final int STABLE_POLLS = 60;
 
+    // Clients can make a child log, so its output must not displace the node's own log.
+    private static final int LOG_LINES_PER_MINUTE = 200;
+    private static final int LOG_LINE_LENGTH_MAX = 1000;
+
     private final Settings settings;
     private final Program program;
     private final Ports ports;
     private final Thread thread;
+    private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Status status = new Status(State.STARTING, "");
     private volatile String lastLogLine = "";
-    private volatile boolean closed;
     private int failures;
 
     /**
@@ -98,13 +104,13 @@ public final class Supervisor implements AutoCloseable {
         Backoff backoff = new Backoff(
                 settings.pollInterval.multipliedBy(2), settings.pollInterval.multipliedBy(30), ports.randomness());
         try {
-            while (!closed) {
+            Duration delay;
+            do {
                 String error = runOnce();
                 status = new Status(State.FAILED, error);
-                Duration delay = backoff.pause(++failures);
+                delay = backoff.pause(++failures);
                 LOG.warn("Process {} failed: {}; restarting in {} ms", settings.name, error, delay.toMillis());
-                Thread.sleep(delay);
-            }
+            } while (!closed.await(delay.toNanos(), TimeUnit.NANOSECONDS));
         } catch (InterruptedException _) {
             // The supervisor is closed.
         }
@@ -142,9 +148,19 @@ public final class Supervisor implements AutoCloseable {
 
     private void copyLog(Process process) {
         try (BufferedReader lines = process.errorReader(StandardCharsets.UTF_8)) {
+            long minuteStart = ports.ticker().nanos();
+            int count = 0;
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                LOG.warn("{}: {}", settings.name, line);
-                lastLogLine = line.startsWith("\t") ? lastLogLine : line;
+                if (ports.ticker().since(minuteStart).toMinutes() > 0) {
+                    minuteStart = ports.ticker().nanos();
+                    count = 0;
+                }
+                String brief = line.substring(0, Math.min(line.length(), LOG_LINE_LENGTH_MAX));
+                if (++count <= LOG_LINES_PER_MINUTE) {
+                    LOG.warn(
+                            "{}: {}", settings.name, count < LOG_LINES_PER_MINUTE ? brief : "(more lines are dropped)");
+                }
+                lastLogLine = line.startsWith("\t") ? lastLogLine : brief;
             }
         } catch (IOException _) {
             // The process has ended.
@@ -190,7 +206,7 @@ public final class Supervisor implements AutoCloseable {
 
     @Override
     public void close() {
-        closed = true;
+        closed.countDown();
         thread.interrupt();
         try {
             thread.join(STOP_TIMEOUT);

@@ -33,6 +33,7 @@ class HttpServerTest {
     private final EventLoops loops = EventLoops.start(1, EventLoops.Io.AUTO);
     private final HttpServer server = HttpServer.start(
             loops,
+            "admin.listen",
             new Address("127.0.0.1", 0),
             Optional.empty(),
             Map.of(
@@ -128,7 +129,7 @@ class HttpServerTest {
 
     @Test
     void a_port_in_use_cannot_be_had() {
-        assertThatThrownBy(() -> HttpServer.start(loops, server.address(), Optional.empty(), Map.of()))
+        assertThatThrownBy(() -> HttpServer.start(loops, "admin.listen", server.address(), Optional.empty(), Map.of()))
                 .isInstanceOf(UncheckedIOException.class);
     }
 

@@ -2,6 +2,7 @@ package meridian.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -10,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import meridian.base.Ports;
 import meridian.server.Supervisor.State;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -90,5 +92,43 @@ class SupervisorTest {
             process = started.take();
         }
         assertThat(process.isAlive()).isFalse();
+    }
+
+    /** A node that supervises a program which ignores its standard input. */
+    static final class Parent {
+        public static void main(String... arguments) throws InterruptedException {
+            SupervisorTest test = new SupervisorTest();
+            test.supervise("echo; exec sleep 600", Long.MAX_VALUE);
+            Process child = test.started.take();
+            child.inputReader().lines().findFirst().ifPresent(_ -> System.out.println("pid " + child.pid()));
+            child.waitFor();
+        }
+    }
+
+    @Test
+    @Tag("process")
+    void the_process_ends_when_the_node_is_killed() throws Exception {
+        String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
+        Process node =
+                new ProcessBuilder(java, "-cp", System.getProperty("java.class.path"), Parent.class.getName()).start();
+        try {
+            String line = node.inputReader()
+                    .lines()
+                    .filter(each -> each.startsWith("pid "))
+                    .findFirst()
+                    .orElseThrow();
+            ProcessHandle child =
+                    ProcessHandle.of(Long.parseLong(line.substring(4))).orElseThrow();
+            assertThat(child.info().command()).isPresent();
+            node.destroyForcibly();
+
+            // A process that has ended has no command, also before it is reaped.
+            while (child.info().command().isPresent()) {
+                assertThat(Thread.interrupted()).as("timed out").isFalse();
+                LockSupport.parkNanos(1_000_000);
+            }
+        } finally {
+            node.destroyForcibly();
+        }
     }
 }

@@ -35,8 +35,17 @@ public final class GroupControl {
 
     /** @param listener is called on the thread that applies the log, and must not block */
     public void onCatalogueChange(Runnable listener) {
+        onChange(this::catalogue, listener);
+    }
+
+    /** @param listener is called on the thread that applies the log, and must not block */
+    public void onAccessChange(Runnable listener) {
+        onChange(() -> access().revision(), listener);
+    }
+
+    private void onChange(Supplier<Object> value, Runnable listener) {
         engine.machine.listen(new AppliedListener() {
-            private Bytes known = catalogue();
+            private Object known = value.get();
 
             @Override
             public void applied(Changes changes) {
@@ -45,12 +54,22 @@ public final class GroupControl {
 
             @Override
             public void replaced() {
-                if (!catalogue().equals(known)) {
-                    known = catalogue();
+                if (!value.get().equals(known)) {
+                    known = value.get();
                     listener.run();
                 }
             }
         });
+    }
+
+    /** Makes this node refuse a login token. Returns whether it was a valid one. */
+    public boolean logOut(String token) {
+        return engine.logins.tokens().revoke(token, access());
+    }
+
+    /** Makes this store use another's record of login tokens, so that a logout applies to both. */
+    public void shareTokensOf(GroupControl other) {
+        engine.logins.useTokens(other.engine.logins.tokens());
     }
 
     /** Done with false if it is another one by now. */

@@ -27,7 +27,7 @@ final class Logins implements AutoCloseable {
     private final StoreMachine machine;
     private final Reader reader;
     private final Passwords passwords;
-    private final Tokens tokens;
+    private volatile Tokens tokens;
     private final ApiTokens apiTokens;
     private final FailedLogins failures;
 
@@ -48,6 +48,14 @@ final class Logins implements AutoCloseable {
 
     Passwords passwords() {
         return passwords;
+    }
+
+    Tokens tokens() {
+        return tokens;
+    }
+
+    void useTokens(Tokens shared) {
+        tokens = shared;
     }
 
     ApiTokens apiTokens() {

@@ -1,6 +1,7 @@
 package meridian.etcd;
 
 import com.google.protobuf.Message;
+import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -12,6 +13,7 @@ import meridian.base.Address;
 import meridian.component.Callers;
 import meridian.etcd.service.LeaderWatch;
 import meridian.server.HttpQuestion;
+import meridian.store.Reply;
 import meridian.store.Store;
 
 /**
@@ -55,8 +57,12 @@ public final class AuthInterceptor {
     /** Fails with {@link EtcdException} if the token is none; usually completed at once. */
     public CompletableFuture<CallContext> admit(ServerCall<?, ?> call, Metadata headers) {
         String from = Peer.address(call.getAttributes());
-        return callers.identify(token(headers), Peer.name(call.getAttributes()), unknown(from))
+        return identify(call.getAttributes(), headers)
                 .thenApply(reply -> context(EtcdErrors.done(reply).value(), from, headers));
+    }
+
+    CompletableFuture<Reply<Caller>> identify(Attributes connection, Metadata headers) {
+        return callers.identify(token(headers), Peer.name(connection), unknown(Peer.address(connection)));
     }
 
     /** Whoever is on this machine may set up access control. */

@@ -25,13 +25,13 @@ public record EtcdLimits(
                 fields.value("request-bytes-max", Kinds.SIZE, "1.5MiB", "The largest request."),
                 fields.value(
                         "answer-bytes-max",
-                        Kinds.SIZE,
-                        "192MiB",
+                        Kinds.MEMORY_SIZE,
+                        "30%",
                         "Answers that are on their way to clients, all together. None gets more than half of what is left."),
                 fields.value(
                         "unfinished-bytes-max",
-                        Kinds.SIZE,
-                        "64MiB",
+                        Kinds.MEMORY_SIZE,
+                        "10%",
                         "Requests that have begun to come and are not complete yet, all together. When there is more, the oldest are"
                                 + " refused."),
                 fields.value(

@@ -80,6 +80,7 @@ public final class EtcdServer implements AutoCloseable {
     private final Optional<Tracer> tracer;
     private final UnfinishedRequests unfinished;
     private final Served first;
+    private final LargeRequests large;
 
     /** The same in all spaces. */
     private final List<ServerServiceDefinition> common = new ArrayList<>();
@@ -115,8 +116,8 @@ public final class EtcdServer implements AutoCloseable {
                         .isPresent());
         this.unfinished = new UnfinishedRequests(config.limits(), config.times(), Machine.ticker());
         this.first = new Served(Spaces.DEFAULT, store, coordination);
+        this.large = new LargeRequests(node.map(NodeContext::access), first.interceptor, audit);
         Identity identity = new Identity(cluster, store);
-
         common.add(new AuthService(identity).definition(first.interceptor));
         common.add(new AccessService(node.map(each -> each.use(ResourceKinds.class))).definition(first.interceptor));
         spaces.ifPresent(all -> common.add(new SpacesService(all).definition(first.interceptor)));
@@ -219,6 +220,7 @@ public final class EtcdServer implements AutoCloseable {
                 calls,
                 audit,
                 unfinished,
+                large,
                 config.http(),
                 messageBytesMax());
         return builder(new SharedPort(sockets, tls, gateway, config.limits()), port)
@@ -241,7 +243,7 @@ public final class EtcdServer implements AutoCloseable {
                 .channelType(sockets.loops().serverChannel())
                 .directExecutor()
                 .addTransportFilter(new Peer())
-                .intercept(new RequestIntake(unfinished))
+                .intercept(new RequestIntake(unfinished, large))
                 .flowControlWindow(FLOW_CONTROL_WINDOW)
                 .maxInboundMessageSize(messageBytesMax())
                 .maxConcurrentCallsPerConnection(config.limits().callsPerConnection())

@@ -3,12 +3,17 @@ package meridian.etcd;
 import io.grpc.Attributes;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
+import io.grpc.KnownLength;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import io.netty.channel.EventLoop;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
 import meridian.server.ConnectionLimit;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +33,10 @@ final class RequestIntake implements ServerInterceptor {
 
     private final UnfinishedRequests unfinished;
 
-    RequestIntake(UnfinishedRequests unfinished) {
+    private final LargeRequests large;
+
+    RequestIntake(UnfinishedRequests unfinished, LargeRequests large) {
+        this.large = large;
         this.unfinished = unfinished;
     }
 
@@ -43,7 +51,65 @@ final class RequestIntake implements ServerInterceptor {
         }
         Counted<Q, R> counted = new Counted<>(call, unfinished, loop, connection);
         tracer.tell(counted);
-        return counted.listener(next.startCall(counted, headers));
+        return counted.listener(new SizeCheck<>(next.startCall(counted, headers), counted, headers));
+    }
+
+    /** Sees messages before {@link ServedMethod} parses them. */
+    private final class SizeCheck<Q> extends SimpleForwardingServerCallListener<Q> {
+        private final ServerCall<Q, ?> call;
+        private Metadata headers;
+        private boolean refused;
+
+        SizeCheck(ServerCall.Listener<Q> server, ServerCall<Q, ?> call, Metadata headers) {
+            super(server);
+            this.call = call;
+            this.headers = headers;
+        }
+
+        @Override
+        @SuppressWarnings("unchecked") // The message was an InputStream.
+        public void onMessage(Q message) {
+            Q checked = message instanceof InputStream bytes ? (Q) check(bytes) : message;
+            if (!refused) {
+                super.onMessage(checked);
+            }
+        }
+
+        private InputStream check(InputStream message) {
+            try {
+                if (message instanceof KnownLength) {
+                    checkSize(message.available());
+                    return message;
+                }
+                // It is compressed.
+                byte[] start = message.readNBytes(LargeRequests.UNTRUSTED_BYTES_MAX + 1);
+                checkSize(start.length);
+                return new SequenceInputStream(new ByteArrayInputStream(start), message);
+            } catch (IOException e) {
+                refuse(Status.INTERNAL.withDescription("grpc: failed to decompress the received message"));
+                return message;
+            }
+        }
+
+        private void checkSize(int bytes) {
+            if (bytes > LargeRequests.UNTRUSTED_BYTES_MAX) {
+                large.refusal(call.getAttributes(), headers).ifPresent(this::refuse);
+            }
+        }
+
+        private void refuse(Status status) {
+            refused = true;
+            call.close(status, CallOutcome.refused(status).trailers());
+        }
+
+        @Override
+        public void onHalfClose() {
+            // They would stay in memory for as long as the call waits.
+            headers = new Metadata();
+            if (!refused) {
+                super.onHalfClose();
+            }
+        }
     }
 
     /** Hears of the bytes of a call's messages as they come in. */

@@ -4,6 +4,7 @@ import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Invariant;
@@ -54,6 +55,10 @@ public final class NodeProcess {
             throw new ChaosFailure("Cannot start " + id() + ": " + e.getMessage(), e);
         }
         told = false;
+    }
+
+    synchronized long pid() {
+        return Objects.requireNonNull(process, "started").pid();
     }
 
     public synchronized boolean isRunning() {

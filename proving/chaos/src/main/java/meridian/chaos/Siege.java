@@ -7,13 +7,19 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import meridian.base.Address;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.Folders;
+import meridian.chaos.load.StoreClient;
 import meridian.chaos.stranger.Attack;
 import meridian.chaos.stranger.Customer;
 import meridian.chaos.stranger.Target;
+import meridian.protocol.AccessGrpc;
+import meridian.protocol.CreateTokenRequest;
 import meridian.testkit.FreePorts;
 
 /** A cluster with access control and a gateway on each node, used by ordinary clients while strangers attack it. */
@@ -28,6 +34,7 @@ final class Siege implements AutoCloseable {
             "anna:$pbkdf2-sha256$6400$.6UI/S.nXIk8jcbdHx3Fhg$98jZicV16ODfEsEZeYPGHU3kbrUrvUEXOPimVSQDD44\n";
 
     private static final String FIRST_DEED = "Auth/UserAdd";
+    private static final Duration READY_MAX = Duration.ofMinutes(3);
     private static final Duration REST = Duration.ofSeconds(1);
 
     /** What an attack may add to the logs on a node's disk, whatever it does. */
@@ -45,23 +52,46 @@ final class Siege implements AutoCloseable {
 
     /** Starts the cluster. */
     static Siege begin(ProcessCluster cluster) {
-        Map<NodeProcess, Target> targets = new LinkedHashMap<>();
+        Map<NodeProcess, Address> gateways = new LinkedHashMap<>();
         for (NodeProcess node : cluster.nodes()) {
-            Place place = node.place();
             Address gateway = new Address("127.0.0.1", FreePorts.take(1));
-            Path folder = place.folder();
-            Folders.write(folder.resolve("edge.yaml"), gatewayAt(gateway));
-            Folders.write(folder.resolve("users.txt"), USERS);
-            targets.put(node, new Target(place.client(), place.metrics(), gateway));
+            gateways.put(node, gateway);
+            Folders.write(node.place().folder().resolve("edge.yaml"), gatewayAt(gateway));
+            Folders.write(node.place().folder().resolve("users.txt"), USERS);
         }
         cluster.start();
+        NodeProcess first = cluster.nodes().getFirst();
+        Customer.addUsers(first.place().client());
+        String rootToken = createToken(first, "root");
+        String guestToken = createToken(first, Target.GUEST);
+        Customer.enableAccessControl(first.place().client());
+        Map<NodeProcess, Target> targets = new LinkedHashMap<>();
+        gateways.forEach(
+                (node, gateway) -> targets.put(node, new Target(node.place(), gateway, node.pid(), guestToken)));
+        Target any = targets.values().iterator().next();
+        Await.until("the bucket and the topic exist", READY_MAX, () -> Customer.prepare(any, rootToken));
         Siege siege = new Siege(cluster, targets);
-        String token = Customer.shutTheDoor(cluster.nodes().getFirst().place().client());
-        targets.forEach((node, target) -> siege.customers.put(node, new Customer(target, token)));
-        Await.pause(REST);
+        targets.forEach((node, target) -> siege.customers.put(node, new Customer(target, rootToken)));
+        siege.awaitService();
         siege.logBytes = siege.measureLogs();
         siege.waits();
         return siege;
+    }
+
+    private static String createToken(NodeProcess node, String user) {
+        try (StoreClient client = new StoreClient(node.place().endpoint())) {
+            return AccessGrpc.newBlockingStub(client.channel())
+                    .createToken(CreateTokenRequest.newBuilder().setUser(user).build())
+                    .getSecret();
+        }
+    }
+
+    private void awaitService() {
+        Await.pause(REST);
+        Await.until(
+                "all protocols are served",
+                READY_MAX,
+                () -> customers.values().stream().allMatch(Customer::isServed));
     }
 
     private static String gatewayAt(Address listener) {
@@ -81,12 +111,14 @@ final class Siege implements AutoCloseable {
      * @param waitMax for how long an ordinary client may not be served meanwhile
      */
     List<String> endure(Attack attack, Duration waitMax, Consumer<String> log) {
-        List<Thread> strangers = targets.values().stream()
-                .map(target -> Thread.ofPlatform().start(() -> attack.on(target)))
-                .toList();
-        Await.end(strangers);
-        Await.pause(REST);
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            targets.values().stream()
+                    .map(target -> CompletableFuture.runAsync(() -> attack.on(target), threads))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
         cluster.nodes().forEach(NodeProcess::requireNoCrash);
+        awaitService();
         Map<Customer.Use, Duration> waits = waits();
         long before = logBytes;
         logBytes = measureLogs();
@@ -94,7 +126,7 @@ final class Siege implements AutoCloseable {
                 .formatted(attack.word(), describe(waits), logBytes - before));
         List<String> problems = new ArrayList<>();
         waits.forEach((use, wait) -> {
-            if (wait.compareTo(waitMax) > 0) {
+            if (wait.compareTo(waitMax) > 0 && !attack.interrupts(use)) {
                 problems.add(attack.word() + " kept ordinary clients from " + describe(use) + " for " + wait.toMillis()
                         + " ms");
             }
@@ -150,6 +182,9 @@ final class Siege implements AutoCloseable {
             case STORE -> "the store";
             case GATEWAY -> "the gateway";
             case HEALTH -> "/health";
+            case CACHE -> "the cache";
+            case S3 -> "S3";
+            case KAFKA -> "Kafka";
         };
     }
 

@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "strangers",
         description =
-                "Attacks a cluster's ports without a login, beside ordinary clients, who must be served throughout.")
+                "Attacks all ports of a cluster, unauthenticated and as a user without permissions, beside ordinary clients, who must be served throughout.")
 final class StrangersCommand implements Callable<Integer> {
     /** For how long an ordinary client may not be served. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(2);

@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
@@ -21,8 +23,10 @@ import java.util.concurrent.Executors;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import meridian.base.Address;
+import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.base.NodeId;
+import meridian.base.Ports;
 import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.net.LinkShape;
@@ -45,6 +49,8 @@ import org.slf4j.LoggerFactory;
 public final class TestCluster implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(TestCluster.class);
 
+    private static final long DISK_BYTES = 10L << 30;
+
     static final String DATA = "data";
     static final ObjectMapper YAML = new YAMLMapper();
 
@@ -56,6 +62,7 @@ public final class TestCluster implements AutoCloseable {
     private final Runnable cleanup;
     private final List<Path> files;
     private final Map<Integer, TestNode> running = new ConcurrentHashMap<>();
+    private final Map<Integer, Double> freeDiskShares = new ConcurrentHashMap<>();
     private final Queue<AssertionError> fatalErrors = new ConcurrentLinkedQueue<>();
 
     private TestCluster(Path home, List<Component<?>> components, Runnable cleanup) {
@@ -150,6 +157,27 @@ public final class TestCluster implements AutoCloseable {
         return Objects.requireNonNull(running.get(node), () -> "node " + node + " is stopped");
     }
 
+    /** Makes a node's disk report that this share of its 10 GiB is free. Its reserve is a tenth. */
+    public void setFreeDisk(int node, double share) {
+        freeDiskShares.put(node, share);
+    }
+
+    private Ports ports(int node) {
+        Ports machine = Ports.ofMachine();
+        Disk disk = (Disk) Proxy.newProxyInstance(
+                Disk.class.getClassLoader(), new Class<?>[] {Disk.class}, (_, method, arguments) -> {
+                    Double share = freeDiskShares.get(node);
+                    try {
+                        return share != null && method.getName().equals("space")
+                                ? new Disk.Space((long) (share * DISK_BYTES), DISK_BYTES)
+                                : method.invoke(machine.disk(), arguments);
+                    } catch (InvocationTargetException e) {
+                        throw e.getTargetException();
+                    }
+                });
+        return new Ports(machine.clock(), machine.ticker(), machine.randomness(), disk);
+    }
+
     /** Drops all traffic of the node transport between this node and the others, in both directions. */
     public void cut(int node) {
         shape(node, LinkShape.severed());
@@ -200,8 +228,8 @@ public final class TestCluster implements AutoCloseable {
     public void start() {
         inParallel(IntStream.range(0, files.size())
                 .filter(node -> !running.containsKey(node))
-                .mapToObj(node ->
-                        (Task) () -> running.put(node, TestNode.start(configFile(node), components, this::fatal)))
+                .mapToObj(node -> (Task)
+                        () -> running.put(node, TestNode.start(configFile(node), components, ports(node), this::fatal)))
                 .toList());
         awaitLeaderAmong(_ -> true);
     }

@@ -18,11 +18,10 @@ import meridian.store.state.FeatureLevel;
 /** A running node with its locked data folder. */
 record TestNode(NodeConfig config, DataFolder folder, Node node) implements AutoCloseable {
     /** The nodes of a new cluster wait here for each other. */
-    static TestNode start(Path file, List<Component<?>> components, BiConsumer<String, Throwable> fatal)
+    static TestNode start(Path file, List<Component<?>> components, Ports ports, BiConsumer<String, Throwable> fatal)
             throws InterruptedException {
         String yaml = new String(Machine.disk().read(file), StandardCharsets.UTF_8);
         NodeConfig config = NodeConfig.read(yaml, file.resolveSibling(""), components);
-        Ports ports = Ports.ofMachine();
         DataFolder folder = DataFolder.open(
                 config.node().data(), config.cluster().name(), config.node().id(), ports.disk(), ports.randomness());
         try {

@@ -182,8 +182,9 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
     /** A full disk would stop the node. The export, its test and a local copy each take as much as the spaces. */
     private void requireRoom() {
         long needed = 3 * node.use(Spaces.class).exportBytes();
-        if (disk.space(node.folder()).free() < needed) {
-            throw new Failure("A backup needs " + (needed >> 20) + " MiB free in " + node.folder() + ".");
+        if (node.diskAlarm().reserve().available() < needed) {
+            throw new Failure("A backup needs " + (needed >> 20) + " MiB free in " + node.folder()
+                    + ", besides node.disk-reserve.");
         }
     }
 

@@ -3,7 +3,6 @@ package meridian.cache;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -22,14 +21,14 @@ import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.NodePlace;
 import meridian.component.RunningComponent;
+import meridian.component.Startup;
+import meridian.server.Refusal;
 import meridian.server.config.Fields;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** A cache that Redis clients use. */
 public final class CacheComponent implements Component<CacheConfig> {
-    private static final Logger LOG = LoggerFactory.getLogger(CacheComponent.class);
+    private static final double HEAP_SHARE_MAX = 0.8;
 
     @Override
     public String name() {
@@ -58,53 +57,46 @@ public final class CacheComponent implements Component<CacheConfig> {
 
     @Override
     public RunningComponent start(CacheConfig config, NodeContext node) {
-        if (!config.enabled()) {
+        if (config.startup() == Startup.NEVER) {
             return () -> {};
         }
-        try {
-            AtomicReference<@Nullable CacheAccess> access = new AtomicReference<>();
-            CacheServer server = CacheServer.start(
-                    config,
-                    node.ports(),
-                    loop -> {
-                        CacheAccess rules = new CacheAccess(node.access(), node.audit(), loop);
-                        access.set(rules);
-                        rules.catchUp();
-                        return rules;
-                    },
-                    (loop, around, caches) -> Spread.over(
-                            around,
-                            caches,
-                            config.layout(node.use(NodePlace.class)),
-                            new Spread.Surroundings(
-                                    node.store(),
-                                    node.links(),
-                                    node.ports(),
-                                    node.folder().resolve(name()),
-                                    loop,
-                                    () -> Objects.requireNonNull(access.get()).isReady())));
-            CacheMetrics.register(node.metrics(), server.spread());
-            return new Running(server, config.memory());
-        } catch (UncheckedIOException e) {
-            // Another one may have the port, such as Redis itself.
-            LOG.warn("the cache is not offered: {}", e.getMessage());
-            return new Absent(String.valueOf(e.getMessage()));
+        long heap = Runtime.getRuntime().maxMemory();
+        if (config.memory() > heap * HEAP_SHARE_MAX) {
+            throw new Refusal(
+                    "cache.memory is " + (config.memory() >> 20) + " MiB, more than 80% of the node's heap of "
+                            + (heap >> 20) + " MiB: lower it, or give the node a larger heap.");
         }
+        AtomicReference<@Nullable CacheAccess> access = new AtomicReference<>();
+        CacheServer server = CacheServer.start(
+                config,
+                node.ports(),
+                loop -> {
+                    CacheAccess rules = new CacheAccess(node.access(), node.audit(), loop);
+                    access.set(rules);
+                    rules.catchUp();
+                    return rules;
+                },
+                (loop, around, caches) -> Spread.over(
+                        around,
+                        caches,
+                        config.layout(node.use(NodePlace.class)),
+                        new Spread.Surroundings(
+                                node.store(),
+                                node.links(),
+                                node.ports(),
+                                node.folder().resolve(name()),
+                                loop,
+                                () -> Objects.requireNonNull(access.get()).isReady(),
+                                node.diskAlarm()::refusal)));
+        if (config.startup() == Startup.ALWAYS) {
+            server.spread().use();
+        }
+        node.watchdog().watch(name(), "commands", server.loop(), new LeaderHandover(node));
+        CacheMetrics.register(node.metrics(), server.spread());
+        return new Running(server, config.memory());
     }
 
-    private record Absent(String reason) implements RunningComponent {
-        @Override
-        public Optional<ComponentStatus> status() {
-            return Optional.of(ComponentStatus.healthy("not offered: " + reason));
-        }
-
-        @Override
-        public void close() {
-            // There is nothing.
-        }
-    }
-
-    private record Running(CacheServer server, long memory) implements RunningComponent {
+    record Running(CacheServer server, long memory) implements RunningComponent {
         private static final int MEBIBYTE = 1 << 20;
 
         @Override

@@ -7,6 +7,7 @@ import meridian.cache.engine.Eviction;
 import meridian.cache.region.Regions;
 import meridian.cache.spread.Spread;
 import meridian.component.NodePlace;
+import meridian.component.Startup;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
 import meridian.server.config.Fields;
@@ -25,7 +26,7 @@ import meridian.server.config.Kinds;
  * @param warmStart how old a snapshot may be; zero for none
  */
 public record CacheConfig(
-        boolean enabled,
+        Startup startup,
         PortConfig port,
         long memory,
         Eviction eviction,
@@ -59,7 +60,7 @@ public record CacheConfig(
 
     static CacheConfig read(Fields fields) {
         return new CacheConfig(
-                fields.value("enabled", Kinds.YES_OR_NO, "true", "Whether this node takes part."),
+                Startup.read(fields, "With `never` this node has neither a port nor a replica."),
                 new PortConfig(
                         fields.value(
                                 "listen",
@@ -69,9 +70,9 @@ public record CacheConfig(
                         fields.optionalGroup("tls", CacheConfig::readTls, "TLS for Redis clients.")),
                 fields.value(
                         "memory",
-                        Kinds.BYTES,
-                        "64MiB",
-                        "What keys and values may take. It is a part of the node's heap, which has to have room for it."),
+                        Kinds.MEMORY,
+                        "10%",
+                        "What keys and values may take. It is a part of the node's heap, and at most 80% of it."),
                 fields.value(
                         "eviction",
                         Kind.oneOf(Eviction.class),
@@ -80,8 +81,8 @@ public record CacheConfig(
                 fields.value("request-bytes-max", Kinds.SIZE, "16MiB", "The longest command that a client may send."),
                 fields.value(
                         "client-memory",
-                        Kinds.BYTES,
-                        "128MiB",
+                        Kinds.MEMORY,
+                        "20%",
                         "What all clients may hold besides keys: unfinished and queued commands, subscriptions, watched keys. Then the one that holds most is disconnected. It is at least six times `request-bytes-max`."),
                 fields.value(
                         "mode",

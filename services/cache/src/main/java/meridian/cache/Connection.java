@@ -14,6 +14,7 @@ import meridian.access.Caller;
 import meridian.cache.spread.Conversation;
 import meridian.cache.spread.Session;
 import meridian.cache.spread.Spread;
+import meridian.server.Listener;
 import org.jspecify.annotations.Nullable;
 
 /** A client's connection. */
@@ -24,38 +25,26 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
     private final Channel channel;
     private final Spread spread;
     private final SlowReaders slow;
-    private final boolean secure;
+    private final Caller caller;
 
     /** What arrived before there was a primary: TLS decrypts all of a read, also after reading was turned off. */
     private final List<ByteBuf> early = new ArrayList<>();
 
     private @Nullable Conversation conversation;
-    private Caller caller = Caller.NOBODY;
 
-    /** @param secure does it begin with a handshake? */
-    Connection(Channel channel, Spread spread, SlowReaders slow, boolean secure) {
+    private Connection(Listener.Client client, Spread spread, SlowReaders slow) {
         this.slow = slow;
-        this.channel = channel;
+        this.channel = client.channel();
         this.spread = spread;
-        this.secure = secure;
+        this.caller =
+                client.certificateName().<Caller>map(Caller.Certified::new).orElse(Caller.NOBODY);
     }
 
-    /**
-     * There is somebody to serve.
-     *
-     * @param name whom the client's certificate names; empty if it showed none
-     */
-    void begin(String name) {
-        caller = name.isEmpty() ? Caller.NOBODY : new Caller.Certified(name);
-        channel.config().setAutoRead(false);
-        open();
-    }
-
-    @Override
-    public void channelActive(ChannelHandlerContext context) {
-        if (!secure) {
-            begin("");
-        }
+    static void open(Listener.Client client, Spread spread, SlowReaders slow) {
+        Connection connection = new Connection(client, spread, slow);
+        client.channel().config().setAutoRead(false);
+        client.channel().pipeline().addLast(connection);
+        connection.open();
     }
 
     /** As soon as somebody owns the cache. */

@@ -8,6 +8,7 @@ import meridian.base.Ports;
 import meridian.cache.engine.Eviction;
 import meridian.cache.region.Regions;
 import meridian.cache.spread.Spread;
+import meridian.component.Startup;
 import meridian.server.PortConfig;
 
 /** Caches that are alone, for tests. */
@@ -39,7 +40,7 @@ final class Caches {
     private static CacheServer start(long memory, Eviction eviction, int shards, int requestMax, Ports ports) {
         return CacheServer.start(
                 new CacheConfig(
-                        true,
+                        Startup.FIRST_USE,
                         new PortConfig(new Address("127.0.0.1", 0), Optional.empty()),
                         memory,
                         eviction,

@@ -38,7 +38,7 @@ final class Admin implements AutoCloseable {
                 "POST /drain", HttpPage.of(this::drain),
                 "POST /services/*", question -> control.change(question.path(), question.query()));
         try {
-            server = HttpServer.start(loops.shared(), address, Optional.empty(), pages);
+            server = HttpServer.start(loops.shared(), "admin", address, Optional.empty(), pages);
         } catch (UncheckedIOException e) {
             throw new IllegalArgumentException("admin: " + e.getMessage() + "; choose another port", e);
         }

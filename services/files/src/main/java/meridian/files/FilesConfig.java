@@ -3,6 +3,7 @@ package meridian.files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import meridian.component.Startup;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
 import meridian.server.config.Fields;
@@ -10,12 +11,12 @@ import meridian.server.config.Kinds;
 
 /** The section {@code files}. */
 public record FilesConfig(
-        boolean enabled,
+        Startup startup,
         PortConfig port,
         String domain,
         Optional<Path> masterKey,
         int requestsMax,
-        long diskReserve,
+        long memory,
         long userQuota,
         Duration upkeep,
         Duration grace) {
@@ -25,11 +26,7 @@ public record FilesConfig(
 
     static FilesConfig read(Fields fields) {
         return new FilesConfig(
-                fields.value(
-                        "enabled",
-                        Kinds.YES_OR_NO,
-                        "true",
-                        "Whether this node has a port for S3. It keeps its share of the copies either way."),
+                Startup.read(fields, "With `never` this node has no port for S3, but keeps its share of the replicas."),
                 new PortConfig(
                         fields.value(
                                 "listen",
@@ -51,12 +48,12 @@ public record FilesConfig(
                         "requests-max",
                         Kinds.COUNT,
                         "64",
-                        "Requests that are served at a time, each by a thread; others wait. Half of them may be without a signature."),
+                        "Requests that are served at a time, each by a thread; others wait. Half of them may be unsigned, and a quarter form uploads."),
                 fields.value(
-                        "disk-reserve",
-                        Kinds.BYTES,
-                        "2GiB",
-                        "What files leave free on the disk; a tenth of it at most."),
+                        "memory",
+                        Kinds.MEMORY,
+                        "10%",
+                        "What the XML and JSON bodies of requests may take together, such as those of batch deletes. Beyond it requests wait, and are then refused with `SlowDown`."),
                 fields.value(
                         "user-quota",
                         Kinds.BYTES_OR_NONE,

@@ -133,7 +133,7 @@ record FilesPages(
     private ObjectNode upload(ObjectName name, HttpQuestion question, Caller caller) {
         S3Access.require(access.may(caller, Permission.Action.WRITE, name));
         S3Error.InvalidArgument.unless(!name.key().isEmpty(), "An object needs a name.");
-        new Quotas(objects.buckets(), config.userQuota()).requireRoom(name.bucket());
+        new Quotas(objects.buckets(), config.userQuota(), node.diskAlarm()::refusal).requireRoom(name.bucket());
         try {
             JsonNode piece = Json.read(question.body().toUtf8());
             Optional<byte[]> whole = uploads.add(

@@ -1,7 +1,6 @@
 package meridian.files;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -18,12 +17,14 @@ import meridian.command.Json;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
+import meridian.component.Startup;
 import meridian.files.chunk.Blobs;
 import meridian.files.chunk.Volumes;
-import meridian.files.http.StreamingServer;
 import meridian.files.meta.MetaStore;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.WriterEpochs;
+import meridian.files.s3.Quotas;
+import meridian.files.s3.RequestLimits;
 import meridian.files.s3.S3Access;
 import meridian.files.s3.S3Handler;
 import meridian.files.upkeep.ChunkUpkeep;
@@ -31,8 +32,9 @@ import meridian.files.upkeep.Upkeep;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
 import meridian.server.HttpPage;
+import meridian.server.Listener;
 import meridian.server.Refusal;
-import meridian.server.Sockets;
+import meridian.server.streaming.StreamingServer;
 import meridian.spaces.Spaces;
 import meridian.store.GroupControl;
 import org.slf4j.Logger;
@@ -41,7 +43,7 @@ import org.slf4j.LoggerFactory;
 /** Puts the parts together on one node. */
 final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Access.Users {
     private static final Logger LOG = LoggerFactory.getLogger(RunningFiles.class);
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
     private final FilesConfig config;
     private final NodeContext node;
@@ -58,6 +60,9 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     /** Anybody can name a key that this node does not know. */
     private final Semaphore lookUps = new Semaphore(8);
 
+    private final Thread opener = Thread.ofVirtual().name("files-open").unstarted(this::openAtStart);
+    private String listenError = "";
+
     RunningFiles(FilesConfig config, NodeContext node) {
         this.config = config;
         this.node = node;
@@ -68,7 +73,10 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
         first = node.use(GroupControl.class);
         spaces = node.use(Spaces.class);
         metadata = new MetadataSpace(spaces);
-        volumes = new Volumes(node.folder().resolve("files"), node.ports().disk(), config.diskReserve());
+        volumes = new Volumes(
+                node.folder().resolve("files"),
+                node.ports().disk(),
+                node.diskAlarm().reserve());
         MetaStore meta = new MetaStore(metadata::store);
         ObjectStore objects = new ObjectStore(
                 meta,
@@ -84,12 +92,23 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 node,
                 config,
                 new PendingUploads(node.ports().ticker()));
-        server = config.enabled()
+        server = config.startup() != Startup.NEVER
                 ? listen(new S3Handler(
-                        objects, access, this, config.domain(), config.userQuota(), config.requestsMax() / 2))
+                        objects,
+                        access,
+                        this,
+                        config.domain(),
+                        new Quotas(objects.buckets(), config.userQuota(), node.diskAlarm()::refusal),
+                        new RequestLimits(config.requestsMax(), config.memory())))
                 : Optional.empty();
-        metadata.whenOpened(() -> upkeep.start(node.store()));
+        metadata.whenOpened(() -> {
+            volumes.watch(node.watchdog());
+            upkeep.start(node.store());
+        });
         spaces.listen(metadata);
+        if (config.startup() == Startup.ALWAYS) {
+            opener.start();
+        }
         node.metrics()
                 .observe(upkeep::last)
                 .counter("meridian.files.requests", "Requests of S3 clients", _ -> requests.doubleValue())
@@ -107,6 +126,13 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                         ChunkUpkeep.Report::missing);
     }
 
+    /** The cluster may need long for its first leader. */
+    private void openAtStart() {
+        while (!isUsed() && !Thread.currentThread().isInterrupted()) {
+            open();
+        }
+    }
+
     private static String masterKey(byte[] file) {
         String key = Bytes.wrap(file).toUtf8().strip();
         if (key.length() < 32) {
@@ -118,17 +144,17 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     private Optional<StreamingServer> listen(S3Handler handler) {
         try {
             return Optional.of(new StreamingServer(
-                    Sockets.on(node.loops()),
-                    config.port(),
-                    node.ports(),
+                    node.listen("files", config.port(), StreamingServer.CONNECTIONS_MAX),
+                    node.ports().ticker(),
                     config.requestsMax(),
-                    PATIENCE,
+                    READ_TIMEOUT,
                     handler.andThen(exchange -> {
                         requests.increment();
                         failures.add(exchange.status() == 500 || exchange.status() == 503 ? 1 : 0);
                     })));
-        } catch (UncheckedIOException e) {
-            LOG.warn("S3 is not offered: {}", e.getMessage());
+        } catch (Listener.PortUnavailable e) {
+            listenError = String.valueOf(e.getMessage());
+            LOG.error("Failed to start S3: {}", listenError);
             return Optional.empty();
         }
     }
@@ -200,6 +226,9 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
 
     @Override
     public Optional<ComponentStatus> status() {
+        if (!listenError.isEmpty()) {
+            return Optional.of(ComponentStatus.failed(listenError));
+        }
         if (server.isEmpty() && !isUsed()) {
             return Optional.empty();
         }
@@ -222,6 +251,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
 
     @Override
     public void close() {
+        opener.interrupt();
         server.ifPresent(StreamingServer::close);
         upkeep.close();
         volumes.close();

@@ -24,17 +24,19 @@ import meridian.access.AuditEntry;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Disk;
+import meridian.base.DiskReserve;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.base.Ports;
 import meridian.files.chunk.Blobs;
 import meridian.files.chunk.Volumes;
-import meridian.files.http.StreamingServer;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.MetaStore;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.WriterEpochs;
+import meridian.files.s3.Quotas;
+import meridian.files.s3.RequestLimits;
 import meridian.files.s3.S3Access;
 import meridian.files.s3.S3Handler;
 import meridian.files.upkeep.ChunkUpkeep;
@@ -42,8 +44,9 @@ import meridian.net.LinkStatus;
 import meridian.net.Service;
 import meridian.net.Transport;
 import meridian.s3.Xml;
-import meridian.server.PortConfig;
+import meridian.server.Listener;
 import meridian.server.Sockets;
+import meridian.server.streaming.StreamingServer;
 import meridian.store.RangeQuery;
 import meridian.store.ReplicatedStore;
 import meridian.store.Store;
@@ -85,9 +88,8 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
                 .toList();
         IntStream.range(0, 3).forEach(i -> members.put(nodes.get(i).id, "r" + i));
         server = new StreamingServer(
-                Sockets.alone(),
-                new PortConfig(new Address("127.0.0.1", 0), Optional.empty()),
-                Ports.ofMachine(),
+                new Listener(Sockets.alone(), "files.listen", new Address("127.0.0.1", 0), Optional.empty(), 1024),
+                Machine.ticker(),
                 16,
                 patience,
                 new S3Handler(
@@ -95,8 +97,8 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
                         new S3Access(this, Machine.clock(), UnaryOperator.identity()),
                         this,
                         "localhost",
-                        0,
-                        8));
+                        new Quotas(objects().buckets(), 0, Optional::empty),
+                        new RequestLimits(16, 32 << 20)));
         endpoint = URI.create("http://127.0.0.1:" + server.port());
         objects().buckets().create(new Bucket("box", "", 0, "", Map.of(), Bucket.Usage.NONE));
     }
@@ -164,7 +166,7 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
                             (method, arguments, real) -> method.equals("create")
                                     ? observed((Path) arguments[0], (Disk.Appender) real.call())
                                     : real.call()),
-                    0);
+                    new DiskReserve(Machine.disk(), folder, 0));
             MetaStore meta = new MetaStore(FilesFixture.this::observedStore);
             objects = new ObjectStore(
                     meta,

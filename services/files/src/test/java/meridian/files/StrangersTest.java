@@ -10,6 +10,7 @@ import java.net.Socket;
 import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -160,6 +161,44 @@ class StrangersTest extends WithFiles {
         for (String xml :
                 List.of("<!DOCTYPE a [<!ENTITY e SYSTEM 'file:///etc/passwd'>]><a>&e;</a>", "<a>".repeat(20_000))) {
             assertThatThrownBy(() -> Xml.parse(xml)).isInstanceOf(S3Error.Raised.class);
+        }
+    }
+
+    /** Sends a head, and returns when the server waits for the body. */
+    private static Socket begin(FilesFixture server, String head, int length) throws IOException {
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.endpoint.getPort());
+        socket.getOutputStream()
+                .write(Bytes.utf8(head + "Expect: 100-continue\r\nContent-Length: " + length + "\r\n\r\n")
+                        .array());
+        assertThat(Bytes.wrap(socket.getInputStream().readNBytes(12)).toUtf8()).endsWith("100");
+        return socket;
+    }
+
+    @Test
+    void silent_uploads_give_their_threads_to_waiting_requests() throws IOException {
+        String put = presigned("PUT", KEY, Map.of(), 0);
+        List<Socket> silent = new ArrayList<>();
+        try (FilesFixture server = new FilesFixture(folder.resolve("other"), Duration.ofHours(1))) {
+            for (int i = 0; i < 16; i++) {
+                silent.add(begin(server, put, 100));
+            }
+
+            assertThat(status(server, put + "Content-Length: 0\r\n\r\n")).isEqualTo("200");
+        } finally {
+            for (Socket socket : silent) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
+    void large_documents_share_one_memory_budget() throws IOException {
+        String delete = presigned("POST", KEY.with(""), Map.of("delete", ""), 0);
+        try (Socket _ = begin(files, delete, 2 << 20)) {
+            assertThat(status(files, delete + "Content-Length: 2000000\r\n\r\n"))
+                    .isEqualTo("503");
+            assertThat(status(files, presigned("PUT", KEY, Map.of(), 0) + "Content-Length: 0\r\n\r\n"))
+                    .isEqualTo("200");
         }
     }
 

@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,6 +20,7 @@ import meridian.base.Machine;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Client;
 import meridian.terminal.ClusterCommands;
+import meridian.testcluster.Await;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
@@ -105,6 +108,39 @@ class ThreeNodesTest {
         assertThat(home.resolve("outside")).doesNotExist();
     }
 
+    private S3Client.Answer send(int node, String method, String key) {
+        URI endpoint = URI.create("http://127.0.0.1:" + cluster.port(node, "files"));
+        return new S3Client(endpoint, AccessKey.OPEN, Optional.empty(), Duration.ZERO)
+                .send(method, new ObjectName("box", key), Map.of(), Map.of(), S3Client.NO_BODY);
+    }
+
+    @Test
+    void a_node_at_its_disk_reserve_refuses_small_objects_and_serves_deletes() {
+        cluster.setFreeDisk(0, 0.09);
+        try {
+            assertThat(send(0, "PUT", "tiny").status()).isEqualTo(507);
+            assertThat(send(1, "PUT", "tiny").status()).isEqualTo(200);
+            assertThat(send(0, "DELETE", "tiny").status()).isEqualTo(204);
+            commands.done("kv put the store");
+            assertThat(commands.run("status")).containsPattern("disk +unhealthy +n1 +The disk of n1 is full");
+        } finally {
+            cluster.setFreeDisk(0, 1);
+        }
+    }
+
+    @Test
+    void all_nodes_refuse_uploads_while_one_has_used_half_of_its_reserve() {
+        cluster.setFreeDisk(0, 0.04);
+        try {
+            Await.await(507, () -> send(1, "PUT", "tiny").status());
+        } finally {
+            cluster.setFreeDisk(0, 1);
+            Await.await(200, () -> send(1, "PUT", "tiny").status());
+            commands.done("status --wait 60");
+            send(1, "DELETE", "tiny");
+        }
+    }
+
     @Nested
     @TestInstance(TestInstance.Lifecycle.PER_CLASS)
     class WithAccessControl {
@@ -139,6 +175,27 @@ class ThreeNodesTest {
         void a_grant_on_an_unknown_kind_is_refused() {
             assertThat(commands.fails("role grant clerk read box --on bucket --user root"))
                     .contains("files, keys, space:NAME");
+        }
+
+        @Test
+        void a_user_without_permissions_is_refused_before_the_body_is_read() throws IOException {
+            commands.pipe("secret\nsecret\n", "user", "add", "guest", "--user", "root");
+            String token = commands.done("token create --for guest --user root").strip();
+            S3Client guest = new S3Client(endpoint, AccessKey.OPEN, Optional.empty(), Duration.ZERO).withKeyOf(token);
+            for (String request : List.of(
+                    "PUT " + guest.url("PUT", new ObjectName("new", ""), Map.of(), Duration.ofHours(1)),
+                    "POST "
+                            + guest.url(
+                                    "POST", new ObjectName("box", ""), Map.of("delete", ""), Duration.ofHours(1)))) {
+                try (Socket socket = new Socket(endpoint.getHost(), endpoint.getPort())) {
+                    String head = request.replace(endpoint.toString(), "") + " HTTP/1.1\r\nHost: "
+                            + endpoint.getAuthority() + "\r\nContent-Length: 100\r\n\r\n";
+                    socket.getOutputStream().write(head.getBytes(StandardCharsets.US_ASCII));
+                    assertThat(socket.getInputStream().readNBytes(12))
+                            .asString(StandardCharsets.US_ASCII)
+                            .endsWith("403");
+                }
+            }
         }
 
         @Test

@@ -21,6 +21,7 @@ import kafka.server.Server;
 import kafka.server.SharedServer;
 import kafka.server.StandardFaultHandlerFactory;
 import meridian.log.delay.DelayRelay;
+import meridian.log.security.ClientGuard;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 import org.apache.kafka.metadata.properties.MetaPropertiesEnsemble;
@@ -33,6 +34,7 @@ import org.apache.kafka.server.metrics.KafkaYammerMetrics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import scala.Tuple2;
+import scala.jdk.javaapi.CollectionConverters;
 
 /** Kafka's broker and controller. Only {@link BrokerMain} runs them, in a process that they may end. */
 final class Broker implements AutoCloseable {
@@ -77,7 +79,7 @@ final class Broker implements AutoCloseable {
     }
 
     /** As Kafka's own main class puts them together, which keeps them to itself. */
-    private Broker(Map<String, String> settings) {
+    private Broker(Map<String, String> settings, ClientGuard guard) {
         KafkaConfig config = new KafkaConfig(settings, false);
         KafkaYammerMetrics.INSTANCE.configure(config.originals());
         Tuple2<MetaPropertiesEnsemble, BootstrapMetadata> folder = KafkaRaftServer.initializeLogDirs(config, LOG, "");
@@ -90,11 +92,24 @@ final class Broker implements AutoCloseable {
                 CompletableFuture.completedFuture(Map.of()),
                 QuorumConfig.parseBootstrapServers(config.quorumConfig().bootstrapServers()),
                 new StandardFaultHandlerFactory(),
-                ServerSocketFactory.INSTANCE);
+                (listener, address, backlog, bufferBytes) -> {
+                    protect(listener, guard);
+                    return ServerSocketFactory.INSTANCE.openServerSocket(listener, address, backlog, bufferBytes);
+                });
         this.broker = new BrokerServer(shared);
         this.controller = config.processRoles().contains(ProcessRole.ControllerRole)
                 ? Optional.of(new ControllerServer(shared, KafkaRaftServer.configSchema(), folder._2()))
                 : Optional.empty();
+    }
+
+    /** Kafka opens a listener's socket when its network threads exist and have not started. */
+    private void protect(String listener, ClientGuard guard) {
+        if (listener.equals(BrokerSettings.CLIENTS) || listener.equals(BrokerSettings.LOGINS)) {
+            broker.socketServer().dataPlaneAcceptors().values().stream()
+                    .filter(acceptor -> acceptor.endPoint().listener().equals(listener))
+                    .flatMap(acceptor -> CollectionConverters.asJava(acceptor.processors()).stream())
+                    .forEach(processor -> guard.install(processor.selector()));
+        }
     }
 
     /** Makes an empty folder one of this broker; leaves another as it is. */
@@ -120,8 +135,8 @@ final class Broker implements AutoCloseable {
     }
 
     /** Returns when it serves, which may take until other brokers run too. */
-    static Broker start(Map<String, String> settings) {
-        Broker started = new Broker(settings);
+    static Broker start(Map<String, String> settings, ClientGuard guard) {
+        Broker started = new Broker(settings, guard);
         started.controller.ifPresent(ControllerServer::startup);
         started.broker.startup();
         return started;

@@ -9,13 +9,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import meridian.base.Clock;
-import meridian.log.security.Decisions;
+import meridian.access.Access;
+import meridian.access.AccessCodec;
+import meridian.base.ByteWriter;
+import meridian.base.Bytes;
+import meridian.base.Machine;
+import meridian.base.SerialTask;
+import meridian.component.NodeContext;
+import meridian.log.feed.FeedStore;
+import meridian.log.feed.Feeds;
+import meridian.log.feed.LocalFeedStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The node's connection to the process that runs {@link BrokerMain}. */
 final class BrokerProcess implements AutoCloseable {
+    static final String AOT_CACHE = "kafka.aot";
+
     private static final Logger LOG = LoggerFactory.getLogger(BrokerProcess.class);
     private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(4);
@@ -25,7 +35,7 @@ final class BrokerProcess implements AutoCloseable {
     private static final long OVERHEAD_BYTES_MAX = 512 << 20;
 
     /** Above it the serial collector would pause for too long. */
-    private static final long SERIAL_HEAP_BYTES_MAX = 1 << 30;
+    private static final long SERIAL_HEAP_BYTES_MAX = 2L << 30;
 
     /** The node's options that the process gets too. */
     private static final List<String> INHERITED = List.of(
@@ -36,20 +46,35 @@ final class BrokerProcess implements AutoCloseable {
             "-XX:FreqInlineSize=",
             "-XX:InlineSmallCode=");
 
-    private final LineCalls calls;
-    private final Clock clock;
-    private CompletableFuture<?> lastPoll = CompletableFuture.completedFuture("");
+    private final PipeRpc broker;
+    private final NodeContext node;
+    private final SerialTask accessUpdates = SerialTask.of(this::sendAccess, Thread::startVirtualThread);
+    private final Object accessLock = new Object();
+    private long sentAccessRevision;
+    private CompletableFuture<?> lastHeartbeat = CompletableFuture.completedFuture("");
     private volatile Broker.Load lastLoad = Broker.Load.UNKNOWN;
 
-    BrokerProcess(Process process, Decisions decisions, Clock clock) {
-        this.clock = clock;
-        this.calls = new LineCalls(
-                process.getOutputStream(),
-                (request, body) -> BrokerMain.AskedDecisions.answer(decisions, request, body));
-        Thread.ofPlatform().name("kafka-pipe").daemon().start(() -> calls.run(process.getInputStream()));
+    BrokerProcess(Process process, NodeContext node) {
+        this.node = node;
+        this.broker = new PipeRpc(process.getOutputStream());
+        FeedStore store = new LocalFeedStore(node.store());
+        broker.handle(BrokerApi.LOGIN, this::login);
+        broker.perform(BrokerApi.AUDIT, node.audit()::record);
+        broker.handle(BrokerApi.READ, store::read);
+        broker.perform(BrokerApi.DELETE, keys -> store.delete(List.of(keys)));
+        Thread.ofPlatform().name("kafka-pipe").daemon().start(() -> broker.serve(process.getInputStream()));
     }
 
+    /** With the AOT cache of the node's build, if it has one. */
     static List<String> command(long heapBytes) {
+        Path cache = Path.of(System.getProperty("meridian.build", ""), AOT_CACHE);
+        return command(
+                heapBytes,
+                Machine.disk().exists(cache) ? List.of("-XX:AOTCache=" + cache) : List.of(),
+                BrokerMain.class);
+    }
+
+    static List<String> command(long heapBytes, List<String> options, Class<?> main) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xms" + Math.min(heapBytes, 64 << 20),
@@ -61,14 +86,15 @@ final class BrokerProcess implements AutoCloseable {
                 // Standard output is the pipe to the node.
                 "-XX:+DisplayVMOutputToStderr",
                 "-Xlog:disable",
-                "-Xlog:all=warning:stderr",
+                "-Xlog:all=warning,aot*=error:stderr",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-Dlogback.configurationFile=meridian/log/broker-process.xml"));
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> INHERITED.stream().anyMatch(option::startsWith))
                 .forEach(command::add);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), BrokerMain.class.getName()));
+        command.addAll(options);
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName()));
         return command;
     }
 
@@ -76,31 +102,78 @@ final class BrokerProcess implements AutoCloseable {
         return heapBytes + heapBytes / 8 + DIRECT_BYTES_MAX + OVERHEAD_BYTES_MAX;
     }
 
-    void format(BrokerMain.Launch launch) throws InterruptedException, ExecutionException {
-        calls.ask(BrokerMain.FORMAT, launch).get();
+    void format(BrokerApi.Launch launch) throws InterruptedException, ExecutionException {
+        broker.call(BrokerApi.FORMAT, launch).get();
     }
 
     /** Returns when the broker serves. */
-    void start(BrokerMain.Launch launch) throws InterruptedException, ExecutionException {
-        calls.ask(BrokerMain.POLL, clock.unixMillis()).get();
-        calls.ask(BrokerMain.START, launch).get();
+    void start(BrokerApi.Launch launch) throws InterruptedException, ExecutionException {
+        heartbeat().get();
+        sendAccessNow();
+        broker.call(BrokerApi.START, launch).get();
     }
 
-    /** Sends the node's time, without waiting. Returns whether the last poll has been answered. */
+    /** Sends a heartbeat without waiting. Returns whether the last one has been answered. */
     boolean poll() {
-        if (!lastPoll.isDone()) {
+        if (!lastHeartbeat.isDone()) {
             return false;
         }
-        lastPoll = calls.ask(BrokerMain.POLL, clock.unixMillis());
+        lastHeartbeat = heartbeat();
         return true;
+    }
+
+    private CompletableFuture<?> heartbeat() {
+        return broker.call(
+                BrokerApi.HEARTBEAT,
+                new BrokerApi.Heartbeat(
+                        node.ports().clock().unixMillis(),
+                        node.diskAlarm().refusal().orElse("")));
+    }
+
+    /** Does not block. */
+    void accessChanged() {
+        accessUpdates.signal();
+    }
+
+    private void sendAccess() {
+        try {
+            sendAccessNow();
+        } catch (InterruptedException | ExecutionException e) {
+            LOG.debug("Failed to send users and roles to the broker", e);
+        }
+    }
+
+    private void sendAccessNow() throws InterruptedException, ExecutionException {
+        synchronized (accessLock) {
+            Access access = node.access().state();
+            if (access.revision() != sentAccessRevision) {
+                ByteWriter out = new ByteWriter(1 << 10);
+                AccessCodec.writeAll(out, access);
+                broker.call(BrokerApi.SET_ACCESS, Bytes.wrap(out.toArray())).get();
+                sentAccessRevision = access.revision();
+            }
+        }
+    }
+
+    void setFeeds(Feeds.Wanted feeds) throws InterruptedException, ExecutionException {
+        broker.call(BrokerApi.SET_FEEDS, feeds).get();
+    }
+
+    private Bytes login(BrokerApi.Login login) throws InterruptedException, ExecutionException {
+        ByteWriter out = new ByteWriter(1 << 6);
+        node.access()
+                .login(login.name(), login.secret(), login.host())
+                .get()
+                .ifPresent(caller -> AccessCodec.writeCaller(out, caller));
+        // The broker must know the user before the user's first request.
+        sendAccessNow();
+        return Bytes.wrap(out.toArray());
     }
 
     /** The last known load if the process does not respond in time. */
     Broker.Load load() {
         try {
-            lastLoad = LineCalls.read(
-                    calls.ask(BrokerMain.LOAD, "").get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS),
-                    Broker.Load.class);
+            lastLoad = broker.call(BrokerApi.LOAD, true).get(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
@@ -112,7 +185,7 @@ final class BrokerProcess implements AutoCloseable {
     /** Lets the broker hand over the partitions that it leads. An interrupt does not shorten that. */
     @Override
     public void close() {
-        calls.ask(BrokerMain.CLOSE, "")
+        broker.call(BrokerApi.STOP, true)
                 .orTimeout(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 .exceptionally(_ -> null)
                 .join();

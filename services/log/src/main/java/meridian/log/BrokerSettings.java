@@ -13,6 +13,8 @@ import java.util.Map;
 import java.util.TreeMap;
 import meridian.base.Address;
 import meridian.base.Bytes;
+import meridian.log.security.ClientGuard;
+import meridian.log.security.NodeCredential;
 import meridian.log.security.PasswordCheck;
 import meridian.log.security.PrincipalBuilder;
 import meridian.log.security.ReloadedTls;
@@ -30,6 +32,7 @@ final class BrokerSettings {
     private static final int INTERNAL = 2;
 
     private static final int REPLICAS_MAX = 3;
+    private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required";
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 
     /** For a node that has other things to do. Who has more to give says so in {@code kafka.settings}. */
@@ -54,12 +57,23 @@ final class BrokerSettings {
     private static final Map<String, String> BOUNDED = Map.of(
             "socket.request.max.bytes", "16777216",
             // Before a login, and not counted among the queued bytes.
-            "sasl.server.max.receive.size", "16384",
-            "queued.max.request.bytes", "33554432",
+            "sasl.server.max.receive.size", Integer.toString(ClientGuard.UNTRUSTED_REQUEST_BYTES_MAX),
+            "queued.max.request.bytes", "67108864",
             "max.decompressed.message.bytes", "67108864",
             "fetch.max.bytes", "16777216",
             "max.connections", "2000",
             "auto.create.topics.enable", "false");
+
+    /**
+     * How brokers authenticate each other.
+     *
+     * @param scram whether all brokers accept SCRAM
+     */
+    record Security(TransportSecurity transport, boolean scram) {
+        private String mechanism() {
+            return scram ? "SCRAM-SHA-256" : "PLAIN";
+        }
+    }
 
     private BrokerSettings() {}
 
@@ -73,7 +87,7 @@ final class BrokerSettings {
             String node,
             String host,
             String region,
-            TransportSecurity security,
+            Security security,
             Path folder) {
         BrokerMap.Entry self = brokers.of(node);
         Map<String, String> settings = new TreeMap<>(SMALL);
@@ -149,10 +163,10 @@ final class BrokerSettings {
         return host.equals("0.0.0.0") || host.equals("::");
     }
 
-    private static void protect(Map<String, String> settings, LogConfig config, TransportSecurity security) {
+    private static void protect(Map<String, String> settings, LogConfig config, Security security) {
         boolean tls = config.port().tls().isPresent();
         String nodes =
-                switch (security) {
+                switch (security.transport) {
                     case TransportSecurity.Tls _ -> "SSL";
                     case TransportSecurity.SharedSecret _ -> "SASL_PLAINTEXT";
                     case TransportSecurity.PlainText _ -> "PLAINTEXT";
@@ -166,41 +180,44 @@ final class BrokerSettings {
         settings.put("sasl.enabled.mechanisms", "PLAIN");
         settings.put(of(LOGINS, "plain.sasl.server.callback.handler.class"), PasswordCheck.class.getName());
         settings.put(of(LOGINS, "plain.sasl.jaas.config"), PLAIN + ";");
-        // A new password, and a token that was revoked, are asked for after this time.
-        settings.put(of(LOGINS, "plain.connections.max.reauth.ms"), "60000");
         settings.put(of(CLIENTS, "ssl.engine.factory.class"), ReloadedTls.OfClients.class.getName());
         settings.put(of(LOGINS, "ssl.engine.factory.class"), ReloadedTls.OfLogins.class.getName());
         for (String listener : new String[] {BROKERS, CONTROLLERS}) {
             settings.put(of(listener, "ssl.engine.factory.class"), ReloadedTls.OfNodes.class.getName());
-            if (security instanceof TransportSecurity.SharedSecret(Bytes secret)) {
-                settings.put(of(listener, "plain.sasl.jaas.config"), nodeLogin(secret));
+            if (security.transport instanceof TransportSecurity.SharedSecret(Bytes secret)) {
+                settings.put(of(listener, "sasl.enabled.mechanisms"), "PLAIN,SCRAM-SHA-256");
+                settings.put(of(listener, "scram-sha-256.sasl.jaas.config"), nodeLogin(secret, true));
+                settings.put(
+                        of(listener, "scram-sha-256.sasl.server.callback.handler.class"),
+                        NodeCredential.class.getName());
+                settings.put(of(listener, "plain.sasl.jaas.config"), nodeLogin(secret, false));
             }
         }
-        settings.put("sasl.mechanism.inter.broker.protocol", "PLAIN");
-        settings.put("sasl.mechanism.controller.protocol", "PLAIN");
+        settings.put("sasl.mechanism.inter.broker.protocol", security.mechanism());
+        settings.put("sasl.mechanism.controller.protocol", security.mechanism());
     }
 
     /** For a client within the node, which may do everything. */
-    static Map<String, Object> client(String address, TransportSecurity security) {
+    static Map<String, Object> client(String address, Security security) {
         Map<String, Object> settings = new HashMap<>(Map.of("bootstrap.servers", address));
-        switch (security) {
+        switch (security.transport) {
             case TransportSecurity.Tls _ -> {
                 settings.put("security.protocol", "SSL");
                 settings.put("ssl.engine.factory.class", ReloadedTls.OfNodes.class.getName());
             }
             case TransportSecurity.SharedSecret(Bytes secret) -> {
                 settings.put("security.protocol", "SASL_PLAINTEXT");
-                settings.put("sasl.mechanism", "PLAIN");
-                settings.put("sasl.jaas.config", nodeLogin(secret));
+                settings.put("sasl.mechanism", security.mechanism());
+                settings.put("sasl.jaas.config", nodeLogin(secret, security.scram));
             }
             case TransportSecurity.PlainText _ -> settings.put("security.protocol", "PLAINTEXT");
         }
         return settings;
     }
 
-    private static String nodeLogin(Bytes secret) {
+    private static String nodeLogin(Bytes secret, boolean scram) {
         String password = "\"" + derived(secret) + "\"";
-        return PLAIN + " username=\"node\" password=" + password + " user_node=" + password + ";";
+        return (scram ? SCRAM : PLAIN) + " username=\"node\" password=" + password + " user_node=" + password + ";";
     }
 
     private static String of(String listener, String setting) {

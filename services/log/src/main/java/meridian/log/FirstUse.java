@@ -2,16 +2,17 @@ package meridian.log;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
-import io.netty.channel.ChannelHandler.Sharable;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.util.ReferenceCountUtil;
-import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
 import meridian.base.Address;
-import meridian.server.EventLoops;
+import meridian.component.NodeContext;
+import meridian.server.Listener;
 import meridian.server.PortConfig;
-import meridian.server.Sockets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,35 +25,31 @@ final class FirstUse implements AutoCloseable {
     private static final int PORTS = 2;
     private static final byte TLS_HANDSHAKE = 0x16;
 
-    private final Sockets sockets;
+    private static final int CONNECTIONS_MAX = 128;
+
+    private final List<Listener> ports = new ArrayList<>();
     private final boolean tls;
     private final Runnable listener;
 
-    private FirstUse(Sockets sockets, boolean tls, Runnable listener) {
-        this.tls = tls;
-        this.sockets = sockets;
+    /** @throws Listener.PortUnavailable if a port cannot be bound */
+    FirstUse(NodeContext node, PortConfig port, Runnable listener) {
+        this.tls = port.tls().isPresent();
         this.listener = listener;
-    }
-
-    /** @throws UncheckedIOException when the ports cannot be had */
-    static FirstUse await(EventLoops loops, PortConfig port, Runnable listener) {
-        Address first = port.listen();
-        FirstUse waiting = new FirstUse(Sockets.on(loops), port.tls().isPresent(), listener);
         try {
             for (int i = 0; i < PORTS; i++) {
-                waiting.sockets.listen(
-                        waiting.sockets.server(waiting.new Doorbell()), new Address(first.host(), first.port() + i));
+                Address address =
+                        new Address(port.listen().host(), port.listen().port() + i);
+                ports.add(node.listen("kafka", new PortConfig(address, Optional.empty()), CONNECTIONS_MAX));
+                ports.getLast().accept(client -> client.channel().pipeline().addLast(new Trigger()));
             }
-            return waiting;
         } catch (RuntimeException e) {
-            waiting.close();
+            close();
             throw e;
         }
     }
 
     /** Kafka's clients try again when a connection ends. */
-    @Sharable
-    private final class Doorbell extends ChannelInboundHandlerAdapter {
+    private final class Trigger extends ChannelInboundHandlerAdapter {
         /** Only a Kafka request or a TLS handshake counts: neither a port scan nor an HTTP request from a web page. */
         @Override
         public void channelRead(ChannelHandlerContext context, Object message) {
@@ -77,6 +74,6 @@ final class FirstUse implements AutoCloseable {
 
     @Override
     public void close() {
-        sockets.closeAll();
+        ports.forEach(Listener::close);
     }
 }

@@ -1,5 +1,6 @@
 package meridian.log;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -12,9 +13,10 @@ import meridian.component.Component;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
+import meridian.component.Startup;
 import meridian.log.command.LeavingBroker;
 import meridian.log.command.LogCommands;
-import meridian.log.security.Decisions;
+import meridian.log.security.RoleAuthorizer;
 import meridian.server.config.Fields;
 
 /** A durable log and queues that Kafka clients use. Its section is {@code kafka}, since {@code log} is what a node writes down. */
@@ -52,15 +54,22 @@ public final class LogComponent implements Component<LogConfig> {
 
     @Override
     public List<String> resourceKinds() {
-        return Decisions.KINDS;
+        return RoleAuthorizer.KINDS;
     }
 
     @Override
     public RunningComponent start(LogConfig config, NodeContext node) {
-        if (config.startup() == LogConfig.Startup.NEVER) {
+        if (config.startup() == Startup.NEVER) {
             return () -> {};
         }
         return isInstalled() ? LogService.start(config, node) : new Missing();
+    }
+
+    @Override
+    public void trainAot(Path build) throws InterruptedException {
+        if (isInstalled()) {
+            BrokerTraining.run(build);
+        }
     }
 
     /** Packages can be made without Kafka. */

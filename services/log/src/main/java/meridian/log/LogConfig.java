@@ -3,11 +3,11 @@ package meridian.log;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Address;
+import meridian.component.Startup;
 import meridian.s3.StorageLocation;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
 import meridian.server.config.Fields;
-import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /**
@@ -23,28 +23,18 @@ public record LogConfig(
         PortConfig port,
         Optional<String> advertised,
         Optional<StorageLocation> tieredStorage,
+        boolean publicGroupNames,
         Map<String, String> settings) {
-    /** When a broker is started. */
-    public enum Startup {
-        FIRST_USE,
-        ALWAYS,
-        NEVER
-    }
-
     public LogConfig {
         port.requireClosed("kafka.listen", "kafka.tls");
         settings = Map.copyOf(settings);
     }
 
     static LogConfig read(Fields fields) {
-        Startup startup = fields.value(
-                "startup",
-                Kind.oneOf(Startup.class),
-                "first-use",
-                "When the broker starts: with the node, never, or once anybody has connected to `kafka.listen` of any node."
-                        + " Until then it costs nothing.");
+        Startup startup =
+                Startup.read(fields, "Until then it costs nothing. The first client must be on the machine of a node.");
         fields.value("process", Kinds.TEXT, "own", "Ignored: the broker always runs in a process of its own.");
-        long memory = fields.value("memory", Kinds.BYTES, "1GiB", "The maximum heap of the broker's process.");
+        long memory = fields.value("memory", Kinds.MEMORY, "100%", "The maximum heap of the broker's process.");
         Address listen = fields.value(
                 "listen",
                 Kinds.ADDRESS,
@@ -66,6 +56,11 @@ public record LogConfig(
                         "tiered-storage",
                         StorageLocation::read,
                         "Where topics with `remote.storage.enable` keep their old segments. The same place for all nodes."),
+                fields.value(
+                        "public-group-names",
+                        Kinds.YES_OR_NO,
+                        "false",
+                        "Whether `/metrics`, which needs no login, names consumer groups while access control is on. Otherwise it has only the greatest lag, as that of group `*`."),
                 fields.namedValues(
                         "settings",
                         Kinds.TEXT,

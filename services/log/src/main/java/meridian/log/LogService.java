@@ -2,10 +2,10 @@ package meridian.log;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -14,22 +14,27 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.NodePlace;
 import meridian.component.PageGuard;
 import meridian.component.RunningComponent;
+import meridian.component.Startup;
 import meridian.log.feed.Feeds;
-import meridian.log.security.NodeHooks;
-import meridian.log.security.StoreDecisions;
+import meridian.log.feed.LocalFeedStore;
+import meridian.log.security.ReloadedTls;
 import meridian.net.TransportSecurity;
 import meridian.raft.Member;
 import meridian.server.HttpPage;
+import meridian.server.Listener;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
+import meridian.server.TlsFiles;
 import meridian.store.GroupControl;
 import meridian.store.KeyRangeWatcher;
+import meridian.store.state.FeatureLevel;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,16 +56,18 @@ final class LogService implements RunningComponent, Supervisor.Program {
     private final LogConfig config;
     private final NodeContext node;
     private final NodePlace place;
-    private final TransportSecurity security;
+    private final TransportSecurity transport;
     private final Path folder;
     private final BrokerRegistry registry;
     private final CountDownLatch used = new CountDownLatch(1);
+    private final CountDownLatch closed = new CountDownLatch(1);
     private final LogPages pages;
     private @Nullable KeyRangeWatcher watcher;
     private volatile @Nullable FirstUse door;
     private @Nullable Supervisor supervisor;
     private @Nullable BrokerMap agreed;
-    private volatile String idleSummary;
+    private volatile String listenError = "";
+    private volatile @Nullable BrokerProcess launched;
     private volatile @Nullable BrokerProcess broker;
     private volatile Broker.Load load = Broker.Load.UNKNOWN;
     private volatile Supplier<Map<String, Double>> lags = Map::of;
@@ -69,21 +76,26 @@ final class LogService implements RunningComponent, Supervisor.Program {
         this.config = config;
         this.node = node;
         this.place = node.use(NodePlace.class);
-        this.security = node.use(TransportSecurity.class);
+        this.transport = node.use(TransportSecurity.class);
         this.folder = node.folder().resolve("kafka");
         this.registry = new BrokerRegistry(node.store());
-        this.idleSummary = config.port().listen() + " starts it";
         this.pages = new LogPages(node.store(), new PageGuard(node), this::connection);
     }
 
     /** How the node reaches its own broker, while that runs. */
     private Optional<Map<String, Object>> connection() {
-        return broker != null ? Optional.of(BrokerSettings.client(address(), security)) : Optional.empty();
+        return broker != null ? Optional.of(BrokerSettings.client(address(), security())) : Optional.empty();
+    }
+
+    /** Release 1.0.0-rc1 has that feature level, and no SCRAM. A new cluster has a lower one for a moment. */
+    private BrokerSettings.Security security() {
+        return new BrokerSettings.Security(
+                transport, node.use(GroupControl.class).featureLevel() != FeatureLevel.NAMED_RESOURCES);
     }
 
     static LogService start(LogConfig config, NodeContext node) {
         LogService service = new LogService(config, node);
-        if (config.startup() == LogConfig.Startup.ALWAYS) {
+        if (config.startup() == Startup.ALWAYS) {
             service.used.countDown();
         } else {
             service.listen();
@@ -93,7 +105,8 @@ final class LogService implements RunningComponent, Supervisor.Program {
                 service.used.countDown();
             }
         });
-        LogMetrics.bind(node.metrics(), () -> service.load, () -> service.lags.get());
+        node.access().onChange(() -> Optional.ofNullable(service.launched).ifPresent(BrokerProcess::accessChanged));
+        LogMetrics.bind(node.metrics(), () -> service.load, service::groupLags);
         service.supervisor = Supervisor.start(
                 new Supervisor.Settings("kafka", BrokerProcess.memoryBytesMax(config.memory()), POLL_INTERVAL),
                 service,
@@ -101,13 +114,22 @@ final class LogService implements RunningComponent, Supervisor.Program {
         return service;
     }
 
-    /** Somebody else may have the port, as another Kafka; that is no trouble as long as nobody wants this one. */
+    /** Metrics need no login, so with access control they do not name groups unless the operator allows it. */
+    private Map<String, Double> groupLags() {
+        Map<String, Double> all = lags.get();
+        return all.isEmpty()
+                        || config.publicGroupNames()
+                        || !node.access().state().enabled()
+                ? all
+                : Map.of("*", Collections.max(all.values()));
+    }
+
     private void listen() {
         try {
-            door = FirstUse.await(node.loops(), config.port(), used::countDown);
-        } catch (UncheckedIOException e) {
-            LOG.warn("Kafka is not offered: {}", e.getMessage());
-            idleSummary = "not offered: " + e.getMessage();
+            door = new FirstUse(node, config.port(), used::countDown);
+        } catch (Listener.PortUnavailable e) {
+            listenError = String.valueOf(e.getMessage());
+            LOG.error("Failed to start kafka: {}", listenError);
         }
     }
 
@@ -143,7 +165,13 @@ final class LogService implements RunningComponent, Supervisor.Program {
                     && now.get().equals(now.get().next(place.id(), address(), directory, voters(), patient))) {
                 return now.get();
             }
-            Thread.sleep(PAUSE);
+            pause(PAUSE);
+        }
+    }
+
+    private void pause(Duration time) throws InterruptedException {
+        if (closed.await(time.toNanos(), TimeUnit.NANOSECONDS)) {
+            throw new InterruptedException("the node is stopping");
         }
     }
 
@@ -171,18 +199,20 @@ final class LogService implements RunningComponent, Supervisor.Program {
     @Override
     public Supervisor.Instance awaitReady(Process process) throws InterruptedException, ExecutionException {
         BrokerMap brokers = Objects.requireNonNull(agreed, "set by command");
-        // The node's own Kafka clients take their TLS files from the hooks.
-        NodeHooks hooks = hooks();
-        hooks.install();
-        BrokerMain.Launch launch = new BrokerMain.Launch(
+        Optional<TlsFiles> nodeTls =
+                transport instanceof TransportSecurity.Tls(var files) ? Optional.of(files) : Optional.empty();
+        // For the node's own Kafka clients.
+        ReloadedTls.install(node.ports().disk(), config.port().tls(), nodeTls);
+        BrokerApi.Launch launch = new BrokerApi.Launch(
                 place.id(),
                 brokers.toJson(),
-                BrokerSettings.of(config, brokers, place.id(), place.host(), place.region(), security, folder),
-                BrokerSettings.client(address(), security),
-                BrokerMain.Tls.of(hooks.clients()),
-                BrokerMain.Tls.of(hooks.nodes()));
-        BrokerProcess started =
-                new BrokerProcess(process, hooks.decisions(), node.ports().clock());
+                BrokerSettings.of(config, brokers, place.id(), place.host(), place.region(), security(), folder),
+                BrokerSettings.client(address(), security()),
+                node.diskAlarm().reserve().bytes(),
+                BrokerApi.Tls.of(config.port().tls()),
+                BrokerApi.Tls.of(nodeTls));
+        BrokerProcess started = new BrokerProcess(process, node);
+        launched = started;
         if (!isFormatted(brokers)) {
             node.ports().disk().makeFolders(folder);
             started.format(launch);
@@ -191,7 +221,7 @@ final class LogService implements RunningComponent, Supervisor.Program {
         while (!brokers.of(place.id()).started()
                 && registry.change(Optional.empty(), map -> map.change(place.id(), BrokerMap.Entry::withStarted))
                         .isEmpty()) {
-            Thread.sleep(PAUSE);
+            pause(PAUSE);
         }
         closeDoor();
         started.start(launch);
@@ -216,15 +246,15 @@ final class LogService implements RunningComponent, Supervisor.Program {
     /** A broker that serves, and the jobs that the node runs beside it. */
     private final class RunningBroker implements Supervisor.Instance {
         private final BrokerProcess process;
-        private final Feeds feeds;
         private final Decommission decommission;
         private final GroupLags groups;
         private final Thread jobs =
                 Thread.ofPlatform().name("kafka-jobs").daemon().unstarted(this::runJobs);
 
+        private Feeds.Wanted feeds = Feeds.Wanted.NONE;
+
         RunningBroker(BrokerProcess process, Map<String, Object> client) {
             this.process = process;
-            this.feeds = new Feeds(node.store(), client);
             this.decommission = new Decommission(node.store(), client);
             this.groups = new GroupLags(node.store(), client);
             lags = groups::latest;
@@ -234,12 +264,12 @@ final class LogService implements RunningComponent, Supervisor.Program {
 
         /** On a thread of their own: they wait for the broker, and the supervisor must not. */
         private void runJobs() {
-            try (feeds) {
+            try {
                 for (long round = 0; true; round++) {
-                    Thread.sleep(POLL_INTERVAL);
+                    pause(POLL_INTERVAL);
                     try {
                         runJobs(round);
-                    } catch (RuntimeException e) {
+                    } catch (RuntimeException | ExecutionException e) {
                         LOG.warn("A periodic Kafka job failed; retrying in 1 s", e);
                     }
                 }
@@ -248,8 +278,12 @@ final class LogService implements RunningComponent, Supervisor.Program {
             }
         }
 
-        private void runJobs(long round) throws InterruptedException {
-            feeds.look();
+        private void runJobs(long round) throws InterruptedException, ExecutionException {
+            Feeds.Wanted wanted = new LocalFeedStore(node.store()).wanted(feeds);
+            if (!wanted.equals(feeds)) {
+                process.setFeeds(wanted);
+                feeds = wanted;
+            }
             if (round % ROUNDS_BETWEEN_LOADS == 0) {
                 decommission.look();
                 load = process.load();
@@ -279,15 +313,6 @@ final class LogService implements RunningComponent, Supervisor.Program {
         }
     }
 
-    private NodeHooks hooks() {
-        return new NodeHooks(
-                new StoreDecisions(node.use(GroupControl.class), node.access(), node.audit()),
-                node.ports().ticker(),
-                node.ports().disk(),
-                config.port().tls(),
-                security instanceof TransportSecurity.Tls(var files) ? Optional.of(files) : Optional.empty());
-    }
-
     @Override
     public Optional<ComponentStatus> status() {
         Supervisor.Status now =
@@ -301,8 +326,13 @@ final class LogService implements RunningComponent, Supervisor.Program {
         }
         if (running == null) {
             boolean idle = used.getCount() > 0;
+            if (idle && !listenError.isEmpty()) {
+                return Optional.of(ComponentStatus.failed(listenError));
+            }
             return Optional.of(new ComponentStatus(
-                    true, idle ? idleSummary : "starting", details.put("state", idle ? "waits" : "starts")));
+                    true,
+                    idle ? config.port().listen() + " starts it" : "starting",
+                    details.put("state", idle ? "waits" : "starts")));
         }
         details.put("state", "runs");
         Broker.Load load = running.load();
@@ -324,6 +354,7 @@ final class LogService implements RunningComponent, Supervisor.Program {
 
     @Override
     public void close() {
+        closed.countDown();
         pages.close();
         Objects.requireNonNull(supervisor, "set by start").close();
         if (watcher != null) {

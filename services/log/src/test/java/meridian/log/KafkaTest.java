@@ -1,8 +1,14 @@
 package meridian.log;
 
+import static meridian.log.KafkaClients.POLL;
+import static meridian.log.KafkaClients.createTopic;
+import static meridian.log.KafkaClients.producer;
+import static meridian.log.KafkaClients.read;
+import static meridian.log.KafkaClients.settings;
 import static meridian.testcluster.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.io.DataOutputStream;
@@ -14,46 +20,38 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
-import java.util.concurrent.ExecutionException;
+import meridian.base.Bytes;
 import meridian.command.HttpJson;
 import meridian.files.FilesComponent;
+import meridian.store.Operation;
+import meridian.store.Outbox;
+import meridian.store.Store;
+import meridian.store.Transaction;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import meridian.testkit.FreePorts;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
-import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.common.Node;
-import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.ClusterAuthorizationException;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
-import org.apache.kafka.common.errors.SaslAuthenticationException;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
-import org.apache.kafka.common.quota.ClientQuotaAlteration;
-import org.apache.kafka.common.quota.ClientQuotaEntity;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
-import org.apache.kafka.common.serialization.StringSerializer;
 import org.apache.kafka.streams.KafkaStreams;
 import org.apache.kafka.streams.StreamsBuilder;
 import org.apache.kafka.streams.kstream.Consumed;
 import org.apache.kafka.streams.kstream.Grouped;
 import org.apache.kafka.streams.kstream.Produced;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
@@ -65,7 +63,6 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KafkaTest {
-    private static final Duration POLL = Duration.ofMillis(200);
 
     @AutoClose
     private final TestCluster cluster;
@@ -80,6 +77,7 @@ class KafkaTest {
                 .with(ClusterCommands.REQUIRED)
                 .with(new LogComponent(), new FilesComponent())
                 .settings("""
+                    peer: {secret-file: "%3$s"}
                     files: {listen: "127.0.0.1:%1$d"}
                     kafka:
                       tiered-storage: {url: "http://127.0.0.1:%1$d/tiers", credentials: "%2$s"}
@@ -88,7 +86,8 @@ class KafkaTest {
                         log.retention.check.interval.ms: 500
                         log.initial.task.delay.ms: 500
                         group.initial.rebalance.delay.ms: 0
-                    """.formatted(FreePorts.take(1), credentials))
+                    """.formatted(
+                        FreePorts.take(1), credentials, Files.writeString(folder.resolve("secret"), "s".repeat(32))))
                 .start();
         commands = new ClusterCommands(cluster);
         port = cluster.port(0, "kafka");
@@ -101,13 +100,7 @@ class KafkaTest {
             assertThat(browser.getInputStream().read()).isEqualTo(-1);
         }
         assertThat(commands.done("status")).containsPattern("kafka +healthy +n1 +127.0.0.1:" + port + " starts it");
-        createTopic("first");
-    }
-
-    /** With the messages "1" and "2". */
-    private void createTopic(String name) {
-        commands.done("topic create " + name + " --set retention.ms=-1");
-        commands.pipe("a:1\nb:2\n", "topic", "produce", name, "--key-separator", ":");
+        createTopic(commands, "first");
     }
 
     @Test
@@ -123,7 +116,7 @@ class KafkaTest {
 
     @Test
     void transactions_are_all_or_nothing() {
-        createTopic("payments");
+        createTopic(commands, "payments");
         Map<String, Object> settings = anonymous();
         settings.put("transactional.id", "till");
         try (KafkaProducer<String, String> producer = producer(settings)) {
@@ -259,8 +252,7 @@ class KafkaTest {
         assertThat(commands.done("topic watch invoices --from-beginning --count 2 --output json"))
                 .containsSubsequence("\"key\":\"anna\",\"value\":\"17\"", "\"key\":null,\"value\":\"last\"")
                 .doesNotContain("\"18\"");
-        assertThat(commands.done("topic watch meridian-unsent --from-beginning --count 1"))
-                .contains("lost");
+        commands.until("topic consume meridian-unsent", "lost");
     }
 
     @Test
@@ -308,6 +300,19 @@ class KafkaTest {
         assertThat(ask("group?name=billing").at("/partitions/0/topic").asText()).isEqualTo("first");
     }
 
+    /** A program that has taken the brokers' port would learn a password that is sent as it is. */
+    @Test
+    void brokers_authenticate_each_other_by_scram() throws Exception {
+        try (Admin admin = Admin.create(anonymous())) {
+            ConfigResource broker = new ConfigResource(ConfigResource.Type.BROKER, "1");
+            assertThat(admin.describeConfigs(List.of(broker)).all().get().values())
+                    .singleElement()
+                    .extracting(config ->
+                            config.get("sasl.mechanism.inter.broker.protocol").value())
+                    .isEqualTo("SCRAM-SHA-256");
+        }
+    }
+
     @Test
     void oversized_batches_are_refused() {
         Map<String, Object> settings = anonymous();
@@ -319,135 +324,80 @@ class KafkaTest {
         }
     }
 
-    @Nested
-    @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-    class WithAccessControl {
-        @BeforeAll
-        void enable() {
-            List.of("orders", "receipts", "bulk").forEach(KafkaTest.this::createTopic);
-            commands.enableAccessControl(
-                    "read orders --on topic",
-                    "read office --on group",
-                    "write receipts --on topic",
-                    "write bulk --on topic");
-            // The broker caches a decision for a second.
-            try (Admin admin = Admin.create(anonymous())) {
-                await(
-                        true,
-                        () -> admin.describeTopics(List.of("orders"))
-                                .allTopicNames()
-                                .toCompletionStage()
-                                .handle((_, error) -> error != null)
-                                .toCompletableFuture()
-                                .join());
+    @Test
+    void an_outbox_message_that_its_topic_refuses_does_not_block_the_next() {
+        commands.done("topic create notes");
+        Store store = cluster.node(0).store();
+        store.transact(put(Outbox.key("notes", "1", Optional.empty()), "x".repeat(1_200_000)))
+                .join();
+        store.transact(put(Outbox.key("notes", "3", Optional.of(Bytes.utf8("k".repeat(1_300_000)))), ""))
+                .join();
+        commands.until("topic consume meridian-unsent --output json", "k{1300000}");
+        store.transact(put(Outbox.key("notes", "2", Optional.empty()), "next")).join();
+
+        assertThat(commands.done("topic watch notes --from-beginning --count 1"))
+                .contains("next");
+        commands.until("topic consume meridian-unsent", "x{1200000}");
+    }
+
+    @Test
+    void a_feed_sends_values_that_are_larger_than_kafkas_default_limit() {
+        for (String key : List.of("blobs/a", "blobs/b", "blobs/c")) {
+            cluster.node(0)
+                    .store()
+                    .transact(put(Bytes.utf8(key), "y".repeat(1_400_000)))
+                    .join();
+        }
+        commands.done("changes create blobs --from-keys blobs/");
+        commands.until("topic list", "blobs");
+
+        assertThat(commands.done("topic watch blobs --from-beginning --count 3").length())
+                .isGreaterThan(4_200_000);
+        commands.done("changes delete blobs");
+    }
+
+    private static Transaction put(Bytes key, String value) {
+        return new Transaction(List.of(), List.of(Operation.Put.of(key, Bytes.utf8(value))), List.of());
+    }
+
+    @Test
+    void silent_connections_do_not_keep_the_request_memory() throws IOException {
+        List<Socket> silent = new ArrayList<>();
+        try {
+            for (int i = 0; i < 5; i++) {
+                silent.add(new Socket(InetAddress.getLoopbackAddress(), port));
+                new DataOutputStream(silent.getLast().getOutputStream()).writeInt(16_000_000);
+            }
+
+            assertThat(silent.getFirst().getInputStream().read()).isEqualTo(-1);
+            assertThat(commands.done("topic consume first")).isEqualToIgnoringNewLines("12");
+        } finally {
+            for (Socket socket : silent) {
+                socket.close();
             }
         }
+    }
 
-        @AfterAll
-        void disable() {
-            commands.disableAccessControl();
+    @Test
+    void at_the_disk_reserve_messages_are_refused_and_topics_can_be_deleted() {
+        createTopic(commands, "filling");
+        Map<String, Object> settings = anonymous();
+        settings.putAll(Map.of("retries", 0, "enable.idempotence", false));
+        cluster.setFreeDisk(0, 0.09);
+        try (KafkaProducer<String, String> producer = producer(settings)) {
+            await(true, () -> isRefusedForStorage(producer, "filling"));
+            commands.done("topic delete filling");
+            assertThat(commands.done("topic consume first")).isEqualToIgnoringNewLines("12");
+        } finally {
+            cluster.setFreeDisk(0, 1);
+            createTopic(commands, "after-filling");
         }
+    }
 
-        @Test
-        void a_user_has_only_the_permissions_of_its_roles() {
-            assertThat(read(login("anna", "secret"), "orders")).startsWith("1");
-            assertThatThrownBy(() -> read(login("anna", "wrong"), "orders"))
-                    .isInstanceOf(SaslAuthenticationException.class);
-            assertThatThrownBy(() -> read(login("anna", "secret"), "first"))
-                    .isInstanceOf(TopicAuthorizationException.class);
-            assertThatThrownBy(() -> read(anonymous(), "orders")).isInstanceOf(TopicAuthorizationException.class);
-            try (KafkaProducer<String, String> producer = producer(login("anna", "secret"))) {
-                assertThatThrownBy(() -> producer.send(new ProducerRecord<>("orders", "mine"))
-                                .get())
-                        .isInstanceOf(ExecutionException.class)
-                        .hasCauseInstanceOf(TopicAuthorizationException.class);
-            }
-        }
-
-        @Test
-        void an_unauthenticated_client_sees_no_names() throws Exception {
-            try (Admin root = Admin.create(login("root", "secret"));
-                    Admin admin = Admin.create(anonymous())) {
-                root.alterConsumerGroupOffsets(
-                                "hidden", Map.of(new TopicPartition("first", 0), new OffsetAndMetadata(0)))
-                        .all()
-                        .get();
-                List<Integer> brokers = root.describeCluster().nodes().get().stream()
-                        .map(Node::id)
-                        .toList();
-
-                assertThat(admin.listTopics().names().get()).isEmpty();
-                assertThat(admin.listGroups().all().get()).isEmpty();
-                assertThatThrownBy(() ->
-                                admin.describeLogDirs(brokers).allDescriptions().get())
-                        .hasCauseInstanceOf(ClusterAuthorizationException.class);
-            }
-        }
-
-        @Test
-        void a_large_request_before_the_login_is_not_read() throws IOException {
-            try (Socket client = new Socket(InetAddress.getLoopbackAddress(), port + 1)) {
-                client.setSoTimeout(10_000);
-                new DataOutputStream(client.getOutputStream()).writeInt(500_000);
-                assertThat(client.getInputStream().read()).isEqualTo(-1);
-            }
-        }
-
-        @Test
-        void only_root_may_list_roles_as_acls() throws Exception {
-            try (Admin admin = Admin.create(login("root", "secret"))) {
-                assertThat(admin.describeAcls(AclBindingFilter.ANY).values().get())
-                        .extracting(each -> each.entry().principal() + " "
-                                + each.entry().operation() + " "
-                                + each.pattern().resourceType() + " "
-                                + each.pattern().name())
-                        .contains(
-                                "User:anna READ TOPIC orders", "User:anna READ GROUP office", "User:root ALL TOPIC *");
-            }
-            try (Admin admin = Admin.create(login("anna", "secret"))) {
-                assertThatThrownBy(() -> admin.describeAcls(AclBindingFilter.ANY)
-                                .values()
-                                .get())
-                        .hasCauseInstanceOf(ClusterAuthorizationException.class);
-            }
-        }
-
-        @Test
-        void a_writer_may_not_read() throws Exception {
-            try (KafkaProducer<String, String> producer = producer(login("anna", "secret"))) {
-                producer.send(new ProducerRecord<>("receipts", "mine")).get();
-            }
-            assertThatThrownBy(() -> read(login("anna", "secret"), "receipts"))
-                    .isInstanceOf(TopicAuthorizationException.class);
-        }
-
-        @Test
-        void a_quota_throttles_only_its_user() throws Exception {
-            try (Admin admin = Admin.create(login("root", "secret"))) {
-                ClientQuotaEntity anna = new ClientQuotaEntity(Map.of(ClientQuotaEntity.USER, "anna"));
-                ClientQuotaAlteration.Op slow = new ClientQuotaAlteration.Op("producer_byte_rate", 10_000.0);
-                admin.alterClientQuotas(List.of(new ClientQuotaAlteration(anna, List.of(slow))))
-                        .all()
-                        .get();
-            }
-            assertThat(isThrottled("anna")).isTrue();
-            assertThat(isThrottled("root")).isFalse();
-        }
-
-        private boolean isThrottled(String user) throws Exception {
-            try (KafkaProducer<String, String> producer = producer(login(user, "secret"))) {
-                for (int i = 0; i < 300; i++) {
-                    producer.send(new ProducerRecord<>("bulk", "x".repeat(20_000)))
-                            .get();
-                    if (producer.metrics().values().stream()
-                            .anyMatch(metric -> metric.metricName().name().equals("produce-throttle-time-max")
-                                    && (double) metric.metricValue() > 0)) {
-                        return true;
-                    }
-                }
-                return false;
-            }
-        }
+    private static boolean isRefusedForStorage(KafkaProducer<String, String> producer, String topic) {
+        Throwable error = catchThrowable(
+                () -> producer.send(new ProducerRecord<>(topic, "more")).get());
+        return error != null && error.getCause() instanceof KafkaStorageException;
     }
 
     private JsonNode ask(String page) {
@@ -456,40 +406,7 @@ class KafkaTest {
                 .orElseThrow();
     }
 
-    private static String read(Map<String, Object> settings, String topic) {
-        settings.put("group.id", "office");
-        settings.put("auto.offset.reset", "earliest");
-        try (KafkaConsumer<String, String> consumer =
-                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
-            consumer.subscribe(List.of(topic));
-            while (true) {
-                for (ConsumerRecord<String, String> each : consumer.poll(POLL)) {
-                    return each.value();
-                }
-            }
-        }
-    }
-
-    private static KafkaProducer<String, String> producer(Map<String, Object> settings) {
-        return new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
-    }
-
-    private Map<String, Object> login(String user, String password) {
-        Map<String, Object> settings = settings(port + 1);
-        settings.put("security.protocol", "SASL_PLAINTEXT");
-        settings.put("sasl.mechanism", "PLAIN");
-        settings.put(
-                "sasl.jaas.config",
-                "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"" + user + "\" password=\""
-                        + password + "\";");
-        return settings;
-    }
-
     private Map<String, Object> anonymous() {
         return settings(port);
-    }
-
-    private static Map<String, Object> settings(int port) {
-        return new HashMap<>(Map.of("bootstrap.servers", "127.0.0.1:" + port));
     }
 }

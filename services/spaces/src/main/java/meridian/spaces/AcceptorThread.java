@@ -115,6 +115,10 @@ final class AcceptorThread implements AutoCloseable {
         }
     }
 
+    ExecutorService executor() {
+        return thread;
+    }
+
     @Override
     public void close() {
         thread.close();

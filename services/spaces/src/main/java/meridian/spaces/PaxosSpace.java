@@ -65,6 +65,8 @@ final class PaxosSpace implements OpenSpace, Registers {
         links.serve(AcceptorThread.SERVICE, (_, batch) -> acceptor.answer(batch));
         thread = new ProposerThread(
                 space.paxos().orElseThrow(), links, acceptor, node.ports(), config.paxosRequestsMax(), fatal);
+        node.watchdog().watch("spaces", "paxos-acceptor", acceptor.executor());
+        node.watchdog().watch("spaces", "paxos-proposer", thread.executor());
         proposer = new Proposer(
                 thread, new Proposer.Limits(first.store().requests().timeout(), WRITERS_MAX, config.memory()));
         changes = new AcceptorChanges(space.number(), new CatalogueChanges(first, config), census, this::migrate);

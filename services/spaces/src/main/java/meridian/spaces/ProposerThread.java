@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -177,6 +178,10 @@ final class ProposerThread implements Environment, AutoCloseable {
     @Override
     public long nextLong() {
         return ports.randomness().nextLong();
+    }
+
+    ExecutorService executor() {
+        return thread;
     }
 
     @Override

@@ -55,6 +55,7 @@ final class Replica implements AutoCloseable {
                     ReplicatedStore.openSecondary(machine, log, first.limits(space), first.access(), ports);
             closers.push(store::close);
             control = store.control();
+            control.shareTokensOf(first.control());
         } catch (RuntimeException | InterruptedException e) {
             close();
             throw e;

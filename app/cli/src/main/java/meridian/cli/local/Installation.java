@@ -3,6 +3,7 @@ package meridian.cli.local;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import meridian.base.Machine;
 import meridian.command.Screen;
 import meridian.component.Component;
@@ -24,6 +25,10 @@ public record Installation(Path home, Path build, Path data, List<Component<?>> 
     private static final String TOOL = "tool";
     private static final String NODE_MAIN = "meridian.main.NodeMain";
     private static final String TOOL_MAIN = "meridian.main.Main";
+
+    /** The serial collector costs the least CPU and memory, and its pauses are short on a small heap. */
+    private static final List<String> SMALL_NODE =
+            List.of("-XX:+UseSerialGC", "-Xms128m", "-Xmx640m", "-XX:MaxDirectMemorySize=256m");
 
     public Installation(Path home, Path build, List<Component<?>> components) {
         this(home, build, home.resolve("data"), components);
@@ -47,9 +52,10 @@ public record Installation(Path home, Path build, Path data, List<Component<?>> 
         return System.getProperty(COMMAND, Screen.COMMAND);
     }
 
-    /** The command line of a node. What {@code options} say wins over what is usual. */
+    /** The command line of a node that shares the machine with others. Its {@code options} override the defaults. */
     public List<String> node(List<String> options, Path configuration) {
-        return java(NODE, cached(NODE, options), NODE_MAIN, List.of(configuration.toString()));
+        List<String> all = Stream.concat(SMALL_NODE.stream(), options.stream()).toList();
+        return java(NODE, cached(NODE, all), NODE_MAIN, List.of(configuration.toString()));
     }
 
     /** The command line of a command. */

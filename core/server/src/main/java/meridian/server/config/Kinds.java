@@ -34,6 +34,14 @@ public final class Kinds {
     public static final Kind<Long> BYTES = Kind.of("an amount such as 512KiB or 64MiB", "64KiB", Kinds::parseBytes);
     public static final Kind<Long> BYTES_OR_NONE =
             Kind.of("an amount such as 512KiB or 64MiB, or 0", "64KiB", Amount::bytes);
+    /** A memory budget. */
+    public static final Kind<Long> MEMORY =
+            Kind.of("an amount such as 64MiB, or a share of the node's heap such as 10%", "64MiB", Kinds::parseMemory);
+
+    /** The same, reduced to just under 2 GiB if it is more. */
+    public static final Kind<Integer> MEMORY_SIZE =
+            Kind.of(MEMORY.expects(), MEMORY.example(), text -> Math.clamp(parseMemory(text), 1, Integer.MAX_VALUE));
+
     /** An amount that memory is taken for at once. */
     public static final Kind<Integer> SIZE =
             Kind.of("an amount such as 512KiB or 64MiB, less than 2GiB", "64KiB", Kinds::parseSize);
@@ -93,6 +101,13 @@ public final class Kinds {
             throw new IllegalArgumentException("nothing");
         }
         return bytes;
+    }
+
+    private static long parseMemory(String text) {
+        if (!text.matches("[1-9][0-9]{0,2}%")) {
+            return parseBytes(text);
+        }
+        return Runtime.getRuntime().maxMemory() / 100 * Integer.parseInt(text.substring(0, text.length() - 1));
     }
 
     private static int parseSize(String text) {

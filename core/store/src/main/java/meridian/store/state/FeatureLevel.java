@@ -16,7 +16,7 @@ public final class FeatureLevel {
     public static final int FIRST = 1;
 
     /** Permissions on other things than keys. */
-    static final int NAMED_RESOURCES = 2;
+    public static final int NAMED_RESOURCES = 2;
 
     /** The catalogue. The groups of spaces are only founded from here on, so their commands need no level. */
     static final int SPACES = 3;

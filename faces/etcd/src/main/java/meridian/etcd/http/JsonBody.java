@@ -60,6 +60,11 @@ final class JsonBody {
         return rest;
     }
 
+    /** Of the value that is not complete yet. */
+    int pendingBytes() {
+        return value.size();
+    }
+
     private void add(byte[] part, int begin, int end) {
         if (value.size() + end - begin > valueBytesMax) {
             throw new TooLarge(

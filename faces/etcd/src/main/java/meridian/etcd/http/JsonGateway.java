@@ -2,6 +2,7 @@ package meridian.etcd.http;
 
 import meridian.access.AuditTrail;
 import meridian.component.HealthCheck;
+import meridian.etcd.LargeRequests;
 import meridian.etcd.RequestObserver;
 import meridian.etcd.UnfinishedRequests;
 
@@ -16,5 +17,6 @@ public record JsonGateway(
         RequestObserver observer,
         AuditTrail audit,
         UnfinishedRequests unfinished,
+        LargeRequests large,
         HttpLimits limits,
         int messageBytesMax) {}

@@ -2,8 +2,10 @@ package meridian.etcd.http;
 
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.netty.buffer.ByteBuf;
 import meridian.etcd.EtcdErrors;
+import meridian.etcd.LargeRequests;
 import meridian.etcd.UnfinishedRequests;
 import org.jspecify.annotations.Nullable;
 
@@ -18,6 +20,10 @@ final class JsonTask implements HttpTask {
     private @Nullable JsonCall<?, ?> call;
     private byte @Nullable [] request;
     private boolean refused;
+
+    /** Sent when the body has ended: a client that is still sending could lose an earlier response. */
+    private @Nullable Status deferredRefusal;
+
     private final UnfinishedRequests.Request unfinished;
 
     /** @param drained runs when parts of the request were taken that had to wait */
@@ -42,15 +48,27 @@ final class JsonTask implements HttpTask {
 
     @Override
     public void take(ByteBuf part) {
+        if (deferredRefusal != null) {
+            return;
+        }
         if (!route.takesStream()) {
             unfinished.grow(part.readableBytes());
         }
-        orRefused(() -> body.take(part).forEach(this::accept));
+        orRefused(() -> {
+            body.take(part).forEach(this::accept);
+            if (!route.takesStream() && body.pendingBytes() > LargeRequests.UNTRUSTED_BYTES_MAX) {
+                deferredRefusal =
+                        gateway.large().refusal(origin.attributes(), headers).orElse(null);
+            }
+        });
     }
 
     @Override
     public void end() {
         unfinished.complete();
+        if (deferredRefusal != null) {
+            refuse(deferredRefusal);
+        }
         orRefused(() -> {
             if (request == null) {
                 body.end().forEach(this::accept);
@@ -76,6 +94,11 @@ final class JsonTask implements HttpTask {
     }
 
     private byte[] message(byte[] json) {
+        if (json.length > LargeRequests.UNTRUSTED_BYTES_MAX) {
+            gateway.large().refusal(origin.attributes(), headers).ifPresent(status -> {
+                throw status.asRuntimeException();
+            });
+        }
         byte[] message = JsonText.parse(route.names().getInputType(), json);
         if (message.length > gateway.messageBytesMax()) {
             throw new JsonBody.TooLarge("grpc: received message larger than max (%d vs. %d)"
@@ -93,6 +116,8 @@ final class JsonTask implements HttpTask {
         } catch (BadJson e) {
             // etcd's gateway says so, too, where it reads a stream.
             refuse((route.takesStream() ? Status.UNKNOWN : Status.INVALID_ARGUMENT).withDescription(e.getMessage()));
+        } catch (StatusRuntimeException e) {
+            refuse(e.getStatus());
         } catch (JsonBody.TooLarge e) {
             refuse(Status.RESOURCE_EXHAUSTED.withDescription(e.getMessage()));
         }

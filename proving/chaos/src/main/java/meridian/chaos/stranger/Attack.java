@@ -9,7 +9,7 @@ import meridian.base.Address;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 
-/** What somebody without a login may try. Each takes some seconds and ends by itself, whatever the node does. */
+/** What an unauthenticated client, or a user without permissions, may try. Each takes some seconds and ends by itself, whatever the node does. */
 public enum Attack {
     UNFINISHED_CALLS("calls with large headers that never send a request") {
         @Override
@@ -36,6 +36,7 @@ public enum Attack {
             String body = "{\"success\":[" + String.join(",", steps) + "]}";
             for (int i = 0; i < 5; i++) {
                 answer(target.client(), Texts.post("/v3/kv/txn", body));
+                answer(target.client(), Texts.post("/v3/kv/txn", body, "Authorization: " + target.guestToken()));
             }
         }
     },
@@ -86,9 +87,51 @@ public enum Attack {
     SILENCE("connections on which nothing comes") {
         @Override
         void strike(Target target) throws IOException {
-            for (Address port : List.of(target.client(), target.metrics(), target.gateway())) {
+            for (Address port : List.of(
+                    target.client(),
+                    target.metrics(),
+                    target.gateway(),
+                    target.place().peer(),
+                    target.place().cache(),
+                    target.s3(),
+                    target.place().kafka())) {
                 hold(port, 300, "");
             }
+        }
+    },
+
+    KAFKA_SIZES("Kafka requests that announce megabytes and never come") {
+        @Override
+        void strike(Target target) throws IOException {
+            ProtocolAttacks.kafkaSizes(target);
+        }
+    },
+
+    KAFKA_NAMES("thousands of long names that Kafka refuses") {
+        @Override
+        void strike(Target target) throws IOException {
+            ProtocolAttacks.kafkaNames(target);
+        }
+    },
+
+    CACHE_REQUESTS("unfinished commands, scripts and patterns for the cache") {
+        @Override
+        void strike(Target target) throws IOException {
+            ProtocolAttacks.cache(target);
+        }
+    },
+
+    S3_BODIES("unfinished forms and large batch deletes") {
+        @Override
+        void strike(Target target) throws IOException {
+            ProtocolAttacks.s3(target);
+        }
+    },
+
+    KAFKA_PROCESS("Kafka's process is suspended, and then killed") {
+        @Override
+        void strike(Target target) throws IOException {
+            ProtocolAttacks.kafkaProcess(target);
         }
     },
 
@@ -123,6 +166,11 @@ public enum Attack {
         return meaning;
     }
 
+    /** Whether the clients of this protocol are not served meanwhile, whatever the node does. */
+    public boolean interrupts(Customer.Use use) {
+        return this == KAFKA_PROCESS && use == Customer.Use.KAFKA;
+    }
+
     /** Ends early with an exception when the node hangs up, as it should sooner or later. */
     abstract void strike(Target target) throws IOException;
 
@@ -134,7 +182,7 @@ public enum Attack {
         }
     }
 
-    private static String answer(Address to, String request) {
+    static String answer(Address to, String request) {
         try (Line line = Line.ofStranger(to, PATIENCE)) {
             line.send(request);
             return line.readToEnd();
@@ -143,14 +191,18 @@ public enum Attack {
         }
     }
 
-    private static void hold(Address to, int connections, String begun) throws IOException {
+    static void hold(Address to, int connections, String begun) throws IOException {
         List<Line> lines = new ArrayList<>();
         try {
             for (int i = 0; i < connections; i++) {
                 Line line = Line.ofStranger(to, PATIENCE);
                 lines.add(line);
                 line.ignoreAnswers();
-                line.send(begun);
+                try {
+                    line.send(begun);
+                } catch (IOException _) {
+                    // The node has closed this one; the next gets another connection.
+                }
             }
             Await.pause(HOLD);
         } finally {

@@ -1,12 +1,31 @@
 package meridian.chaos.stranger;
 
 import meridian.base.Address;
+import meridian.chaos.Place;
 
 /**
- * A node as strangers see it.
+ * A node as attackers see it.
  *
- * @param client speaks gRPC and HTTP
- * @param metrics the operators' port
  * @param gateway where {@code /admin/*} needs a login
+ * @param pid of the node's process
+ * @param guestToken the API token of the user {@link #GUEST}, who has no permissions
  */
-public record Target(Address client, Address metrics, Address gateway) {}
+public record Target(Place place, Address gateway, long pid, String guestToken) {
+    public static final String GUEST = "guest";
+
+    Address client() {
+        return place.client();
+    }
+
+    Address metrics() {
+        return place.metrics();
+    }
+
+    Address s3() {
+        return place.files().address();
+    }
+
+    Address kafkaLogins() {
+        return new Address(place.kafka().host(), place.kafka().port() + 1);
+    }
+}

@@ -1,7 +1,15 @@
 package meridian.chaos.stranger;
 
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.Base64;
+import java.util.Map;
+import java.util.Optional;
+import meridian.access.AccessKey;
+import meridian.base.Address;
+import meridian.s3.ObjectName;
+import meridian.s3.S3Client;
 
 /** Requests of HTTP/1.1 whose answer is the last thing on their connection. */
 final class Texts {
@@ -22,6 +30,28 @@ final class Texts {
             lines.append(header).append("\r\n");
         }
         return lines.toString();
+    }
+
+    /** The start of a presigned request, to which headers can be added. */
+    static String s3(Address node, String token, String method, ObjectName name, Map<String, String> query) {
+        URI endpoint = URI.create("http://" + node);
+        String url = new S3Client(endpoint, AccessKey.of(token), Optional.empty(), Duration.ZERO)
+                .url(method, name, query, Duration.ofDays(1));
+        return method + " " + url.replace(endpoint.toString(), "") + " HTTP/1.1\r\nHost: " + node
+                + "\r\nConnection: close\r\n";
+    }
+
+    /** A command for the cache. */
+    static String resp(String... arguments) {
+        StringBuilder command = new StringBuilder("*" + arguments.length + "\r\n");
+        for (String argument : arguments) {
+            command.append('$')
+                    .append(argument.length())
+                    .append("\r\n")
+                    .append(argument)
+                    .append("\r\n");
+        }
+        return command.toString();
     }
 
     static String base64(String text) {

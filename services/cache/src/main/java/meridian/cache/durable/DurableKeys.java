@@ -7,9 +7,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Clock;
@@ -41,6 +43,7 @@ public final class DurableKeys implements ExternalKeys {
     private final Sandbox sandbox;
     private final Clock clock;
     private final Executor loop;
+    private final Supplier<Optional<String>> diskRefusal;
 
     /** By name, the last request of this node. They take turns, instead of spoiling each other's attempts. */
     private final Map<Bytes, CompletableFuture<?>> last = new HashMap<>();
@@ -50,7 +53,14 @@ public final class DurableKeys implements ExternalKeys {
 
     /** @param prefixes what durable keys begin with, or their hash tags */
     public DurableKeys(
-            List<String> prefixes, Store store, CommandTable commands, AccessRules rules, Ports ports, Executor loop) {
+            List<String> prefixes,
+            Store store,
+            CommandTable commands,
+            AccessRules rules,
+            Ports ports,
+            Executor loop,
+            Supplier<Optional<String>> diskRefusal) {
+        this.diskRefusal = diskRefusal;
         this.prefixes = prefixes.stream()
                 .map(each -> each.getBytes(StandardCharsets.UTF_8))
                 .toList();
@@ -208,6 +218,11 @@ public final class DurableKeys implements ExternalKeys {
                 finish(outcome);
                 return;
             }
+            Optional<String> diskFull = size(outcome.rows()) > size(before) ? diskRefusal.get() : Optional.empty();
+            if (diskFull.isPresent()) {
+                fail("MISCONF " + diskFull.get());
+                return;
+            }
             then(rows.replace(before, outcome.rows()), written -> {
                 if (written) {
                     finish(outcome);
@@ -215,6 +230,10 @@ public final class DurableKeys implements ExternalKeys {
                     attempt();
                 }
             });
+        }
+
+        private static long size(List<Row> rows) {
+            return rows.stream().mapToLong(row -> row.packed().length()).sum();
         }
 
         private void finish(Sandbox.Outcome outcome) {

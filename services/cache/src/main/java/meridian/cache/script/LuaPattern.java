@@ -182,6 +182,7 @@ final class LuaPattern {
         return NO_MATCH;
     }
 
+    @SuppressWarnings("OrphanedFormatString") // It is Lua's message.
     private int frontier(int s, int p) {
         if (at(p) != '[') {
             throw new LuaError("missing '[' after '%f' in pattern");

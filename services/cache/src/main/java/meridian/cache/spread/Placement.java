@@ -78,6 +78,10 @@ final class Placement {
     private Set<NodeId> members = Set.of();
     private long term;
     private long leadsSince;
+
+    /** At the last poll. A pause of the process since then is no loss of the leader. */
+    private boolean hasLeader;
+
     private long leaderSeen;
     private long lastContact;
     private int looks;
@@ -182,7 +186,7 @@ final class Placement {
     }
 
     private void apply() {
-        boolean connected = ticker.since(leaderSeen).compareTo(LEADERLESS_MAX) < 0 || isRegionWhole();
+        boolean connected = hasLeader || ticker.since(leaderSeen).compareTo(LEADERLESS_MAX) < 0 || isRegionWhole();
         for (int i = 0; i < shards.size(); i++) {
             shards.get(i).look(map().shards().get(i), connected, ownersElsewhere(i));
         }
@@ -200,7 +204,8 @@ final class Placement {
     void look() {
         Replicator.Status group = store.group();
         members = group.members().stream().map(Member::node).collect(Collectors.toSet());
-        if (group.leader().isPresent()) {
+        hasLeader = group.leader().isPresent();
+        if (hasLeader) {
             leaderSeen = ticker.nanos();
         }
         if (group.leader().filter(links.self()::equals).isPresent()) {

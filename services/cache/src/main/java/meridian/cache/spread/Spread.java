@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import meridian.access.Caller;
 import meridian.base.Address;
@@ -79,7 +80,13 @@ public final class Spread {
      * @param ready is it known who may what? Nobody is served before
      */
     public record Surroundings(
-            Store store, Transport links, Ports ports, Path folder, EventLoop loop, BooleanSupplier ready) {}
+            Store store,
+            Transport links,
+            Ports ports,
+            Path folder,
+            EventLoop loop,
+            BooleanSupplier ready,
+            Supplier<Optional<String>> diskRefusal) {}
 
     /**
      * Where keys are to be kept.
@@ -130,7 +137,13 @@ public final class Spread {
         Optional<DurableKeys> durable = Optional.of(layout.durable())
                 .filter(prefixes -> !prefixes.isEmpty())
                 .map(prefixes -> new DurableKeys(
-                        prefixes, node.store(), around.commands(), around.rules(), node.ports(), node.loop()));
+                        prefixes,
+                        node.store(),
+                        around.commands(),
+                        around.rules(),
+                        node.ports(),
+                        node.loop(),
+                        node.diskRefusal()));
         for (int i = 0; i < caches.size(); i++) {
             int shard = i;
             caches.get(i).know(new Known(placement, node.links().self().name(), i));

@@ -24,8 +24,10 @@ import java.util.stream.Gatherers;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Disk;
+import meridian.base.DiskReserve;
 import meridian.base.SerialTask;
 import meridian.files.chunk.ChunkIndex.Location;
+import meridian.server.Watchdog;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -47,7 +49,7 @@ public final class Volumes implements AutoCloseable {
 
     private final Path folder;
     private final Disk disk;
-    private final long reserve;
+    private final DiskReserve reserve;
     private final ExecutorService writer = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("files-write").factory());
     private final ExecutorService readers = Executors.newFixedThreadPool(
@@ -65,11 +67,15 @@ public final class Volumes implements AutoCloseable {
 
     private record Append(Bytes record, CompletableFuture<Boolean> synced) {}
 
-    /** @param reserve what is left free for logs and keys; a tenth of the disk at most */
-    public Volumes(Path folder, Disk disk, long reserve) {
+    public Volumes(Path folder, Disk disk, DiskReserve reserve) {
         this.folder = folder;
         this.disk = disk;
         this.reserve = reserve;
+    }
+
+    public void watch(Watchdog watchdog) {
+        watchdog.watch("files", "files-write", writer);
+        watchdog.watch("files", "files-read", readers);
     }
 
     private synchronized ChunkIndex index() {
@@ -130,7 +136,7 @@ public final class Volumes implements AutoCloseable {
             return;
         }
         try {
-            write(batch.stream().map(each -> each.record.array()).toList(), 1);
+            write(batch.stream().map(each -> each.record.array()).toList(), reserve);
             batch.forEach(each -> each.synced.complete(true));
         } catch (RuntimeException e) {
             batch.forEach(each -> each.synced.completeExceptionally(e));
@@ -139,13 +145,11 @@ public final class Volumes implements AutoCloseable {
         }
     }
 
-    /** @param share of the reserve that has to stay free: compaction needs room to make room */
-    private void write(List<byte[]> records, double share) {
+    /** @param kept has to stay free */
+    private void write(List<byte[]> records, DiskReserve kept) {
         ChunkIndex known = index();
-        Disk.Space space = disk.space(folder);
-        if (space.free() - records.stream().mapToLong(each -> each.length).sum()
-                < share * Math.min(reserve, space.total() / 10)) {
-            throw failure("the disk is full, but for files.disk-reserve");
+        if (kept.available() < records.stream().mapToLong(each -> each.length).sum()) {
+            throw failure("the disk is full, except for node.disk-reserve");
         }
         List<Location> locations = new ArrayList<>();
         try {
@@ -290,7 +294,7 @@ public final class Volumes implements AutoCloseable {
         List<byte[]> records = some.stream()
                 .flatMap(at -> readOrReport(at, 0, at.length()).map(bytes -> ChunkRecord.of(at.id(), bytes)).stream())
                 .toList();
-        onWriter(() -> write(records, 0.5));
+        onWriter(() -> write(records, reserve.half()));
     }
 
     private void onWriter(Runnable task) {

@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import meridian.files.http.BulkInput;
 import meridian.s3.S3Error;
 import meridian.s3.SigV4;
+import meridian.server.streaming.BulkInput;
 
 /** Decodes {@code aws-chunked}. Bytes are given out before their chunk's signature is checked: nothing may count before the end. */
 final class AwsChunked extends BulkInput {

@@ -35,11 +35,11 @@ record BucketApi(ObjectStore objects, S3Access access) {
 
     /** Some clients try this before each upload, so who may not is still told that it is there. */
     void create(S3Request request) throws IOException {
-        String document = request.document();
         S3Error.BucketAlreadyOwnedByYou.unless(
                 objects.buckets().find(request.name.bucket()).isEmpty(), "The bucket is there already.");
         S3Access.require(access.mayAll(request.signed.caller(), Permission.Action.ADMIN, request.name));
         ObjectHeaders.refuseUnimplemented(request.headers());
+        String document = request.document();
         String asked = document.isBlank() ? "" : Xml.parse(document).text("LocationConstraint");
         boolean isRegion = objects.blobs().placement("").regions().containsValue(asked);
         // Clients send the region of AWS that they are set to.

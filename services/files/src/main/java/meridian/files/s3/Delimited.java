@@ -3,8 +3,8 @@ package meridian.files.s3;
 import java.io.IOException;
 import java.io.PushbackInputStream;
 import java.nio.charset.StandardCharsets;
-import meridian.files.http.BulkInput;
 import meridian.s3.S3Error;
+import meridian.server.streaming.BulkInput;
 
 /** Reads up to a delimiter, and leaves the stream behind it. */
 final class Delimited extends BulkInput {

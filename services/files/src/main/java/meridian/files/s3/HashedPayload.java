@@ -13,11 +13,11 @@ import java.util.Optional;
 import java.util.function.ObjLongConsumer;
 import java.util.stream.Stream;
 import meridian.base.Hashes;
-import meridian.files.http.BulkInput;
 import meridian.files.meta.Digests;
 import meridian.files.meta.Payload;
 import meridian.s3.S3Error;
 import meridian.s3.SigV4;
+import meridian.server.streaming.BulkInput;
 
 /** Computes ETag and checksum of what is read from it. */
 public final class HashedPayload extends BulkInput implements Payload {

@@ -1,5 +1,7 @@
 package meridian.files.s3;
 
+import java.util.Optional;
+import java.util.function.Supplier;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.Buckets;
 import meridian.s3.S3Error;
@@ -8,9 +10,17 @@ import meridian.s3.S3Error;
  * Refuses uploads by what was counted last.
  *
  * @param perUser for all buckets that one user has made; 0 for no limit
+ * @param diskRefusal why the disks take no more
  */
-public record Quotas(Buckets buckets, long perUser) {
+public record Quotas(Buckets buckets, long perUser, Supplier<Optional<String>> diskRefusal) {
+    void requireDisk() {
+        diskRefusal.get().ifPresent(reason -> {
+            throw S3Error.InsufficientStorage.because(reason + ".");
+        });
+    }
+
     public void requireRoom(String name) {
+        requireDisk();
         Bucket bucket = buckets.get(name);
         bucket.setting(Bucket.QUOTA)
                 .ifPresent(quota -> S3Error.QuotaExceeded.unless(

@@ -38,9 +38,13 @@ final class Routes {
         /** The operation decides. */
         NOTHING,
 
+        /** The body is a form, whose signature and policy decide. */
+        FORM,
         /** No signature and no metadata; the operation decides. */
         TOKEN,
         LOGIN,
+        /** Some permission on files; the operation decides for each object. */
+        ANY_GRANT,
         /** A login, and no bucket yet; the operation decides the rest. */
         CREATE,
         LIST,
@@ -64,7 +68,7 @@ final class Routes {
     Routes(ObjectStore objects, S3Access access, S3Handler.Cluster cluster, Quotas quotas) {
         addBuckets(new BucketApi(objects, access), new ListApi(objects), new BucketSettings(objects.buckets(), access));
         addObjects(new DownloadApi(objects), new ObjectApi(objects, access), new MultipartApi(objects, access));
-        add("POST /bucket", "PostObject", Need.NOTHING, new FormUpload(objects, access, quotas)::post);
+        add("POST /bucket", "PostObject", Need.FORM, new FormUpload(objects, access, quotas)::post);
         add("POST /?access-key", "GetAccessKey", Need.TOKEN, access::exchange);
         add("POST /?repair", "Repair", Need.ROOT, request -> request.respond(cluster.repair()));
     }
@@ -103,7 +107,7 @@ final class Routes {
         add("GET /bucket/key?attributes", "GetObjectAttributes", Need.READ, uploads::attributes);
         add("PUT /bucket/key", "PutObject", Need.UPLOAD, objects::put);
         add("DELETE /bucket/key", "DeleteObject", Need.WRITE, objects::delete);
-        add("POST /bucket?delete", "DeleteObjects", Need.LOGIN, objects::deleteMany);
+        add("POST /bucket?delete", "DeleteObjects", Need.ANY_GRANT, objects::deleteMany);
         add("GET /bucket/key?tagging", "GetObjectTagging", Need.READ, objects::tags);
         add("PUT /bucket/key?tagging", "PutObjectTagging", Need.WRITE, objects::tag);
         add("DELETE /bucket/key?tagging", "DeleteObjectTagging", Need.WRITE, objects::untag);

@@ -151,7 +151,7 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
     }
 
     public Authorizer authorizer(Caller caller) {
-        return new Authorizer(users.known(), caller);
+        return Authorizer.at(clock.unixMillis(), users.known(), caller);
     }
 
     /** With all that begin so. */

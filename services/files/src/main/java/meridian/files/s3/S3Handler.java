@@ -7,17 +7,16 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 import meridian.access.AuditEntry;
 import meridian.access.Caller;
 import meridian.access.Permission;
-import meridian.files.http.StreamingExchange;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.ObjectStore;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
+import meridian.server.streaming.StreamingExchange;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -31,7 +30,7 @@ public final class S3Handler implements Consumer<StreamingExchange> {
     private final String domain;
     private final Quotas quotas;
     private final Routes routes;
-    private final Semaphore strangers;
+    private final RequestLimits limits;
 
     /** What it needs of the node. */
     public interface Cluster {
@@ -46,16 +45,15 @@ public final class S3Handler implements Consumer<StreamingExchange> {
         void audit(AuditEntry entry);
     }
 
-    /** @param strangersMax requests without a signature at a time, so that they never have all threads */
     public S3Handler(
-            ObjectStore objects, S3Access access, Cluster cluster, String domain, long userQuota, int strangersMax) {
+            ObjectStore objects, S3Access access, Cluster cluster, String domain, Quotas quotas, RequestLimits limits) {
         this.objects = objects;
         this.access = access;
         this.cluster = cluster;
         this.domain = domain;
-        this.quotas = new Quotas(objects.buckets(), userQuota);
+        this.quotas = quotas;
         this.routes = new Routes(objects, access, cluster, quotas);
-        this.strangers = new Semaphore(strangersMax);
+        this.limits = limits;
     }
 
     @Override
@@ -68,8 +66,8 @@ public final class S3Handler implements Consumer<StreamingExchange> {
                 .set(
                         "x-amz-request-id",
                         HexFormat.of().toHexDigits(objects.ports().randomness().nextLong()));
-        try {
-            audited(new S3Request(exchange, domain));
+        try (RequestLimits.Lease lease = limits.lease()) {
+            audited(new S3Request(exchange, domain, lease));
         } catch (IOException | RuntimeException e) {
             fail(exchange, translate(e));
         }
@@ -85,7 +83,7 @@ public final class S3Handler implements Consumer<StreamingExchange> {
                     : routes.find(request);
             action = route.name();
             S3Access.require(allows(route.need(), request));
-            limited(request, route);
+            run(request, route);
             if (route.need() == Routes.Need.ADMIN
                     || route.need() == Routes.Need.ROOT
                     || route.need() == Routes.Need.CREATE) {
@@ -113,10 +111,11 @@ public final class S3Handler implements Consumer<StreamingExchange> {
         Caller caller = request.signed.caller();
         ObjectName name = request.name;
         return switch (need) {
-            case NOTHING, DOWNLOAD ->
+            case NOTHING, FORM, DOWNLOAD ->
                 !request.isAnonymous() || (cluster.isUsed() && !name.bucket().isEmpty());
             case TOKEN -> true;
             case LOGIN, CREATE -> !request.isAnonymous();
+            case ANY_GRANT -> access.authorizer(caller).hasAny(S3Access.KIND);
             case LIST -> access.mayAll(caller, Permission.Action.READ, name.with(request.parameter("prefix")));
             case READ_BUCKET -> access.mayAll(caller, Permission.Action.READ, name);
             case READ -> access.may(caller, Permission.Action.READ, name);
@@ -126,17 +125,12 @@ public final class S3Handler implements Consumer<StreamingExchange> {
         };
     }
 
-    private void limited(S3Request request, Routes.Route route) throws IOException {
-        int permits = request.isAnonymous() ? 1 : 0;
-        S3Error.SlowDown.unless(strangers.tryAcquire(permits), "Too many requests without a signature are under way.");
-        try {
-            run(request, route);
-        } finally {
-            strangers.release(permits);
-        }
-    }
-
     private void run(S3Request request, Routes.Route route) throws IOException {
+        if (route.need() == Routes.Need.FORM) {
+            request.lease.takeForm();
+        } else if (request.isAnonymous()) {
+            request.lease.takeAnonymous();
+        }
         if (route.need() != Routes.Need.TOKEN) {
             cluster.open();
             objects.meta().catchUp();
@@ -147,6 +141,9 @@ public final class S3Handler implements Consumer<StreamingExchange> {
             S3Access.require(route.need() != Routes.Need.DOWNLOAD
                     || allows(Routes.Need.READ, request)
                     || PublicRead.allows(bucket, request));
+        }
+        if (route.need() == Routes.Need.CREATE || route.name().equals("PutObjectTagging")) {
+            quotas.requireDisk();
         }
         if (route.need() == Routes.Need.UPLOAD) {
             quotas.requireRoom(request.name.bucket());

@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import meridian.access.Caller;
-import meridian.files.http.StreamingExchange;
 import meridian.files.meta.Digests;
 import meridian.files.meta.ObjectVersion;
 import meridian.files.meta.Payload;
@@ -21,6 +20,7 @@ import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
 import meridian.s3.SigV4;
 import meridian.s3.Xml;
+import meridian.server.streaming.StreamingExchange;
 
 /** A request in S3's terms: which object, which parameters, and who has signed it. */
 final class S3Request {
@@ -33,6 +33,7 @@ final class S3Request {
     final String path;
     final Map<String, String> query;
     final ObjectName name;
+    final RequestLimits.Lease lease;
     private final String domain;
     Signed signed = Signed.ANONYMOUS;
 
@@ -41,13 +42,14 @@ final class S3Request {
     }
 
     /** @param domain hosts below it name a bucket */
-    S3Request(StreamingExchange exchange, String domain) {
+    S3Request(StreamingExchange exchange, String domain, RequestLimits.Lease lease) {
         S3Error.InvalidRequest.unless(
                 exchange.head().decoderResult().isSuccess()
                         && exchange.head().uri().startsWith("/"),
                 "That is no request of HTTP/1.1, or its head is too long.");
         this.exchange = exchange;
         this.domain = domain;
+        this.lease = lease;
         String[] target = exchange.head().uri().split("\\?", 2);
         method = exchange.head().method().name();
         path = decodePath(target[0]);
@@ -145,6 +147,7 @@ final class S3Request {
         }
         Payload payload = HashedPayload.of(this, Optional.empty());
         S3Error.EntityTooLarge.unless(payload.sizeMax() <= DOCUMENT_BYTES_MAX, "A document has at most 2 MiB.");
+        lease.takeDocument(payload.sizeMax());
         byte[] bytes = payload.bytes().readNBytes((int) payload.sizeMax());
         payload.finish();
         return new String(bytes, StandardCharsets.UTF_8);

@@ -1,33 +1,22 @@
 package meridian.log.feed;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
-import meridian.store.Comparison;
-import meridian.store.KeyValue;
-import meridian.store.Operation;
-import meridian.store.RangeQuery;
-import meridian.store.Reply;
-import meridian.store.Result;
-import meridian.store.Store;
-import meridian.store.StoreError;
-import meridian.store.Transaction;
-import meridian.store.WatchEvent;
-import meridian.store.WatchQuery;
-import meridian.store.Watcher;
+import meridian.log.feed.FeedStore.Change;
+import meridian.log.feed.FeedStore.Kind;
+import meridian.log.feed.FeedStore.Page;
+import meridian.log.feed.FeedStore.Query;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -35,8 +24,10 @@ import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RecordTooLargeException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 import org.slf4j.Logger;
@@ -49,28 +40,31 @@ import org.slf4j.LoggerFactory;
 final class Feed implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
     private static final String PREFIX = "meridian-";
-    private static final int BATCH_BYTES = 1 << 20;
-    private static final int PAGE = 1000;
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    /** More than any value of the store. */
+    private static final String MESSAGE_BYTES_MAX = Integer.toString(15 << 20);
+
+    private static final String VALUE_DROPPED = "The message is too large for this topic too, and was dropped.";
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
     private final Source source;
-    private final Store store;
+    private final FeedStore store;
     private final Map<String, Object> connection;
-    private final Semaphore news = new Semaphore(0);
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Thread thread =
             Thread.ofPlatform().name("kafka-feed").daemon().unstarted(this::run);
-    private final Set<String> known = new HashSet<>();
+    private final Set<String> existingTopics = new HashSet<>();
 
-    private Feed(Source source, Store store, Map<String, Object> connection) {
+    /** Why a topic has refused the message of a change, which has no value here. */
+    private final Map<Change, String> rejected = new ConcurrentHashMap<>();
+
+    private Feed(Source source, FeedStore store, Map<String, Object> connection) {
         this.source = source;
         this.store = store;
         this.connection = connection;
     }
 
     /** @param connection settings for a client that may do everything */
-    static Feed start(Source source, Store store, Map<String, Object> connection) {
+    static Feed start(Source source, FeedStore store, Map<String, Object> connection) {
         Feed feed = new Feed(source, store, connection);
         feed.thread.start();
         return feed;
@@ -85,12 +79,13 @@ final class Feed implements AutoCloseable {
             do {
                 try (Admin admin = Admin.create(connection);
                         KafkaProducer<byte[], byte[]> producer = producer()) {
-                    make(admin);
+                    existingTopics.clear();
+                    create(admin, source.topic());
                     producer.initTransactions();
                     feed(admin, producer);
                 } catch (KafkaException | ExecutionException e) {
                     // What was not committed did not happen: another try begins where the last one ended.
-                    LOG.info("the feed {} begins again after: {}", source.name(), e.toString());
+                    LOG.warn("Feed {} failed; retrying in 1 s: {}", source.name(), e.toString());
                 }
             } while (!closing.await(RETRY_PAUSE.toNanos(), TimeUnit.NANOSECONDS));
         } catch (InterruptedException _) {
@@ -103,12 +98,14 @@ final class Feed implements AutoCloseable {
         settings.put("transactional.id", PREFIX + source.name());
         settings.put("max.block.ms", "10000");
         settings.put("linger.ms", "1");
+        settings.put("max.request.size", MESSAGE_BYTES_MAX);
         return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
-    private void make(Admin admin) throws InterruptedException, ExecutionException {
+    private static void create(Admin admin, String topic) throws InterruptedException, ExecutionException {
         try {
-            admin.createTopics(List.of(new NewTopic(source.topic(), Optional.empty(), Optional.empty())))
+            admin.createTopics(List.of(new NewTopic(topic, Optional.empty(), Optional.empty())
+                            .configs(Map.of("max.message.bytes", MESSAGE_BYTES_MAX))))
                     .all()
                     .get();
         } catch (ExecutionException e) {
@@ -137,105 +134,113 @@ final class Feed implements AutoCloseable {
     private void feed(Admin admin, KafkaProducer<byte[], byte[]> producer)
             throws InterruptedException, ExecutionException {
         long reached = position(admin);
-        // Keys that go when they are sent are all still there, whatever the history has forgotten.
-        boolean anew = reached == 0 || source.isConsumed();
+        // Keys that are deleted when they are sent are all still there, whatever has been compacted.
+        boolean readKeys = reached == 0 || source.isConsumed();
         while (isOpen()) {
-            if (anew) {
-                reached = source.isConsumed() ? sendWaiting(admin, producer, reached) : sendState(producer);
+            if (readKeys) {
+                reached = source.isConsumed() ? sendWaiting(admin, producer, reached) : sendState(admin, producer);
             }
-            anew = follow(admin, producer, reached);
-            reached = position(admin);
+            Page page = store.read(
+                    new Query(source.isConsumed() ? Kind.WATCH_PUTS : Kind.WATCH_ALL, source.range(), reached));
+            readKeys = page.incomplete();
+            if (readKeys) {
+                LOG.warn(
+                        "Changes for feed {} were compacted before they were sent; sending the current keys",
+                        source.name());
+            } else if (!page.changes().isEmpty()) {
+                send(admin, producer, page, reached);
+            }
+            reached = page.revision();
         }
     }
 
-    /** Sends keys that go when they are sent, in the order in which they came. Returns the revision at which it looked. */
+    /** Sends keys that are deleted when they are sent, in the order of their revisions. Returns the revision that it reached. */
     private long sendWaiting(Admin admin, KafkaProducer<byte[], byte[]> producer, long reached)
             throws InterruptedException, ExecutionException {
-        Reply.Done<Result.Read> found = read(RangeQuery.of(source.range()));
-        List<WatchEvent> waiting = found.value().keyValues().stream()
-                .sorted(Comparator.comparingLong(KeyValue::modRevision))
-                .map(Feed::put)
-                .toList();
-        long revision = found.header().revision();
-        send(
-                admin,
-                producer,
-                waiting.stream().filter(each -> each.revision() > reached).toList(),
-                revision);
-        consume(waiting);
-        return revision;
+        Page page;
+        do {
+            page = store.read(new Query(Kind.BY_REVISION, source.range(), 0));
+            send(admin, producer, page, reached);
+        } while (page.incomplete());
+        return page.revision();
     }
 
-    /** Sends all keys as they are at one moment, which is the revision that it returns. */
-    private long sendState(KafkaProducer<byte[], byte[]> producer) throws InterruptedException, ExecutionException {
+    /** Sends all keys as they are at one revision, which it returns. */
+    private long sendState(Admin admin, KafkaProducer<byte[], byte[]> producer)
+            throws InterruptedException, ExecutionException {
         producer.beginTransaction();
-        Reply.Done<Result.Read> page = read(RangeQuery.of(source.range()).withLimit(PAGE));
-        long revision = page.header().revision();
-        while (true) {
-            List<KeyValue> keys = page.value().keyValues();
-            for (KeyValue each : keys) {
-                source.message(put(each)).ifPresent(producer::send);
-            }
-            if (!page.value().more()) {
-                commit(producer, revision);
-                return revision;
-            }
+        Page page = store.read(new Query(Kind.BY_KEY, source.range(), 0));
+        produce(admin, producer, page.changes());
+        while (page.incomplete()) {
             KeyRange rest = new KeyRange(
-                    keys.getLast().key().successor(), source.range().end());
-            page = read(RangeQuery.of(rest).withLimit(PAGE).at(revision));
+                    page.changes().getLast().key().successor(), source.range().end());
+            page = store.read(new Query(Kind.BY_KEY, rest, page.revision()));
+            produce(admin, producer, page.changes());
         }
+        commit(producer, page.revision());
+        return page.revision();
     }
 
-    private static WatchEvent put(KeyValue key) {
-        return new WatchEvent(WatchEvent.Kind.PUT, key, Optional.empty());
-    }
-
-    private Reply.Done<Result.Read> read(RangeQuery query) throws InterruptedException, ExecutionException {
-        if (store.read(query).get() instanceof Reply.Done<Result.Read> done) {
-            return done;
-        }
-        throw new KafkaException("the store cannot be read now");
-    }
-
-    /** Returns when the history does not reach back far enough, or the feed is closed. */
-    private boolean follow(Admin admin, KafkaProducer<byte[], byte[]> producer, long reached)
+    /** @param reached changes up to this revision have been sent, although their keys may not have been deleted */
+    private void send(Admin admin, KafkaProducer<byte[], byte[]> producer, Page page, long reached)
             throws InterruptedException, ExecutionException {
-        WatchQuery query = new WatchQuery(source.range(), reached + 1, true, !source.isConsumed(), false);
-        try (Watcher watcher = store.watch(query, _ -> news.release())) {
-            while (isOpen()) {
-                List<WatchEvent> changes = watcher.poll(BATCH_BYTES).events();
-                if (!changes.isEmpty()) {
-                    send(admin, producer, changes, changes.getLast().revision());
-                    consume(changes);
-                } else if (watcher.ending().isPresent()) {
-                    boolean forgotten = watcher.ending().get() instanceof StoreError.Compacted;
-                    if (forgotten) {
-                        LOG.warn(
-                                "the feed {} missed changes, because they were compacted before they were sent; it goes on"
-                                        + " with the keys as they are now",
-                                source.name());
-                    }
-                    return forgotten;
-                } else {
-                    news.tryAcquire(LOOK.toMillis(), TimeUnit.MILLISECONDS);
-                }
-            }
+        if (page.revision() > reached) {
+            producer.beginTransaction();
+            produce(
+                    admin,
+                    producer,
+                    page.changes().stream()
+                            .filter(each -> each.revision() > reached)
+                            .toList());
+            commit(producer, page.revision());
         }
-        return false;
+        if (source.isConsumed()) {
+            store.delete(page.changes().stream().map(Change::withoutValue).toList());
+        }
     }
 
-    private void send(Admin admin, KafkaProducer<byte[], byte[]> producer, List<WatchEvent> changes, long revision)
+    /** A message that a topic refuses aborts the transaction. The next attempt sends it to the dead-letter topic. */
+    private void produce(Admin admin, KafkaProducer<byte[], byte[]> producer, List<Change> changes)
             throws InterruptedException, ExecutionException {
-        List<ProducerRecord<byte[], byte[]>> messages = new ArrayList<>();
-        for (WatchEvent change : changes) {
+        for (Change change : changes) {
             Optional<ProducerRecord<byte[], byte[]>> message = source.message(change);
             if (message.isPresent()) {
-                messages.add(isThere(admin, message.get().topic()) ? message.get() : unsent(message.get()));
+                producer.send(route(admin, change, message.get()), (_, error) -> {
+                    if (error instanceof RecordTooLargeException || error instanceof InvalidRecordException) {
+                        rejected.merge(
+                                change.withoutValue(), String.valueOf(error.getMessage()), (_, _) -> VALUE_DROPPED);
+                    }
+                });
             }
         }
-        producer.beginTransaction();
-        messages.forEach(producer::send);
-        commit(producer, revision);
+    }
+
+    private ProducerRecord<byte[], byte[]> route(Admin admin, Change change, ProducerRecord<byte[], byte[]> message)
+            throws InterruptedException, ExecutionException {
+        String error =
+                exists(admin, message.topic()) ? rejected.get(change.withoutValue()) : "The topic does not exist.";
+        if (error == null) {
+            return message;
+        }
+        if (!exists(admin, Source.Sent.UNSENT)) {
+            create(admin, Source.Sent.UNSENT);
+        }
+        boolean dropValue = VALUE_DROPPED.equals(rejected.get(change.withoutValue()));
+        ProducerRecord<byte[], byte[]> unsent = new ProducerRecord<>(
+                Source.Sent.UNSENT, dropValue ? null : message.key(), dropValue ? null : message.value());
+        unsent.headers()
+                .add("meridian-topic", Bytes.utf8(message.topic()).array())
+                .add(
+                        "meridian-error",
+                        Bytes.utf8(dropValue ? VALUE_DROPPED : error).array());
+        return unsent;
+    }
+
+    private boolean exists(Admin admin, String topic) throws InterruptedException, ExecutionException {
+        if (!existingTopics.contains(topic) && admin.listTopics().names().get().contains(topic)) {
+            existingTopics.add(topic);
+        }
+        return existingTopics.contains(topic);
     }
 
     @SuppressWarnings("removal") // There is no consumer to ask for its group: only the revision is kept under its name.
@@ -243,38 +248,7 @@ final class Feed implements AutoCloseable {
         producer.sendOffsetsToTransaction(
                 Map.of(progress(), new OffsetAndMetadata(revision)), new ConsumerGroupMetadata(PREFIX + source.name()));
         producer.commitTransaction();
-    }
-
-    /** Nobody else is to wait for a topic that somebody has mistyped. */
-    private boolean isThere(Admin admin, String topic) throws InterruptedException, ExecutionException {
-        if (!known.contains(topic) && admin.listTopics().names().get().contains(topic)) {
-            known.add(topic);
-        }
-        return known.contains(topic);
-    }
-
-    private ProducerRecord<byte[], byte[]> unsent(ProducerRecord<byte[], byte[]> message) {
-        ProducerRecord<byte[], byte[]> kept = new ProducerRecord<>(source.topic(), message.key(), message.value());
-        kept.headers().add("meridian-topic", Bytes.utf8(message.topic()).array());
-        return kept;
-    }
-
-    private void consume(List<WatchEvent> sent) throws InterruptedException, ExecutionException {
-        if (!source.isConsumed()) {
-            return;
-        }
-        List<CompletableFuture<?>> all = new ArrayList<>();
-        for (WatchEvent each : sent) {
-            KeyRange key = KeyRange.single(each.keyValue().key());
-            Comparison same = new Comparison(
-                    key, Comparison.Target.MOD_REVISION, Comparison.Relation.EQUAL, each.revision(), Bytes.EMPTY);
-            all.add(store.transact(
-                    new Transaction(List.of(same), List.of(new Operation.Delete(key, false)), List.of())));
-        }
-        // What stays because nobody leads now is known as sent by its revision, and goes at the next beginning.
-        for (CompletableFuture<?> each : all) {
-            each.get();
-        }
+        rejected.keySet().removeIf(change -> change.revision() <= revision);
     }
 
     @Override

@@ -4,8 +4,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.log.feed.FeedStore.Change;
 import meridian.store.Outbox;
-import meridian.store.WatchEvent;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /** Some keys, and what their changes are as messages. */
@@ -21,7 +21,7 @@ sealed interface Source {
     /** Do its keys go when they were sent? */
     boolean isConsumed();
 
-    Optional<ProducerRecord<byte[], byte[]>> message(WatchEvent change);
+    Optional<ProducerRecord<byte[], byte[]>> message(Change change);
 
     /** Every change of the keys below a prefix. A deletion is a message without a value, so the topic can be compacted. */
     record Changes(String topic, String prefix) implements Source {
@@ -43,13 +43,11 @@ sealed interface Source {
         }
 
         @Override
-        public Optional<ProducerRecord<byte[], byte[]>> message(WatchEvent change) {
+        public Optional<ProducerRecord<byte[], byte[]>> message(Change change) {
             ProducerRecord<byte[], byte[]> message = new ProducerRecord<>(
                     topic,
-                    change.keyValue().key().array(),
-                    change.kind() == WatchEvent.Kind.DELETE
-                            ? null
-                            : change.keyValue().value().array());
+                    change.key().array(),
+                    change.value() == null ? null : change.value().array());
             message.headers().add(REVISION, Long.toString(change.revision()).getBytes(StandardCharsets.US_ASCII));
             return Optional.of(message);
         }
@@ -81,16 +79,15 @@ sealed interface Source {
         }
 
         @Override
-        public Optional<ProducerRecord<byte[], byte[]>> message(WatchEvent change) {
-            if (change.kind() == WatchEvent.Kind.DELETE) {
+        public Optional<ProducerRecord<byte[], byte[]>> message(Change change) {
+            if (change.value() == null) {
                 return Optional.empty();
             }
-            byte[] value = change.keyValue().value().array();
-            return Optional.of(Outbox.parse(change.keyValue().key())
+            byte[] value = change.value().array();
+            return Optional.of(Outbox.parse(change.key())
                     .map(sent -> new ProducerRecord<>(
                             sent.topic(), sent.key().map(Bytes::array).orElse(null), value))
-                    .orElseGet(() ->
-                            new ProducerRecord<>(UNSENT, change.keyValue().key().array(), value)));
+                    .orElseGet(() -> new ProducerRecord<>(UNSENT, change.key().array(), value)));
         }
     }
 }

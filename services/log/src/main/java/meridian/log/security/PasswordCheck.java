@@ -10,11 +10,11 @@ import javax.security.auth.login.AppConfigurationEntry;
 import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
 import org.apache.kafka.common.security.plain.PlainAuthenticateCallback;
 
-/** Whether somebody who logs in is who they say: by the password of a user of the cluster, or by a token of theirs. */
+/** Checks a SASL PLAIN login, whose password may also be a token. */
 public final class PasswordCheck implements AuthenticateCallbackHandler {
     @Override
     public void configure(Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> entries) {
-        // All that it needs it finds in the hooks.
+        // It has no settings.
     }
 
     @Override
@@ -24,7 +24,7 @@ public final class PasswordCheck implements AuthenticateCallbackHandler {
             switch (callback) {
                 case NameCallback asked -> name = Objects.requireNonNullElse(asked.getDefaultName(), "");
                 case PlainAuthenticateCallback asked ->
-                    asked.authenticated(NodeHooks.current().decisions().isUser(name, new String(asked.password())));
+                    asked.authenticated(ClientGuard.login(name, new String(asked.password())));
                 default -> throw new UnsupportedCallbackException(callback);
             }
         }

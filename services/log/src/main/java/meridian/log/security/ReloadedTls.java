@@ -9,11 +9,14 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManagerFactory;
+import meridian.base.Disk;
+import meridian.base.Machine;
 import meridian.server.Identity;
 import meridian.server.ReloadedFiles;
 import meridian.server.TlsFiles;
@@ -24,6 +27,20 @@ import org.jspecify.annotations.Nullable;
 public abstract sealed class ReloadedTls implements SslEngineFactory {
     private static final char[] NO_PASSWORD = {};
     private static final String PROTOCOL = "TLSv1.3";
+
+    /** Kafka creates the factories itself, in the broker's process and for the node's own clients. */
+    private static final AtomicReference<Installed> INSTALLED =
+            new AtomicReference<>(new Installed(Machine.disk(), Optional.empty(), Optional.empty()));
+
+    private record Installed(Disk disk, Optional<TlsFiles> clients, Optional<TlsFiles> nodes) {}
+
+    public static void install(Disk disk, Optional<TlsFiles> clients, Optional<TlsFiles> nodes) {
+        INSTALLED.set(new Installed(disk, clients, nodes));
+    }
+
+    private static Installed installed() {
+        return Objects.requireNonNull(INSTALLED.get());
+    }
 
     private final Optional<TlsFiles> files;
     private final boolean demandsCertificate;
@@ -40,29 +57,29 @@ public abstract sealed class ReloadedTls implements SslEngineFactory {
     public static final class OfClients extends ReloadedTls {
         public OfClients() {
             super(
-                    NodeHooks.current().clients(),
-                    NodeHooks.current().clients().flatMap(TlsFiles::authorities).isPresent());
+                    installed().clients(),
+                    installed().clients().flatMap(TlsFiles::authorities).isPresent());
         }
     }
 
     /** Of the port for clients who log in. */
     public static final class OfLogins extends ReloadedTls {
         public OfLogins() {
-            super(NodeHooks.current().clients(), false);
+            super(installed().clients(), false);
         }
     }
 
     /** Between nodes. */
     public static final class OfNodes extends ReloadedTls {
         public OfNodes() {
-            super(NodeHooks.current().nodes(), true);
+            super(installed().nodes(), true);
         }
     }
 
     @Override
     public void configure(Map<String, ?> configs) {
         material = files.orElseThrow(() -> new IllegalStateException("there are no files for TLS"))
-                .open("kafka.tls", NodeHooks.current().disk(), ReloadedTls::make);
+                .open("kafka.tls", installed().disk(), ReloadedTls::make);
     }
 
     private static Material make(Identity identity, List<X509Certificate> authorities) throws SSLException {

@@ -1,6 +1,6 @@
 package meridian.log.security;
 
-import java.time.Duration;
+import java.net.InetAddress;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -8,21 +8,22 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.access.AuditEntry;
+import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.component.Grant;
-import meridian.log.security.Decisions.Who;
 import org.apache.kafka.common.Endpoint;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.SecurityDisabledException;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.resource.PatternType;
@@ -37,10 +38,7 @@ import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 
-/**
- * Decides by the cluster's roles what a Kafka client may do. An answer is good for a second, because each request asks several
- * times; it is good for longer while the store cannot be asked.
- */
+/** Decides by the cluster's roles what a Kafka client may do, and refuses writes at the disk reserve. */
 public final class RoleAuthorizer implements Authorizer {
     static final String TOPIC = "topic";
     static final String GROUP = "group";
@@ -48,32 +46,27 @@ public final class RoleAuthorizer implements Authorizer {
     /** Of the brokers as a whole, which only root may use unless somebody is granted it. */
     static final String CLUSTER = "kafka";
 
+    public static final List<String> KINDS = List.of(TOPIC, GROUP, TRANSACTION, CLUSTER);
+
     /** All names, as etcd's requests write it. */
     private static final KeyRange ALL = KeyRange.from(Bytes.wrap(new byte[1]));
 
     /** What root may. */
-    private static final List<Permission> EVERYTHING = Stream.of(TOPIC, GROUP, TRANSACTION, CLUSTER)
+    private static final List<Permission> EVERYTHING = KINDS.stream()
             .map(kind -> new Permission(kind, Permission.Action.ADMIN, ALL.start(), ALL.start()))
             .toList();
 
-    private static final Duration GOOD = Duration.ofSeconds(1);
-    private static final int ANSWERS_MAX = 20_000;
-
-    /** A longer name is not cached, and is truncated in the audit log. A topic's name has at most 249 characters. */
+    /** A longer name is truncated in the audit log. A topic's name has at most 249 characters. */
     private static final int NAME_LENGTH_MAX = 256;
 
-    private final Map<Question, Answer> answers = new ConcurrentHashMap<>();
-
-    private record Question(Who who, String kind, Permission.Action action, String name) {}
-
-    private record Answer(boolean allowed, long nanos) {}
+    private final BrokerContext node = BrokerContext.current();
 
     /** What has to be allowed for an operation. */
     private record Need(String kind, Permission.Action action) {}
 
     @Override
     public void configure(Map<String, ?> configs) {
-        // All that it needs it finds in the hooks.
+        // It has no settings.
     }
 
     @Override
@@ -88,38 +81,52 @@ public final class RoleAuthorizer implements Authorizer {
     }
 
     private AuthorizationResult authorize(AuthorizableRequestContext context, Action action) {
-        KafkaPrincipal principal = context.principal();
-        if (principal.getPrincipalType().equals(PrincipalBuilder.NODE)) {
-            return AuthorizationResult.ALLOWED;
-        }
-        Who who = new Who(
-                principal.equals(KafkaPrincipal.ANONYMOUS) ? "" : principal.getName(),
-                context.clientAddress().isLoopbackAddress());
+        Caller caller = caller(context.principal(), context.clientAddress());
         ResourceType type = action.resourcePattern().resourceType();
         String name = action.resourcePattern().name();
-        boolean allowed = isForEverybody(context, type, action.operation()) || may(who, type, action.operation(), name);
-        if (!allowed && action.logIfDenied()) {
-            NodeHooks.current()
-                    .decisions()
-                    .refused(new AuditEntry(
-                            who.user(),
-                            context.clientAddress().getHostAddress(),
-                            "Kafka/" + ApiKeys.forId(context.requestType()).name,
-                            type.name().toLowerCase(Locale.ROOT) + " "
-                                    + name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX)),
-                            AuditEntry.Outcome.REFUSED,
-                            action.operation() + " is not allowed"));
+        if (isForEverybody(context, type, action.operation()) || may(caller, type, action.operation(), name)) {
+            requireDisk(context, type);
+            return AuthorizationResult.ALLOWED;
         }
-        return allowed ? AuthorizationResult.ALLOWED : AuthorizationResult.DENIED;
+        if (action.logIfDenied()) {
+            node.audit(new AuditEntry(
+                    Caller.nameOf(caller),
+                    context.clientAddress().getHostAddress(),
+                    "Kafka/" + ApiKeys.forId(context.requestType()).name,
+                    type.name().toLowerCase(Locale.ROOT) + " "
+                            + name.substring(0, Math.min(name.length(), NAME_LENGTH_MAX)),
+                    AuditEntry.Outcome.REFUSED,
+                    action.operation() + " is not allowed"));
+        }
+        return AuthorizationResult.DENIED;
+    }
+
+    /** A principal has only a name. {@link ClientGuard} closes its connection when its login is no longer valid. */
+    static Caller caller(KafkaPrincipal principal, InetAddress address) {
+        if (principal.getPrincipalType().equals(PrincipalBuilder.NODE)) {
+            return Caller.NODE;
+        }
+        if (!principal.equals(KafkaPrincipal.ANONYMOUS)) {
+            return new Caller.Certified(principal.getName());
+        }
+        return address.isLoopbackAddress() ? Caller.NOBODY : Caller.STRANGER;
+    }
+
+    /** Kafka turns the exception into the error code of the response, and producers retry. */
+    private void requireDisk(AuthorizableRequestContext context, ResourceType type) {
+        if (context.requestType() == ApiKeys.PRODUCE.id && type == ResourceType.TOPIC) {
+            node.diskRefusal().ifPresent(reason -> {
+                throw new KafkaStorageException(reason);
+            });
+        }
     }
 
     /** Kafka also asks for DESCRIBE on the cluster to list all groups, partitions and ACLs, which needs a permission. */
     private static boolean isForEverybody(
             AuthorizableRequestContext context, ResourceType type, AclOperation operation) {
         return type == ResourceType.CLUSTER
-                && (operation == AclOperation.IDEMPOTENT_WRITE
-                        || (operation == AclOperation.DESCRIBE
-                                && context.requestType() == ApiKeys.DESCRIBE_CLUSTER.id));
+                && operation == AclOperation.DESCRIBE
+                && context.requestType() == ApiKeys.DESCRIBE_CLUSTER.id;
     }
 
     private static Need need(ResourceType type, AclOperation operation) {
@@ -139,39 +146,25 @@ public final class RoleAuthorizer implements Authorizer {
         };
     }
 
-    private boolean may(Who who, ResourceType type, AclOperation operation, String name) {
+    private boolean may(Caller caller, ResourceType type, AclOperation operation, String name) {
         Need need = need(type, operation);
-        return may(new Question(who, need.kind, need.action, name))
-                // Whoever writes to a topic has to find it.
+        Predicate<Permission.Action> allows = action ->
+                node.authorizer(caller).use(need.kind, action, Bytes.utf8(name)).isEmpty();
+        return allows.test(need.action)
+                // A producer has to find its topic.
                 || (operation == AclOperation.DESCRIBE
                         && type == ResourceType.TOPIC
-                        && may(new Question(who, need.kind, Permission.Action.WRITE, name)));
+                        && allows.test(Permission.Action.WRITE));
     }
 
-    private boolean may(Question question) {
-        NodeHooks hooks = NodeHooks.current();
-        Answer known = answers.get(question);
-        if (known != null && hooks.ticker().since(known.nanos).compareTo(GOOD) < 0) {
-            return known.allowed;
-        }
-        Optional<Boolean> decided = hooks.decisions().may(question.who, question.kind, question.action, question.name);
-        if (decided.isPresent()) {
-            if (answers.size() >= ANSWERS_MAX) {
-                answers.clear();
-            }
-            if (question.name.length() <= NAME_LENGTH_MAX) {
-                answers.put(question, new Answer(decided.get(), hooks.ticker().nanos()));
-            }
-            return decided.get();
-        }
-        return known != null && known.allowed;
-    }
-
+    /** Asked before a producer gets an id. Each write is then authorized by its topic. */
     @Override
     public AuthorizationResult authorizeByResourceType(
             AuthorizableRequestContext context, AclOperation operation, ResourceType type) {
-        // Asked for what does no harm by itself: each thing that is then done is asked for by its name.
-        return AuthorizationResult.ALLOWED;
+        return node.authorizer(caller(context.principal(), context.clientAddress()))
+                        .hasAny(need(type, operation).kind)
+                ? AuthorizationResult.ALLOWED
+                : AuthorizationResult.DENIED;
     }
 
     @Override
@@ -194,7 +187,7 @@ public final class RoleAuthorizer implements Authorizer {
 
     @Override
     public Iterable<AclBinding> acls(AclBindingFilter filter) {
-        return NodeHooks.current().decisions().grants().stream()
+        return Grant.all(node.access()).stream()
                 .flatMap(RoleAuthorizer::bindings)
                 .filter(filter::matches)
                 .toList();

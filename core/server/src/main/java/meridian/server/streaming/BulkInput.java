@@ -1,4 +1,4 @@
-package meridian.files.http;
+package meridian.server.streaming;
 
 import java.io.IOException;
 import java.io.InputStream;

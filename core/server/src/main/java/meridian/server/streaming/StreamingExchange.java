@@ -1,4 +1,4 @@
-package meridian.files.http;
+package meridian.server.streaming;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;

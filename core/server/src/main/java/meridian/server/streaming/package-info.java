@@ -1,5 +1,5 @@
 /** HTTP/1.1 with bodies of any size, for code that blocks. */
 @NullMarked
-package meridian.files.http;
+package meridian.server.streaming;
 
 import org.jspecify.annotations.NullMarked;

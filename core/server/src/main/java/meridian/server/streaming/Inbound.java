@@ -1,4 +1,4 @@
-package meridian.files.http;
+package meridian.server.streaming;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;

@@ -1,0 +1,101 @@
+package meridian.server.streaming;
+
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpHeaders;
+import io.netty.handler.codec.http.HttpHeadersFactory;
+import io.netty.handler.codec.http.HttpServerCodec;
+import java.time.Duration;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import meridian.base.Ticker;
+import meridian.server.Listener;
+
+/** Event loops read heads and bodies; a thread of a pool serves each request, and the client can be no faster than it. */
+public final class StreamingServer implements AutoCloseable {
+    public static final int CONNECTIONS_MAX = 1024;
+    private static final int HEAD_BYTES_MAX = 16 << 10;
+    private static final int PIECE_BYTES_MAX = 256 << 10;
+
+    private final Listener listener;
+    private final ThreadPoolExecutor threads;
+
+    /**
+     * @param listener is closed with the server
+     * @param readTimeout how long a client may be silent within a request
+     */
+    public StreamingServer(
+            Listener listener,
+            Ticker ticker,
+            int requestsMax,
+            Duration readTimeout,
+            Consumer<StreamingExchange> handler) {
+        this.listener = listener;
+        threads = new ThreadPoolExecutor(
+                requestsMax,
+                requestsMax,
+                1,
+                TimeUnit.MINUTES,
+                new ArrayBlockingQueue<>(CONNECTIONS_MAX),
+                Thread.ofPlatform().name("http-", 0).factory());
+        threads.allowCoreThreadTimeOut(true);
+        BooleanSupplier saturated = () -> !threads.getQueue().isEmpty() && threads.getActiveCount() == requestsMax;
+        listener.accept(client -> client.channel()
+                .pipeline()
+                .addLast(codec(), new Inbound(client.channel(), threads, (inbound, head) -> {
+                    StreamingExchange exchange = new StreamingExchange(
+                            inbound, head, new Pace(ticker, readTimeout, saturated), client.slot()::asked);
+                    try {
+                        handler.accept(exchange);
+                    } finally {
+                        exchange.end();
+                    }
+                })));
+    }
+
+    private static HttpServerCodec codec() {
+        return new HttpServerCodec(new HttpDecoderConfig()
+                .setMaxInitialLineLength(HEAD_BYTES_MAX)
+                .setMaxHeaderSize(HEAD_BYTES_MAX)
+                .setMaxChunkSize(PIECE_BYTES_MAX)
+                .setHeadersFactory(new FewHeaders())
+                .setTrailersFactory(new FewHeaders()));
+    }
+
+    /** Thousands of tiny headers fit into a head, and take forty times its size in memory. */
+    private static final class FewHeaders implements HttpHeadersFactory {
+        private static final int HEADERS_MAX = 128;
+
+        @Override
+        public HttpHeaders newHeaders() {
+            return new DefaultHttpHeaders() {
+                @Override
+                public HttpHeaders add(CharSequence name, Object value) {
+                    if (size() >= HEADERS_MAX) {
+                        throw new IllegalArgumentException("too many headers");
+                    }
+                    return super.add(name, value);
+                }
+            };
+        }
+
+        @Override
+        public HttpHeaders newEmptyHeaders() {
+            return newHeaders();
+        }
+    }
+
+    public int port() {
+        return listener.address().port();
+    }
+
+    @Override
+    public void close() {
+        threads.shutdownNow();
+        threads.close();
+        listener.close();
+    }
+}

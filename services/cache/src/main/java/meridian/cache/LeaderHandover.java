@@ -1,0 +1,46 @@
+package meridian.cache;
+
+import java.time.Duration;
+import meridian.base.NodeId;
+import meridian.base.Ticker;
+import meridian.component.NodeContext;
+import meridian.net.LinkStatus;
+import meridian.raft.Replicator;
+import meridian.raft.Role;
+
+/**
+ * Runs while the cache's thread is stuck. On the store's leader that thread also chooses the primaries, so a failover needs
+ * another leader.
+ */
+final class LeaderHandover implements Runnable {
+    /** If the cache is stuck on all nodes, the store must not change its leader all the time. */
+    private static final Duration INTERVAL_MIN = Duration.ofMinutes(1);
+
+    private final NodeContext node;
+    private final Ticker ticker;
+    private long lastNanos;
+
+    LeaderHandover(NodeContext node) {
+        this.node = node;
+        this.ticker = node.ports().ticker();
+        this.lastNanos = ticker.nanos() - INTERVAL_MIN.toNanos();
+    }
+
+    @Override
+    public void run() {
+        Replicator.Status group = node.store().group();
+        if (group.role() == Role.LEADER && ticker.since(lastNanos).compareTo(INTERVAL_MIN) >= 0) {
+            lastNanos = ticker.nanos();
+            node.links().links().stream()
+                    .filter(LinkStatus::connected)
+                    .map(LinkStatus::peer)
+                    .filter(peer -> isVoter(group, peer))
+                    .findFirst()
+                    .ifPresent(node.store()::transferLeadership);
+        }
+    }
+
+    private static boolean isVoter(Replicator.Status group, NodeId peer) {
+        return group.members().stream().anyMatch(member -> member.node().equals(peer) && !member.learner());
+    }
+}

@@ -1,0 +1,121 @@
+package meridian.cache;
+
+import static meridian.testcluster.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.stream.IntStream;
+import meridian.component.Component;
+import meridian.component.NodeContext;
+import meridian.component.NodeReport;
+import meridian.component.RunningComponent;
+import meridian.raft.Role;
+import meridian.server.config.Fields;
+import meridian.testcluster.TestCluster;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What keeps the cache from working shows in its status or its replies. */
+@Tag("node")
+@Timeout(120)
+class FailureStatusTest {
+    /** The cache component, with access to each node's server. */
+    private record Observed(Map<NodeContext, CacheServer> servers) implements Component<CacheConfig> {
+        @Override
+        public String name() {
+            return "cache";
+        }
+
+        @Override
+        public String meaning() {
+            return "";
+        }
+
+        @Override
+        public CacheConfig configure(Fields section) {
+            return CacheConfig.read(section);
+        }
+
+        @Override
+        public RunningComponent start(CacheConfig config, NodeContext node) {
+            CacheComponent.Running running = (CacheComponent.Running) new CacheComponent().start(config, node);
+            servers.put(node, running.server());
+            return running;
+        }
+    }
+
+    private static String status(NodeContext node) {
+        return node.use(NodeReport.class).status().at("/components/cache").toString();
+    }
+
+    @Test
+    @Tag("long")
+    void a_stuck_primary_on_the_leader_is_reported_and_replaced() {
+        Observed cache = new Observed(new ConcurrentHashMap<>());
+        Semaphore proceed = new Semaphore(0);
+        try (CacheNodes nodes = new CacheNodes(TestCluster.start(3, cache))) {
+            assertThat(nodes.ask(0, "set", "k", "v")).isEqualTo("+OK");
+            await(":2", () -> nodes.ask(0, "wait", "2", "1000"));
+            int primary = IntStream.range(0, 3)
+                    .filter(node -> status(nodes.cluster().node(node)).contains(": owner"))
+                    .findFirst()
+                    .orElseThrow();
+            NodeContext stuck = nodes.cluster().node(primary);
+            stuck.store().transferLeadership(stuck.links().self()).join();
+            await(Role.LEADER, () -> stuck.store().group().role());
+            Objects.requireNonNull(cache.servers.get(stuck)).loop().execute(proceed::acquireUninterruptibly);
+            try {
+                await("the error", () -> status(stuck), text -> text.contains("false") && text.contains("is stuck"));
+                await(
+                        "another primary",
+                        () -> status(nodes.cluster().node((primary + 1) % 3))
+                                + status(nodes.cluster().node((primary + 2) % 3)),
+                        text -> text.contains(": owner"));
+                assertThat(nodes.ask((primary + 1) % 3, "get", "k")).isEqualTo("$v");
+            } finally {
+                proceed.release();
+            }
+            await("recovery", () -> status(stuck), text -> text.contains(": copy"));
+        }
+    }
+
+    @Test
+    void a_taken_port_is_reported() throws IOException {
+        try (ServerSocket other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                TestCluster cluster = start("listen: '127.0.0.1:" + other.getLocalPort() + "'")) {
+            assertThat(status(cluster.node(0))).contains("\"healthy\":false", "cache.listen", "is in use by process");
+        }
+    }
+
+    @Test
+    void durable_keys_can_only_be_deleted_at_the_disk_reserve() {
+        try (CacheNodes nodes = new CacheNodes(start("durable: [d]"))) {
+            assertThat(nodes.ask(0, "set", "d1", "v")).isEqualTo("+OK");
+            nodes.cluster().setFreeDisk(0, 0.09);
+
+            assertThat(nodes.ask(0, "set", "d2", "v")).startsWith("-MISCONF The disk of n1 is full");
+            assertThat(nodes.ask(0, "del", "d1")).isEqualTo(":1");
+            assertThat(nodes.ask(0, "set", "in-memory", "v")).isEqualTo("+OK");
+        }
+    }
+
+    @Test
+    void a_budget_beyond_the_heap_is_refused() {
+        assertThatThrownBy(() -> start("memory: 90%")).hasMessageContaining("more than 80% of the node's heap");
+    }
+
+    private static TestCluster start(String settings) {
+        return TestCluster.ofSize(1)
+                .with(new CacheComponent())
+                .settings("cache: {" + settings + "}")
+                .start();
+    }
+}
