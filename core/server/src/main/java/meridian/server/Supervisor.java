@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import meridian.base.Backoff;
 import meridian.base.Ports;
 import org.slf4j.Logger;
@@ -18,12 +19,12 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs a program as a child process, and restarts it with back-off when it exits, stops responding or exceeds its memory limit.
- * Its standard error goes to the node's log. On Linux the kernel kills it when the node dies; elsewhere it has to exit at the
+ * Its standard error goes to the node's log. Where util-linux is installed the kernel kills it when the node dies; elsewhere it has to exit at the
  * end of its standard input.
  */
 public final class Supervisor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
-    private static final Path SETPRIV = Path.of("/usr/bin/setpriv");
+    private static final List<String> DIE_WITH_PARENT = List.of("setpriv", "--pdeathsig", "KILL");
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(6);
 
     // In polls, not in time: a node that was suspended itself must not blame its child.
@@ -133,11 +134,22 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
-    private Process launch(List<String> command) throws IOException {
-        List<String> line = new ArrayList<>();
-        if (ports.disk().exists(SETPRIV)) {
-            line.addAll(List.of(SETPRIV.toString(), "--pdeathsig", "KILL"));
+    /** The {@code setpriv} of BusyBox lacks the option. */
+    private static boolean canDieWithParent() throws InterruptedException {
+        try {
+            return new ProcessBuilder(Stream.concat(DIE_WITH_PARENT.stream(), Stream.of("true"))
+                                    .toList())
+                            .redirectError(ProcessBuilder.Redirect.DISCARD)
+                            .start()
+                            .waitFor()
+                    == 0;
+        } catch (IOException _) {
+            return false;
         }
+    }
+
+    private Process launch(List<String> command) throws IOException, InterruptedException {
+        List<String> line = new ArrayList<>(canDieWithParent() ? DIE_WITH_PARENT : List.of());
         line.addAll(command);
         Process process = new ProcessBuilder(line).start();
         lastLogLine = "";
