@@ -32,6 +32,7 @@ public final class Listener implements AutoCloseable {
     private final Sockets sockets;
     private final Optional<ReloadedFiles<SslContext>> tls;
     private final ConnectionLimit limit;
+    private final String host;
     private final Channel server;
     private volatile Consumer<Client> handler = client -> client.channel.close();
 
@@ -63,6 +64,7 @@ public final class Listener implements AutoCloseable {
             int connectionsMax) {
         this.sockets = sockets;
         this.tls = tls;
+        this.host = address.host();
         this.limit = new ConnectionLimit(new Limit("the connection limit of " + setting, connectionsMax));
         ChannelInitializer<Channel> initializer = new ChannelInitializer<>() {
             @Override
@@ -146,8 +148,7 @@ public final class Listener implements AutoCloseable {
 
     /** With the port that the kernel chose, if the configured one was 0. */
     public Address address() {
-        InetSocketAddress socket = (InetSocketAddress) server.localAddress();
-        return new Address(socket.getAddress().getHostAddress(), socket.getPort());
+        return new Address(host, ((InetSocketAddress) server.localAddress()).getPort());
     }
 
     /** Closes all connections too. */
