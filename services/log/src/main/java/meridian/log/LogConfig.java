@@ -33,7 +33,7 @@ public record LogConfig(
     static LogConfig read(Fields fields) {
         Startup startup =
                 Startup.read(fields, "Until then it costs nothing. The first client must be on the machine of a node.");
-        fields.value("process", Kinds.TEXT, "own", "Ignored: the broker always runs in a process of its own.");
+        fields.retired("process");
         long memory = fields.value("memory", Kinds.MEMORY, "100%", "The maximum heap of the broker's process.");
         Address listen = fields.value(
                 "listen",
