@@ -36,7 +36,7 @@
     <module>services/time</module>
     <module>services/coordination</module>
     <module>services/edge</module>
-    <module>services/spaces</module>
+    <module>core/spaces</module>
     <module>services/backup</module>
     <module>faces/etcd</module>
     <module>app/console</module>

@@ -50,10 +50,6 @@
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
-      <artifactId>meridian-backup</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.meridian</groupId>
       <artifactId>meridian-picocli</artifactId>
     </dependency>
     <dependency>

@@ -50,10 +50,6 @@
       <artifactId>meridian-component</artifactId>
     </dependency>
     <dependency>
-      <groupId>io.meridian</groupId>
-      <artifactId>meridian-coordination</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

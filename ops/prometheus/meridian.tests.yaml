@@ -316,131 +316,22 @@ tests:
         eval_time: 95m
         exp_samples: [{labels: '{alertname="MeridianPortsOpen"}', value: 1}]
 
-  - name: a clock is outvoted
+  - name: a component has failed
     interval: 1m
     input_series:
-      - {series: 'meridian_time_outvoted{cluster="c", instance="n1"}', values: '0x30 1x30'}
+      - {series: 'meridian_component_state{cluster="c", instance="n1", component="cache"}', values: '2x30 6x30'}
     promql_expr_test:
       - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
-        eval_time: 37m
-        exp_samples: [{labels: '{alertname="MeridianClockOutvoted"}', value: 1}]
+        eval_time: 35m
+        exp_samples: [{labels: '{alertname="MeridianComponentFailed"}', value: 1}]
 
-  - name: time servers disagree
+  - name: a component lacks a replica
     interval: 1m
     input_series:
-      - {series: 'meridian_time_sources{cluster="c", instance="n1"}', values: '4x60'}
-      - {series: 'meridian_time_synchronised{cluster="c", instance="n1"}', values: '1x30 0x30'}
-    promql_expr_test:
-      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
-      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
-        eval_time: 43m
-        exp_samples: [{labels: '{alertname="MeridianTimeUnknown"}', value: 1}]
-
-  - name: a time server is wrong
-    interval: 1m
-    input_series:
-      - {series: 'meridian_time_sources_lying{cluster="c", instance="n1"}', values: '0x30 1x60'}
-    promql_expr_test:
-      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
-      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
-        eval_time: 65m
-        exp_samples: [{labels: '{alertname="MeridianTimeServerWrong"}', value: 1}]
-
-  - name: Kafka refuses messages
-    interval: 1m
-    input_series:
-      - {series: 'meridian_kafka_partitions_under_min_isr{cluster="c", instance="n1"}', values: '0x30 2x30'}
-    promql_expr_test:
-      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
-      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
-        eval_time: 33m
-        exp_samples: [{labels: '{alertname="MeridianKafkaRefusesMessages"}', value: 1}]
-
-  - name: a replica of Kafka is missing
-    interval: 1m
-    input_series:
-      - {series: 'meridian_kafka_partitions_under_replicated{cluster="c", instance="n1"}', values: '0x30 2x30'}
-    promql_expr_test:
-      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
-      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
-        eval_time: 37m
-        exp_samples: [{labels: '{alertname="MeridianKafkaUnderReplicated"}', value: 1}]
-
-  - name: one broker does not run
-    interval: 1m
-    input_series:
-      - {series: 'meridian_kafka_running{cluster="c", instance="n1"}', values: '1x30 0x30'}
-      - {series: 'meridian_kafka_running{cluster="c", instance="n2"}', values: '1x60'}
-    promql_expr_test:
-      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
-      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
-        eval_time: 37m
-        exp_samples: [{labels: '{alertname="MeridianKafkaBrokerMissing"}', value: 1}]
-
-  - name: a consumer group is too slow
-    interval: 1m
-    input_series:
-      - {series: 'meridian_kafka_group_lag_messages{cluster="c", instance="n1", group="g"}', values: '0x30 0+500x90'}
-    promql_expr_test:
-      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
-      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
-        eval_time: 80m
-        exp_samples: [{labels: '{alertname="MeridianKafkaGroupBehind"}', value: 1}]
-
-  - name: the cache lost its copies
-    interval: 1m
-    input_series:
-      - {series: 'meridian_cache_copies{cluster="c", instance="n1"}', values: '2x30 0x30'}
-      - {series: 'meridian_cache_keys{cluster="c", instance="n1"}', values: '5x60'}
-      - {series: 'meridian_cache_copies{cluster="unused", instance="n1"}', values: '0x60'}
-      - {series: 'meridian_cache_keys{cluster="unused", instance="n1"}', values: '0x60'}
-      - {series: 'meridian_raft_members{cluster="unused", instance="n1"}', values: '3x60'}
-      - {series: 'meridian_raft_members{cluster="c", instance="n1"}', values: '3x60'}
-    promql_expr_test:
-      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
-      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
-        eval_time: 43m
-        exp_samples: [{labels: '{alertname="MeridianCacheWithoutCopy"}', value: 1}]
-
-  - name: a service lost its endpoints
-    interval: 1m
-    input_series:
-      - {series: 'meridian_edge_service_endpoints_healthy{cluster="c", instance="n1", service="s"}', values: '2x30 0x30'}
-    promql_expr_test:
-      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
-      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
-        eval_time: 33m
-        exp_samples: [{labels: '{alertname="MeridianServiceUnavailable"}', value: 1}]
-
-  - name: an application fails behind the gateway
-    interval: 1m
-    input_series:
-      - {series: 'meridian_edge_requests_total{cluster="c", instance="n1", route="r", answer="2xx"}', values: '0+600x60'}
-      - {series: 'meridian_edge_requests_total{cluster="c", instance="n1", route="r", answer="5xx"}', values: '0x30 0+600x30'}
+      - {series: 'meridian_component_state{cluster="c", instance="n1", component="cache"}', values: '2x30 5x30'}
     promql_expr_test:
       - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 45m
-        exp_samples: [{labels: '{alertname="MeridianGatewayErrors"}', value: 1}]
-
-  - name: chunks cannot be repaired
-    interval: 1m
-    input_series:
-      - {series: 'meridian_files_chunks_missing{cluster="c", instance="n1"}', values: '0x30 3x30'}
-    promql_expr_test:
-      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
-      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
-        eval_time: 55m
-        exp_samples: [{labels: '{alertname="MeridianFilesChunksMissing"}', value: 1}]
-
-  - name: backups have stopped
-    interval: 1m
-    input_series:
-      - {series: 'meridian_backup_interval_seconds{cluster="c", instance="n1"}', values: '60x60'}
-      - {series: 'meridian_backup_last_success_timestamp_seconds{cluster="c", instance="n1"}', values: '0+60x30 1800x30'}
-    promql_expr_test:
-      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
-      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
-        eval_time: 55m
-        exp_samples: [{labels: '{alertname="MeridianBackupOverdue"}', value: 1}]
+        exp_samples: [{labels: '{alertname="MeridianComponentDegraded"}', value: 1}]

@@ -39,6 +39,12 @@ kafka:
     certificate: "/etc/meridian/certificates/${env:POD_NAME}.crt"
     key: "/etc/meridian/certificates/${env:POD_NAME}.key"
     authorities: /etc/meridian/certificates/clients-authority.crt
+cache:
+  listen: "0.0.0.0:6379"
+  tls:
+    certificate: "/etc/meridian/certificates/${env:POD_NAME}.crt"
+    key: "/etc/meridian/certificates/${env:POD_NAME}.key"
+    authorities: /etc/meridian/certificates/clients-authority.crt
 files:
   listen: "0.0.0.0:9000"
   tls:

@@ -9,6 +9,7 @@ spec:
     - {name: client, port: 2379, targetPort: client}
     - {name: kafka, port: 9092, targetPort: kafka}
     - {name: kafka-logins, port: 9093, targetPort: kafka-logins}
+    - {name: redis, port: 6379, targetPort: redis}
     - {name: s3, port: 9000, targetPort: s3}
 ---
 # For the nodes, which look for each other before any of them is ready, and for clients that want a particular one.

@@ -43,6 +43,7 @@ spec:
             - {name: peer, containerPort: 2380}
             - {name: kafka, containerPort: 9092}
             - {name: kafka-logins, containerPort: 9093}
+            - {name: redis, containerPort: 6379}
             - {name: s3, containerPort: 9000}
           env:
             - name: POD_NAME

@@ -22,6 +22,7 @@ export interface Problem {
 
 export interface ComponentOfNode {
   healthy: boolean;
+  state?: "disabled" | "idle" | "ready" | "starting" | "syncing" | "degraded" | "failed";
   summary: string;
   details: unknown;
 }

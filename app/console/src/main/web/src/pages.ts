@@ -1,17 +1,12 @@
 import type { ComponentType } from "preact";
+import { componentPages } from "./components";
 import { may } from "./node";
 import { Access } from "./pages/access";
 import { Audit } from "./pages/audit";
-import { Cache } from "./pages/cache";
 import { Configuration } from "./pages/configuration";
-import { Files } from "./pages/files";
-import { Gateway } from "./pages/gateway/gateway";
 import { Keys } from "./pages/keys/keys";
-import { Locks } from "./pages/locks";
 import { Overview } from "./pages/overview";
 import { Regions } from "./pages/regions";
-import { Time } from "./pages/time";
-import { Topics } from "./pages/topics";
 
 export interface PageOf {
   /** In the address. */
@@ -34,24 +29,10 @@ export function pagesSeen(): readonly PageOf[] {
 export const pages: readonly PageOf[] = [
   { name: "", title: "Overview", group: "", view: Overview },
   { name: "regions", title: "Regions", group: "Cluster", view: Regions },
-  { name: "time", title: "Time", group: "Cluster", view: Time },
   { name: "access", title: "Access", group: "Cluster", view: Access, needs: "access" },
   { name: "audit", title: "Audit", group: "Cluster", view: Audit, needs: "audit" },
   { name: "configuration", title: "Configuration", group: "Cluster", view: Configuration, needs: "config" },
   { name: "keys", title: "Keys", group: "Data", view: Keys, needs: "keys" },
-  { name: "locks", title: "Locks", group: "Data", view: Locks, needs: "locks" },
-  {
-    name: "topics",
-    title: "Topics",
-    group: "Data",
-    view: Topics,
-    needs: "topics",
-    tabs: [
-      ["", "Topics"],
-      ["groups", "Groups"],
-    ],
-  },
-  { name: "cache", title: "Cache", group: "Data", view: Cache, needs: "cache" },
-  { name: "files", title: "Files", group: "Data", view: Files, needs: "files" },
-  { name: "gateway", title: "Gateway", group: "Traffic", view: Gateway, needs: "edge" },
+  // A session may see such a page only if the node has its component.
+  ...componentPages.map((page) => ({ ...page, needs: page.name })),
 ];

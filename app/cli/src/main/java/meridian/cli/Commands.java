@@ -17,6 +17,7 @@ import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.LocalNodes;
 import meridian.command.PasswordSource;
+import meridian.command.RestoreTarget;
 import meridian.command.Screen;
 import meridian.component.Component;
 import meridian.node.Logs;
@@ -92,7 +93,6 @@ final class Commands implements CommandContext {
                 CommandEntry.group("member", "Shows and changes the members of the cluster.", this::members),
                 CommandEntry.group("region", "Shows the regions, and plays their loss.", this::regions),
                 CommandEntry.group("snapshot", "Saves, checks and restores snapshots of one space.", this::copies),
-                CommandEntry.group("backup", "Makes, lists and restores backups.", this::backups),
                 CommandEntry.group("upgrade", "Checks and finishes a rolling upgrade.", this::upgrades),
                 CommandEntry.group("cert", "Makes the certificates of a cluster.", this::certificates),
                 CommandEntry.of("audit", () -> new AuditCommand(installation, screen, disk)),
@@ -166,20 +166,9 @@ final class Commands implements CommandContext {
     private List<CommandEntry> copies() {
         return List.of(
                 CommandEntry.of("save", () -> new SnapshotSaveCommand(remote(), screen, disk)),
-                CommandEntry.of(
-                        "restore",
-                        () -> new SnapshotRestoreCommand(new RestoreTarget(installation, screen, disk), disk)),
+                CommandEntry.of("restore", () -> new SnapshotRestoreCommand(restoreTarget(), disk)),
                 CommandEntry.of("export", () -> new SnapshotExportCommand(screen, disk)),
                 CommandEntry.of("status", () -> new SnapshotStatusCommand(screen, disk)));
-    }
-
-    private List<CommandEntry> backups() {
-        return List.of(
-                CommandEntry.of("now", () -> new BackupCommand.Now(remote(), screen)),
-                CommandEntry.of("list", () -> new BackupCommand.ListBackups(screen, disk)),
-                CommandEntry.of(
-                        "restore",
-                        () -> new BackupCommand.Restore(new RestoreTarget(installation, screen, disk), screen, disk)));
     }
 
     private List<CommandEntry> upgrades() {
@@ -246,6 +235,11 @@ final class Commands implements CommandContext {
     @Override
     public LocalNodes localNodes() {
         return new LocalNodesOptions(installation, disk);
+    }
+
+    @Override
+    public RestoreTarget restoreTarget() {
+        return new RestoreOptions(installation, screen, disk);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package meridian.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
@@ -12,6 +12,7 @@ import meridian.command.Json;
 import meridian.command.OutputFormat;
 import meridian.command.Remote;
 import meridian.command.Screen;
+import meridian.component.Problem;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -28,7 +29,6 @@ import picocli.CommandLine.Option;
             "  meridian doctor --output json"
         })
 final class DoctorCommand implements Callable<Integer> {
-    private static final String BAD = "bad";
 
     @Mixin
     private final Remote remote;
@@ -45,93 +45,79 @@ final class DoctorCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        List<JsonNode> problems = examine();
+        List<Problem> problems = examine();
         if (output == OutputFormat.json) {
-            screen.json(Json.object().set("problems", Json.array().addAll(problems)));
+            screen.json(Json.object()
+                    .set(
+                            "problems",
+                            Json.array()
+                                    .addAll(problems.stream()
+                                            .map(Problem::toJson)
+                                            .toList())));
         } else if (problems.isEmpty()) {
             screen.say(
-                    "Nothing is wrong with quorum, disks, clocks, certificates, file limits, versions, ports and backups.");
+                    "Nothing is wrong with quorum, disks, clocks, certificates, file limits, versions, ports and components.");
         } else {
             for (int i = 0; i < problems.size(); i++) {
                 show(i + 1, problems.get(i));
             }
         }
-        return problems.stream().anyMatch(DoctorCommand::isBad) ? ExitCode.FAILED : ExitCode.OK;
+        return problems.stream().anyMatch(DoctorCommand::isCritical) ? ExitCode.FAILED : ExitCode.OK;
     }
 
-    private static boolean isBad(JsonNode problem) {
-        return problem.path("severity").asText().equals(BAD);
+    private static boolean isCritical(Problem problem) {
+        return problem.severity() == Problem.Severity.CRITICAL;
     }
 
-    private void show(int number, JsonNode problem) {
-        screen.say(number + ". " + (isBad(problem) ? "CRITICAL: " : "")
-                + problem.path("title").asText());
-        screen.say("   " + problem.path("text").asText());
-        if (problem.has("command")) {
-            screen.say("   $ " + problem.path("command").asText() + "   # "
-                    + problem.path("commandNote").asText());
-        }
+    private void show(int number, Problem problem) {
+        screen.say(number + ". " + (isCritical(problem) ? "CRITICAL: " : "") + problem.title());
+        screen.say("   " + problem.text());
+        problem.remedy().ifPresent(remedy -> screen.say("   $ " + remedy.command() + "    # " + remedy.note()));
     }
 
     /** What the console shows, the worst first; then what only a client sees, and what a cluster for trials may do without. */
-    private List<JsonNode> examine() {
+    private List<Problem> examine() {
         JsonNode cluster;
         try {
             cluster = remote.with(ClusterConnection::inspect);
         } catch (Failure e) {
-            return List.of(problem("The cluster cannot be asked", String.valueOf(e.getMessage()))
-                    .put("severity", BAD)
-                    .put("command", "journalctl -u meridian -n 20")
-                    .put("commandNote", "if a node does not start; its last words say why"));
+            return List.of(Problem.critical("The cluster cannot be asked", String.valueOf(e.getMessage()))
+                    .with("journalctl -u meridian -n 20", "if a node does not start; the end of its log says why"));
         }
         List<JsonNode> up = cluster.path("nodes")
                 .valueStream()
                 .filter(node -> node.has("members"))
                 .toList();
         return Stream.of(
-                        cluster.path("problems").valueStream(),
+                        cluster.path("problems").valueStream().map(Problem::parse),
                         up.stream().flatMap(DoctorCommand::ports),
-                        up.stream().limit(1).flatMap(DoctorCommand::voters),
-                        backups(up))
+                        up.stream().limit(1).flatMap(DoctorCommand::voters))
                 .flatMap(each -> each)
+                .sorted(Comparator.comparing(Problem::severity))
                 .toList();
     }
 
-    private static Stream<JsonNode> ports(JsonNode node) {
+    private static Stream<Problem> ports(JsonNode node) {
         String id = node.path("id").asText();
         return node.path("members")
                 .valueStream()
                 .filter(member -> member.path("id").asText().equals(id))
                 .map(member -> RemoteOptions.parse(member.path("client").asText()))
                 .filter(address -> !RemoteOptions.accepts(address))
-                .map(address -> problem(
+                .map(address -> Problem.warning(
                         id + " runs, but " + address + " cannot be reached from here",
                         "Clients cannot fail over to it. Look at firewalls, and at client.listen."));
     }
 
-    private static Stream<JsonNode> voters(JsonNode node) {
+    private static Stream<Problem> voters(JsonNode node) {
         long voters = node.path("members")
                 .valueStream()
                 .filter(member -> !member.path("learner").asBoolean())
                 .count();
         return voters > 1 && voters % 2 == 1
                 ? Stream.empty()
-                : Stream.of(problem(
+                : Stream.of(Problem.advice(
                         "The cluster survives the loss of " + (voters - 1) / 2 + " of " + voters + " voters",
                         "Run three or five: see meridian member add --help."));
-    }
-
-    private static Stream<JsonNode> backups(List<JsonNode> up) {
-        return up.stream()
-                        .anyMatch(node -> node.at("/components/backup/details/lastGoodMillis")
-                                        .asLong()
-                                > 0)
-                ? Stream.empty()
-                : Stream.of(problem(
-                        "There is no backup", "Set backup.to in the nodes' configuration; that needs no restart."));
-    }
-
-    private static ObjectNode problem(String title, String text) {
-        return Json.object().put("severity", "look").put("title", title).put("text", text);
     }
 }

@@ -6,6 +6,7 @@ import java.util.concurrent.Callable;
 import meridian.base.Disk;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
+import meridian.command.RestoreTarget;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

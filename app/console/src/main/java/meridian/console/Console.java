@@ -4,9 +4,11 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import meridian.base.NodeId;
+import meridian.component.ConsolePage;
 import meridian.component.NodeContext;
 import meridian.component.NodePlace;
 import meridian.component.NodeReport;
@@ -22,7 +24,6 @@ import meridian.console.data.AccessPage;
 import meridian.console.data.AuditPage;
 import meridian.console.data.KeyEvents;
 import meridian.console.data.KeysPage;
-import meridian.console.data.LocksPage;
 import meridian.console.data.SettingsPage;
 import meridian.console.history.History;
 import meridian.console.history.HistoryPage;
@@ -45,16 +46,23 @@ final class Console implements RunningComponent {
     static Console start(ConsoleConfig config, NodeContext node) {
         Path folder = node.folder().resolve("console");
         node.ports().disk().makeFolders(folder);
-        History history = History.start(folder, config.historyStep(), node.metrics(), node.ports());
-        HistoryPage charts = new HistoryPage(history, node.ports().clock());
         NodeReport report = node.use(NodeReport.class);
+        History history = History.start(
+                folder,
+                config.historyStep(),
+                report.components().stream().flatMap(each -> each.charts().stream()),
+                node.metrics(),
+                node.ports());
+        Map<String, ConsolePage> declared = new LinkedHashMap<>();
+        report.components().forEach(each -> each.page().ifPresent(page -> declared.put(each.name(), page)));
+        HistoryPage charts = new HistoryPage(history, node.ports().clock());
         NodeFacts facts = new NodeFacts(report, node.ports().disk(), node.folder(), history::latest);
         AuditPage audit = new AuditPage(node.ports().disk(), node.folder());
         SettingsPage settings = new SettingsPage(report);
         AccessPage access =
                 new AccessPage(node.store().accounts(), report, node.ports().clock());
         PageGuard guard = new PageGuard(node);
-        SessionPage session = new SessionPage(node, guard);
+        SessionPage session = new SessionPage(node, guard, List.copyOf(declared.values()));
         NodeQuestions questions = NodeQuestions.open(
                 node.links(),
                 () -> members(node),
@@ -72,13 +80,13 @@ final class Console implements RunningComponent {
                         SessionPage.LOGOUT,
                         session::revoke));
         ClusterWatch watch =
-                ClusterWatch.start(node.cluster(), node.use(NodePlace.class).id(), folder, questions, node.ports());
-        node.operations().handle(Operations.Kind.INSPECT, () -> ClusterPage.inspection(watch.afresh()));
+                ClusterWatch.start(node.clusterName(), node.use(NodePlace.class).id(), folder, questions, node.ports());
+        node.operations().handle(Operations.Kind.INSPECT, () -> ClusterPage.inspection(watch.afresh(), declared));
         Map<String, HttpPage> pages = new HashMap<>();
         addSite(pages);
         addSession(pages, session, guard, questions);
-        EventsPage events = new EventsPage(watch, guard);
-        pages.put("GET /api/cluster", guard.forUsers(_ -> HttpAnswer.json(HttpAnswer.OK, cluster(watch))));
+        EventsPage events = new EventsPage(watch, guard, declared);
+        pages.put("GET /api/cluster", guard.forUsers(_ -> HttpAnswer.json(HttpAnswer.OK, cluster(watch, declared))));
         pages.put("GET /api/places", guard.forUsers(_ -> places(config)));
         pages.put("GET /api/events", guard.forUsers(events::answer));
         pages.put("GET /api/history/names", guard.forUsers(_ -> charts.names()));
@@ -86,7 +94,7 @@ final class Console implements RunningComponent {
         pages.put("GET /api/audit", guard.forRoot(question -> audit.show(question, questions)));
         pages.put("GET /api/config", guard.forRoot(_ -> settings.show(questions)));
         pages.put("GET /api/access", guard.forRoot(_ -> access.show(questions)));
-        pages.put("GET /api/locks", guard.forUsers(new LocksPage(node.store())::list));
+
         addKeys(pages, node, guard);
         return new Console(history, watch, pages);
     }
@@ -127,9 +135,9 @@ final class Console implements RunningComponent {
         pages.put("DELETE /api/key", guard.forUsers(keys::delete));
     }
 
-    private static ObjectNode cluster(ClusterWatch watch) {
+    private static ObjectNode cluster(ClusterWatch watch, Map<String, ConsolePage> declared) {
         try {
-            return ClusterPage.of(watch.now());
+            return ClusterPage.of(watch.now(), declared);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new PageProblem(HttpAnswer.UNAVAILABLE, "The node is stopping.");

@@ -1,6 +1,8 @@
 package meridian.console;
 
 import java.time.Duration;
+import java.util.Map;
+import meridian.component.ConsolePage;
 import meridian.component.PageGuard;
 import meridian.component.PageProblem;
 import meridian.console.cluster.ClusterPage;
@@ -12,7 +14,7 @@ import meridian.server.HttpStream;
 import meridian.store.NotPermitted;
 
 /** Tells a page how the cluster is, as long as the page is there and its user may know. */
-record EventsPage(ClusterWatch watch, PageGuard guard) {
+record EventsPage(ClusterWatch watch, PageGuard guard, Map<String, ConsolePage> pages) {
     private static final Duration TICK = Duration.ofSeconds(15);
 
     HttpAnswer answer(HttpQuestion question) {
@@ -27,12 +29,13 @@ record EventsPage(ClusterWatch watch, PageGuard guard) {
 
     private void tell(HttpStream.Reader reader, HttpQuestion question) throws InterruptedException {
         ClusterView told = watch.now();
-        reader.send(ServerEvent.of("cluster", ClusterPage.of(told)));
+        reader.send(ServerEvent.of("cluster", ClusterPage.of(told, pages)));
         while (true) {
             ClusterView next = watch.after(told.at(), TICK);
             // It counts as a use of the login, which so lasts for as long as somebody looks at the page.
             guard.requireLogin(guard.identify(question));
-            reader.send(next.at() == told.at() ? ServerEvent.TICK : ServerEvent.of("cluster", ClusterPage.of(next)));
+            reader.send(
+                    next.at() == told.at() ? ServerEvent.TICK : ServerEvent.of("cluster", ClusterPage.of(next, pages)));
             told = next;
         }
     }

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -14,6 +16,7 @@ import meridian.access.AuditTrail;
 import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.component.AccessControl;
+import meridian.component.ConsolePage;
 import meridian.component.NodeContext;
 import meridian.component.PageGuard;
 import meridian.component.PageProblem;
@@ -36,11 +39,13 @@ final class SessionPage {
     private static final Duration LOGOUT_TIMEOUT = Duration.ofSeconds(2);
 
     private final PageGuard guard;
+    private final List<ConsolePage> declared;
     private final Store store;
     private final AuditTrail audit;
     private final AccessControl access;
 
-    SessionPage(NodeContext node, PageGuard guard) {
+    SessionPage(NodeContext node, PageGuard guard, List<ConsolePage> declared) {
+        this.declared = declared;
         this.guard = guard;
         this.store = node.store();
         this.audit = node.audit();
@@ -106,11 +111,16 @@ final class SessionPage {
 
     private HttpAnswer describe(Caller caller, boolean asksWho) {
         String user = Caller.nameOf(caller);
-        Set<String> may = new TreeSet<>();
-        boolean root = !asksWho || collect(user, may);
-        if (root) {
-            may.addAll(Set.of("keys", "locks", "topics", "cache", "files", "edge", "access", "audit", "config"));
+        Set<String> kinds = new HashSet<>();
+        boolean root = !asksWho || collect(user, kinds);
+        Set<String> may = new TreeSet<>(root ? Set.of("access", "audit", "config") : Set.of());
+        if (root || kinds.contains(Permission.KEYS)) {
+            may.add("keys");
         }
+        declared.stream()
+                .filter(page ->
+                        root || page.visibleWith().isEmpty() || !Collections.disjoint(page.visibleWith(), kinds))
+                .forEach(page -> may.add(page.name()));
         ObjectNode json = Json.object()
                 .put("user", asksWho ? user : "")
                 .put("accessControl", asksWho)
@@ -121,29 +131,16 @@ final class SessionPage {
         return HttpAnswer.json(HttpAnswer.OK, json);
     }
 
-    /** Adds what the user may see at least some of. Says whether that is everything. */
-    private boolean collect(String user, Set<String> may) {
+    /** Adds the kinds of the user's permissions. Returns whether the user has the root role. */
+    private boolean collect(String user, Set<String> kinds) {
         Accounts accounts = store.accounts();
         Reply.Done<List<String>> roles = PageProblem.unless(accounts.rolesOf(user));
         for (String role : roles.value()) {
             if (role.equals(ROOT)) {
                 return true;
             }
-            PageProblem.unless(accounts.permissionsOf(role)).value().forEach(each -> may.add(pageOf(each.kind())));
-        }
-        if (may.contains("keys")) {
-            // They are keys, too.
-            may.add("locks");
+            PageProblem.unless(accounts.permissionsOf(role)).value().forEach(each -> kinds.add(each.kind()));
         }
         return false;
-    }
-
-    /** Where something is to be seen for who has a permission of this kind. */
-    private static String pageOf(String kind) {
-        return switch (kind) {
-            case Permission.KEYS -> "keys";
-            case "topic", "group" -> "topics";
-            default -> kind;
-        };
     }
 }

@@ -125,7 +125,7 @@ export function Access() {
         <Answer
           state="look"
           title="Whoever reaches a port may do everything."
-          command="meridian user add root && meridian access on"
+          command="meridian user add root && meridian user grant root root && meridian access on"
         >
           Access control is off. To add the first user and turn it on:
         </Answer>

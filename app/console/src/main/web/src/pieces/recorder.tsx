@@ -7,6 +7,9 @@ const HEIGHT = 48;
 /** How much of the width a letter takes, in percent, where there is little room for the lines. */
 const LETTER = 1.25;
 
+/** More lines than these would hide the charts. */
+const MOMENTS_MAX = 8;
+
 interface Span {
   from: number;
   to: number;
@@ -133,6 +136,7 @@ function momentsOf(events: readonly Happening[], percent: (at: number) => number
   const weight = (event: Happening): number => (event.severity === "bad" ? 2 : event.severity === "look" ? 1 : 0);
   return events
     .toSorted((one, other) => weight(other) - weight(one) || other.at - one.at)
+    .slice(0, MOMENTS_MAX)
     .map((event) => {
       const x = percent(event.at);
       const text = `${clock(event.at).slice(0, 5)} ${event.text}`;

@@ -35,7 +35,7 @@ final class TracingComponent implements Component<TracingConfig> {
                         "service.name",
                         "meridian",
                         "service.namespace",
-                        node.cluster(),
+                        node.clusterName(),
                         "service.instance.id",
                         place.id(),
                         "cloud.region",

@@ -89,7 +89,8 @@ public final class GreetingComponent implements Component<GreetingComponent.Conf
     private record Running(HttpServer server, Counter given) implements RunningComponent {
         @Override
         public Optional<ComponentStatus> status() {
-            return Optional.of(ComponentStatus.healthy(
+            return Optional.of(new ComponentStatus(
+                    ComponentStatus.State.READY,
                     "greets on " + server.address() + ", " + Math.round(given.count()) + " times so far"));
         }
 

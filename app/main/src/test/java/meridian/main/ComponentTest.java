@@ -59,7 +59,7 @@ class ComponentTest {
                             .body())
                     .contains("meridian_greeting_given_total 1.0");
             assertThat(commands.done("status"))
-                    .containsPattern("greeting +healthy +n1 +greets on 127.0.0.1:" + port + ", 1 times so far");
+                    .containsPattern("greeting +ready +n1 +greets on 127.0.0.1:" + port + ", 1 times so far");
             commands.enableAccessControl("read usual --on greeting");
             String anna = commands.done("token create --user anna").strip();
             assertThat(ask(greeting, "").statusCode()).isEqualTo(403);

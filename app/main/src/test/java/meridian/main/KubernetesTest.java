@@ -16,6 +16,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import meridian.component.Component;
+import meridian.component.PortSpec;
 import meridian.node.NodeConfig;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +68,25 @@ class KubernetesTest {
             assertThat(config.node().id().name()).isEqualTo(pod);
             assertThat(config.client().tls().orElseThrow().certificate())
                     .hasToString("/etc/meridian/certificates/" + pod + ".crt");
+        }
+    }
+
+    @Test
+    void every_declared_port_is_configured_and_exposed() throws IOException {
+        JsonNode config =
+                objects(Files.readString(FOLDER.resolve("meridian.yaml"))).getFirst();
+        JsonNode pod =
+                objects(Files.readString(FOLDER.resolve("statefulset.yaml"))).getFirst();
+        JsonNode service =
+                objects(Files.readString(FOLDER.resolve("services.yaml"))).getFirst();
+        for (Component<?> component : Components.ALL) {
+            for (PortSpec port : component.ports()) {
+                assertThat(config.path(component.name()).path(port.key()).asText())
+                        .as(component.name())
+                        .isEqualTo("0.0.0.0:" + port.usual());
+                assertThat(pod.findValuesAsText("containerPort")).contains(Integer.toString(port.usual()));
+                assertThat(service.findValuesAsText("port")).contains(Integer.toString(port.usual()));
+            }
         }
     }
 

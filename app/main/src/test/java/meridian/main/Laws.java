@@ -49,10 +49,12 @@ final class Laws {
             Map.entry("command", List.of("protocol", "base")),
             Map.entry("component", List.of("base", "server", "access", "net", "store", "command")),
             Map.entry("time", List.of("base", "server", "net", "command", "component")),
-            Map.entry("coordination", List.of("protocol", "base", "server", "store", "command", "component")),
+            Map.entry("coordination", List.of("protocol", "base", "server", "access", "store", "command", "component")),
             Map.entry("edge", List.of("base", "server", "store", "command", "component")),
             Map.entry("s3", List.of("base", "server", "access", "command")),
-            Map.entry("backup", List.of("base", "server", "raft", "store", "command", "component", "s3", "spaces")),
+            Map.entry(
+                    "backup",
+                    List.of("base", "server", "net", "raft", "store", "command", "component", "s3", "spaces")),
             Map.entry("log", List.of("s3", "base", "server", "access", "net", "raft", "store", "command", "component")),
             Map.entry("cache", List.of("base", "server", "access", "net", "raft", "store", "command", "component")),
             Map.entry(
@@ -94,18 +96,7 @@ final class Laws {
                             "store",
                             "component",
                             "coordination")),
-            Map.entry(
-                    "console",
-                    List.of(
-                            "base",
-                            "server",
-                            "access",
-                            "net",
-                            "raft",
-                            "store",
-                            "command",
-                            "component",
-                            "coordination")),
+            Map.entry("console", List.of("base", "server", "access", "net", "raft", "store", "command", "component")),
             Map.entry("node", List.of("base", "server", "access", "net", "raft", "store", "component")),
             Map.entry(
                     "main",
@@ -137,8 +128,6 @@ final class Laws {
                             "command",
                             "component",
                             "spaces",
-                            "s3",
-                            "backup",
                             "etcd",
                             "node")),
             Map.entry("client", List.of("protocol")));

@@ -94,7 +94,7 @@ class LoginTest {
         assertThatThrownBy(() -> topics(login(token + "x"))).hasCauseInstanceOf(SaslAuthenticationException.class);
         theCacheKnowsThem(token);
         command("", "status");
-        assertThat(terminal.out()).containsPattern("kafka +healthy +n1 +127.0.0.1:" + (base + 3) + ": leads [1-9]");
+        assertThat(terminal.out()).containsPattern("kafka +ready +n1 +127.0.0.1:" + (base + 3) + ": leads [1-9]");
     }
 
     private void theCacheKnowsThem(String token) throws Exception {

@@ -45,6 +45,11 @@ class NodeFileTest {
         assertThat(config.node().zone()).isEqualTo("a");
     }
 
+    @Test
+    void a_declared_port_is_the_usual_one_plus_the_nodes_offset() {
+        assertThat(written("").text()).contains("127.0.0.1:9102", "127.0.0.1:6389", "127.0.0.1:9010");
+    }
+
     private NodeConfig written(String settings) {
         return LocalCluster.create(folder, settings, PLACES, Components.ALL, Machine.disk())
                 .node("n2")

@@ -20,6 +20,9 @@ public interface CommandContext {
     /** A new one for each command, since it holds the command's options. */
     LocalNodes localNodes();
 
+    /** A new one for each command, since it holds the command's options. */
+    RestoreTarget restoreTarget();
+
     /** For commands that are servers: shows on the screen what they log, until it is closed. */
     Closing showLog();
 

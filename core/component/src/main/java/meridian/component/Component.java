@@ -2,6 +2,7 @@ package meridian.component;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import meridian.base.KeyRange;
 import meridian.command.ClusterConnection;
@@ -36,6 +37,19 @@ public interface Component<C> {
 
     /** What {@code role grant --on} accepts for it. A kind that ends with a colon is followed by a name. */
     default List<String> resourceKinds() {
+        return List.of();
+    }
+
+    /** The ports for its clients. */
+    default List<PortSpec> ports() {
+        return List.of();
+    }
+
+    default Optional<ConsolePage> page() {
+        return Optional.empty();
+    }
+
+    default List<Chart> charts() {
         return List.of();
     }
 

@@ -1,28 +1,117 @@
 package meridian.component;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.stream.Stream;
 
 /**
- * How a component is at one moment.
+ * The status of a component on one node. {@code status}, {@code doctor}, {@code up}, the console and the alerts use nothing else.
  *
- * @param healthy is there nothing that its operator has to see to?
- * @param summary for people, in one line
- * @param details for programs
+ * @param summary one line
+ * @param problems what the operator should do, beyond what the state says
+ * @param details for programs and the component's console page
  */
-public record ComponentStatus(boolean healthy, String summary, JsonNode details) {
-    public static ComponentStatus healthy(String summary) {
-        return new ComponentStatus(true, summary, JsonNodeFactory.instance.objectNode());
+public record ComponentStatus(State state, String summary, List<Problem> problems, JsonNode details) {
+    private static final ObjectMapper JSON = new ObjectMapper();
+
+    /** From best to worst. */
+    public enum State {
+        /** Not configured, or not installed. */
+        DISABLED,
+        /** Waiting for its first client. */
+        IDLE,
+        READY,
+        /** It does not serve yet. */
+        STARTING,
+        /** It serves, and is still copying or checking its data. */
+        SYNCING,
+        /** A replica is missing. */
+        DEGRADED,
+        /** It does not serve on this node. */
+        FAILED;
+
+        /** Whether another node can be restarted without risk to this component. */
+        public boolean isSettled() {
+            return compareTo(READY) <= 0;
+        }
+
+        public String label() {
+            return name().toLowerCase(Locale.ROOT);
+        }
     }
 
-    public static ComponentStatus failed(String error) {
-        return new ComponentStatus(
-                false, error, JsonNodeFactory.instance.objectNode().put("state", "failed"));
+    public ComponentStatus {
+        problems = List.copyOf(problems);
     }
 
-    /** Nothing is wrong, but it is not in sync yet. */
-    public static ComponentStatus starting(String summary) {
+    public ComponentStatus(State state, String summary) {
+        this(state, summary, List.of(), JSON.createObjectNode());
+    }
+
+    public ComponentStatus with(Problem problem) {
         return new ComponentStatus(
-                true, summary, JsonNodeFactory.instance.objectNode().put("state", "starts"));
+                state,
+                summary,
+                Stream.concat(problems.stream(), Stream.of(problem)).toList(),
+                details);
+    }
+
+    public ComponentStatus withDetails(Record record) {
+        return new ComponentStatus(state, summary, problems, JSON.valueToTree(record));
+    }
+
+    public ComponentStatus failed(String error) {
+        return new ComponentStatus(State.FAILED, error, problems, details);
+    }
+
+    public boolean isHealthy() {
+        return state.compareTo(State.DEGRADED) < 0 && problems.stream().allMatch(Problem::isAdvice);
+    }
+
+    public ObjectNode toJson() {
+        ObjectNode json = JSON.createObjectNode()
+                .put("healthy", isHealthy())
+                .put("state", state.label())
+                .put("summary", summary);
+        json.putArray("problems").addAll(problems.stream().map(Problem::toJson).toList());
+        return json.set("details", details);
+    }
+
+    /** Reads the statuses in a node's {@code /status} page, by component. */
+    public static Map<String, ComponentStatus> allOf(JsonNode nodeStatus) {
+        Map<String, ComponentStatus> all = new LinkedHashMap<>();
+        nodeStatus
+                .path("components")
+                .forEachEntry((name, json) -> all.put(
+                        name,
+                        new ComponentStatus(
+                                stateOf(json),
+                                json.path("summary").asText(),
+                                json.path("problems")
+                                        .valueStream()
+                                        .map(Problem::parse)
+                                        .toList(),
+                                json.path("details"))));
+        return all;
+    }
+
+    private static State stateOf(JsonNode json) {
+        return Stream.of(State.values())
+                .filter(each -> each.label().equals(json.path("state").asText()))
+                .findFirst()
+                .orElseGet(() -> stateOfFirstRelease(json));
+    }
+
+    /** Release 1.0.0-rc1 reports no state. */
+    private static State stateOfFirstRelease(JsonNode json) {
+        if (json.at("/details/state").asText().equals("starts")) {
+            return State.STARTING;
+        }
+        return json.path("healthy").asBoolean() ? State.READY : State.DEGRADED;
     }
 }

@@ -73,7 +73,9 @@ public final class DiskAlarm implements RunningComponent {
 
     @Override
     public Optional<ComponentStatus> status() {
-        return refusal().map(reason -> ComponentStatus.failed(reason + ": only deletes and the store are served"));
+        return refusal()
+                .map(reason -> new ComponentStatus(
+                        ComponentStatus.State.FAILED, reason + ": only deletes and the store are served"));
     }
 
     @Override

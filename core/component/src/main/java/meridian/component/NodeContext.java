@@ -1,9 +1,11 @@
 package meridian.component;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import meridian.access.AuditTrail;
 import meridian.base.Clock;
@@ -30,8 +32,10 @@ public final class NodeContext {
     private final Transport links;
     private final Metrics metrics;
     private final BiConsumer<String, Throwable> fatal;
-    private final Operations operations = new Operations();
-    private final Map<Class<?>, Object> offers = new ConcurrentHashMap<>();
+    private final Operations operations;
+    private final Map<Class<?>, Object> offers;
+    private final String component;
+    private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     /**
      * @param ports of the machine
@@ -52,10 +56,47 @@ public final class NodeContext {
         this.links = links;
         this.metrics = metrics;
         this.fatal = fatal;
+        this.operations = new Operations();
+        this.offers = new ConcurrentHashMap<>();
+        this.component = "node";
+    }
+
+    private NodeContext(NodeContext node, String component) {
+        this.cluster = node.cluster;
+        this.folder = node.folder;
+        this.ports = node.ports;
+        this.loops = node.loops;
+        this.links = node.links;
+        this.metrics = node.metrics;
+        this.fatal = node.fatal;
+        this.operations = node.operations;
+        this.offers = node.offers;
+        this.component = component;
+    }
+
+    /** The context of one component of this node. */
+    public NodeContext of(String name) {
+        return new NodeContext(this, name);
+    }
+
+    /** The component's own status, and what the node knows about its threads and ports. */
+    public Optional<ComponentStatus> statusOf(RunningComponent running) {
+        String stuck = watchdog().errors().get(component);
+        if (stuck != null) {
+            // The component is not asked: it might block.
+            return Optional.of(new ComponentStatus(ComponentStatus.State.FAILED, stuck));
+        }
+        Optional<ComponentStatus> own = running.status();
+        return listeners.stream()
+                .flatMap(listener -> listener.bindError().stream())
+                .findFirst()
+                .map(error -> own.orElseGet(() -> new ComponentStatus(ComponentStatus.State.FAILED, error))
+                        .failed(error))
+                .or(() -> own);
     }
 
     /** The name of the node's cluster. */
-    public String cluster() {
+    public String clusterName() {
         return cluster;
     }
 
@@ -107,13 +148,16 @@ public final class NodeContext {
         return use(Watchdog.class);
     }
 
-    /**
-     * Binds a component's port on the node's event loops.
-     *
-     * @throws Listener.PortUnavailable which the node reports as the component's status, if {@link Component#start} throws it
-     */
-    public Listener listen(String section, PortConfig port, int connectionsMax) {
-        return Listener.bind(Sockets.on(loops), section, port, connectionsMax, ports.disk());
+    /** Binds a port on the node's event loops. While another process has it, the component's status is {@code FAILED}. */
+    public Listener listen(PortConfig port, int connectionsMax) {
+        return listen(Sockets.on(loops), port, connectionsMax);
+    }
+
+    /** As above, on other event loops. */
+    public Listener listen(Sockets sockets, PortConfig port, int connectionsMax) {
+        Listener listener = Listener.bindOrRetry(sockets, component, port, connectionsMax, ports.disk());
+        listeners.add(listener);
+        return listener;
     }
 
     public AuditTrail audit() {

@@ -12,6 +12,9 @@ public interface NodeReport {
     /** Can other machines do at its port for clients what this one can, without a login? */
     boolean isOpen();
 
+    /** In the order in which they start. */
+    List<Component<?>> components();
+
     /** Its configuration, key by key in the order of the guide. */
     List<Setting> settings();
 

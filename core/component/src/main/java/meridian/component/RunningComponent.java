@@ -6,12 +6,13 @@ import meridian.server.HttpPage;
 
 /** A component while its node runs. */
 public interface RunningComponent extends AutoCloseable {
-    /** Stands in for a component that could not start. */
-    static RunningComponent failed(String error) {
+
+    /** Stands in for a component that is not configured or not installed. */
+    static RunningComponent disabled(String reason) {
         return new RunningComponent() {
             @Override
             public Optional<ComponentStatus> status() {
-                return Optional.of(ComponentStatus.failed(error));
+                return Optional.of(new ComponentStatus(ComponentStatus.State.DISABLED, reason));
             }
 
             @Override
@@ -19,7 +20,7 @@ public interface RunningComponent extends AutoCloseable {
         };
     }
 
-    /** How it is. Nothing if there is nothing to tell, as of what nobody has configured. */
+    /** Empty if it has no state of its own. The node adds ports that are taken and threads that are stuck. */
     default Optional<ComponentStatus> status() {
         return Optional.empty();
     }

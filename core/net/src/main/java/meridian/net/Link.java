@@ -117,6 +117,7 @@ final class Link {
                 address,
                 connector.isConnected(),
                 connector.isDeserted(),
+                context.shapeTowards(peer),
                 traffic.roundTrip(),
                 traffic.bytesSent(),
                 traffic.bytesReceived(),

@@ -1,6 +1,5 @@
 package meridian.node;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +7,7 @@ import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.component.ComponentStatus;
+import meridian.component.Problem;
 import meridian.component.Reloadable;
 import meridian.component.RunningComponent;
 import meridian.server.ReloadedFiles;
@@ -79,7 +79,9 @@ final class ConfigReload implements RunningComponent {
     public Optional<ComponentStatus> status() {
         return Optional.of(trouble.current())
                 .filter(text -> !text.isEmpty())
-                .map(text -> new ComponentStatus(false, text, JsonNodeFactory.instance.objectNode()));
+                .map(text -> new ComponentStatus(ComponentStatus.State.READY, text)
+                        .with(Problem.warning(
+                                "The configuration of " + started.node().id() + " has changed", text)));
     }
 
     @Override

@@ -89,7 +89,7 @@ record ConfigSections(List<Component<?>> components, String text) {
                         "region",
                         Kinds.NAME,
                         "local",
-                        "The named place this node stands in. Shown by `meridian status`."),
+                        "The named place this node stands in. KeyJson by `meridian status`."),
                 fields.value("zone", Kinds.NAME, "local", "The part of the region that fails together with this node."),
                 fields.folder()
                         .resolve(
@@ -112,7 +112,7 @@ record ConfigSections(List<Component<?>> components, String text) {
                         "disk-reserve",
                         Kinds.BYTES,
                         "2GiB",
-                        "Free space that is kept for the store and the logs; at most a tenth of the disk. At the reserve Kafka, S3, durable cache keys and backups refuse writes."));
+                        "Free space that is kept for the store and the logs; at most a tenth of the disk. At the reserve all components refuse writes; only the store goes on."));
     }
 
     private static NodeConfig.Cluster readCluster(Fields fields) {

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import meridian.access.AccessConfig;
@@ -23,6 +24,7 @@ import meridian.base.Bytes;
 import meridian.base.DiskReserve;
 import meridian.base.NodeId;
 import meridian.base.Ports;
+import meridian.component.ComponentStatus;
 import meridian.component.DiskAlarm;
 import meridian.component.HealthCheck;
 import meridian.component.NodeContext;
@@ -42,7 +44,6 @@ import meridian.raft.RatisReplicator;
 import meridian.server.EventLoops;
 import meridian.server.HttpPage;
 import meridian.server.HttpServer;
-import meridian.server.Listener;
 import meridian.server.Metrics;
 import meridian.server.PortConfig;
 import meridian.server.PortOwner;
@@ -75,6 +76,7 @@ public final class Node implements AutoCloseable {
     private final BiConsumer<String, Throwable> fatal;
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private volatile Map<String, RunningComponent> running = Map.of();
+    private final Map<String, NodeContext> contexts = new ConcurrentHashMap<>();
     private volatile @Nullable NodeContext context;
 
     private Node(NodeConfig config, Ports ports, BiConsumer<String, Throwable> fatal) {
@@ -148,7 +150,7 @@ public final class Node implements AutoCloseable {
                 ports.ticker());
         add("disk", diskAlarm);
         context.offer(DiskAlarm.class, diskAlarm);
-        startComponents(context, true);
+        startComponents(true);
         ReplicatedStore store = openStore(folder, transport, context.ports());
         context.offer(GroupControl.class, store.control());
         context.offer(RaftConfig.class, raftConfig(folder));
@@ -165,14 +167,15 @@ public final class Node implements AutoCloseable {
         Supplier<Optional<CertificateLife>> certificate = () -> CertificateLife.shortest(
                 config, ports.disk(), context.ports().clock().unixMillis());
         StatusPage status = new StatusPage(
-                config, uptime, store::status, transport::links, certificate, () -> running, watchdog, ports.disk());
+                config, uptime, store::status, transport::links, certificate, this::statuses, ports.disk());
         context.offer(NodeReport.class, status);
-        startComponents(context, false);
+        startComponents(false);
         file.ifPresent(path -> add("config", new ConfigReload(config, path, store.control(), running, ports.disk())));
         context.operations().handle(Operations.Kind.FINISH_UPGRADE, () -> finishUpgrade(store));
 
         NodeMetrics.bind(metrics, uptime, certificate, config.openPorts().size());
         NodeMetrics.bindNode(metrics, config, ports.disk());
+        NodeMetrics.bindComponents(metrics, this::statuses);
         NodeMetrics.bindStore(metrics, store);
         NodeMetrics.bindLinks(metrics, transport::links);
         openOperatorsPort(
@@ -205,23 +208,30 @@ public final class Node implements AutoCloseable {
         return Objects.requireNonNull(context, "set by start");
     }
 
-    private void startComponents(NodeContext context, boolean beforeStore) throws InterruptedException {
+    private void startComponents(boolean beforeStore) throws InterruptedException {
         for (ConfiguredComponent<?> each : config.components()) {
             if (each.component().startsBeforeStore() == beforeStore) {
-                add(each.component().name(), start(each, context));
+                add(
+                        each.component().name(),
+                        each.start(contextOf(each.component().name())));
             }
         }
     }
 
-    /** Another program may have a component's usual port. The node then runs without that component. */
-    private static RunningComponent start(ConfiguredComponent<?> component, NodeContext context)
-            throws InterruptedException {
-        try {
-            return component.start(context);
-        } catch (Listener.PortUnavailable e) {
-            LOG.error("Failed to start {}: {}", component.component().name(), e.getMessage());
-            return RunningComponent.failed(String.valueOf(e.getMessage()));
-        }
+    /** The context that a component was given. */
+    public NodeContext contextOf(String component) {
+        return contexts.computeIfAbsent(component, context()::of);
+    }
+
+    private Map<String, ComponentStatus> statuses() {
+        Map<String, ComponentStatus> statuses = new LinkedHashMap<>();
+        context()
+                .watchdog()
+                .errors()
+                .forEach((name, error) -> statuses.put(name, new ComponentStatus(ComponentStatus.State.FAILED, error)));
+        running.forEach((name, component) ->
+                contextOf(name).statusOf(component).ifPresent(status -> statuses.put(name, status)));
+        return statuses;
     }
 
     private void add(String name, RunningComponent component) {

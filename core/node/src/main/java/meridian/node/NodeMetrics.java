@@ -3,13 +3,16 @@ package meridian.node;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import meridian.base.Disk;
 import meridian.base.NodeId;
 import meridian.base.Version;
+import meridian.component.ComponentStatus;
 import meridian.net.LinkStatus;
 import meridian.raft.Role;
 import meridian.server.Metrics;
@@ -168,5 +171,29 @@ final class NodeMetrics {
 
     private static double seconds(Duration time) {
         return time.toNanos() / NANOS_PER_SECOND;
+    }
+
+    static void bindComponents(Metrics metrics, Supplier<Map<String, ComponentStatus>> statuses) {
+        metrics.gauges(
+                "meridian_component_state",
+                "0 disabled, 1 idle, 2 ready, 3 starting, 4 syncing, 5 degraded, 6 failed",
+                "component",
+                () -> statuses.get().entrySet().stream()
+                        .collect(Collectors.toMap(
+                                Map.Entry::getKey,
+                                each -> number(each.getValue().state()))));
+    }
+
+    /** Alerts depend on these numbers. */
+    private static double number(ComponentStatus.State state) {
+        return switch (state) {
+            case DISABLED -> 0;
+            case IDLE -> 1;
+            case READY -> 2;
+            case STARTING -> 3;
+            case SYNCING -> 4;
+            case DEGRADED -> 5;
+            case FAILED -> 6;
+        };
     }
 }

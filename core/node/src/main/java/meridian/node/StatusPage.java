@@ -4,7 +4,6 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -13,14 +12,13 @@ import java.util.function.Supplier;
 import meridian.base.Disk;
 import meridian.base.NodeId;
 import meridian.base.Version;
+import meridian.component.Component;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeReport;
-import meridian.component.RunningComponent;
 import meridian.net.LinkStatus;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.server.HttpAnswer;
-import meridian.server.Watchdog;
 import meridian.store.Store;
 import meridian.store.state.FeatureLevel;
 
@@ -31,8 +29,7 @@ record StatusPage(
         Supplier<Store.StoreStatus> store,
         Supplier<List<LinkStatus>> links,
         Supplier<Optional<CertificateLife>> certificate,
-        Supplier<Map<String, RunningComponent>> components,
-        Watchdog watchdog,
+        Supplier<Map<String, ComponentStatus>> statuses,
         Disk disk)
         implements NodeReport {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -45,6 +42,11 @@ record StatusPage(
     @Override
     public boolean isOpen() {
         return config.client().isOpen();
+    }
+
+    @Override
+    public List<Component<?>> components() {
+        return config.componentTypes();
     }
 
     @Override
@@ -102,24 +104,8 @@ record StatusPage(
         ArrayNode peers = page.putArray("links");
         links.get().forEach(link -> peers.add(describe(link)));
         ObjectNode described = page.putObject("components");
-        statuses()
-                .forEach((name, status) -> described
-                        .putObject(name)
-                        .put("healthy", status.healthy())
-                        .put("summary", status.summary())
-                        .set("details", status.details()));
+        statuses.get().forEach((name, status) -> described.set(name, status.toJson()));
         return page;
-    }
-
-    /** A component with a stuck thread is not asked: it might block. */
-    private Map<String, ComponentStatus> statuses() {
-        Map<String, ComponentStatus> statuses = new LinkedHashMap<>();
-        watchdog.errors().forEach((name, error) -> statuses.put(name, ComponentStatus.failed(error)));
-        components
-                .get()
-                .forEach((name, component) ->
-                        statuses.computeIfAbsent(name, _ -> component.status().orElse(null)));
-        return statuses;
     }
 
     private static ObjectNode describe(Member member) {
@@ -135,6 +121,7 @@ record StatusPage(
         ObjectNode json = JSON.createObjectNode()
                 .put("peer", link.peer().name())
                 .put("connected", link.connected())
+                .put("cut", link.shape().cut())
                 .put("reconnects", link.reconnects());
         link.roundTrip().ifPresent(time -> json.put("roundTripMillis", time.toNanos() / NANOS_PER_MILLI));
         return json;

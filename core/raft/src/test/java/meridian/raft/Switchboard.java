@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
 import meridian.base.Address;
 import meridian.base.NodeId;
+import meridian.net.LinkShape;
 import meridian.net.LinkStatus;
 import meridian.net.Service;
 import meridian.net.Transport;
@@ -187,8 +188,8 @@ final class Switchboard {
         public List<LinkStatus> links() {
             return lines.values().stream()
                     .filter(line -> line != this)
-                    .map(line ->
-                            new LinkStatus(line.node, address(), line.open, !line.open, Optional.empty(), 0, 0, 0, 0))
+                    .map(line -> new LinkStatus(
+                            line.node, address(), line.open, !line.open, LinkShape.NONE, Optional.empty(), 0, 0, 0, 0))
                     .toList();
         }
 

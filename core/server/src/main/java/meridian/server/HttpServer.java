@@ -25,7 +25,8 @@ public final class HttpServer implements AutoCloseable {
     private final Semaphore streams = new Semaphore(STREAMS_MAX);
     private final Listener listener;
 
-    private HttpServer(Listener listener, boolean onLoopback, Map<String, HttpPage> pages) {
+    public HttpServer(Listener listener, Map<String, HttpPage> pages) {
+        boolean onLoopback = listener.address().isLoopback();
         this.listener = listener;
         listener.accept(client -> client.channel()
                 .pipeline()
@@ -50,9 +51,7 @@ public final class HttpServer implements AutoCloseable {
             Optional<ReloadedFiles<SslContext>> tls,
             Map<String, HttpPage> pages) {
         return new HttpServer(
-                new Listener(Sockets.on(loops), setting, address, tls, CONNECTIONS_MAX),
-                address.isLoopback(),
-                Map.copyOf(pages));
+                Listener.bind(Sockets.on(loops), setting, address, tls, CONNECTIONS_MAX), Map.copyOf(pages));
     }
 
     public Address address() {

@@ -14,8 +14,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLException;
@@ -23,18 +27,27 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.base.Limit;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A TCP port for clients, with a connection limit and TLS whose files are reloaded. It is bound first and accepts connections
  * later, so that a component knows that it has its port before it starts anything else.
  */
 public final class Listener implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Listener.class);
+    private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+
     private final Sockets sockets;
     private final Optional<ReloadedFiles<SslContext>> tls;
     private final ConnectionLimit limit;
-    private final String host;
-    private final Channel server;
-    private volatile Consumer<Client> handler = client -> client.channel.close();
+    private final String setting;
+    private final Address address;
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile @Nullable Channel server;
+    private volatile @Nullable Consumer<Client> handler;
+    private volatile Optional<String> bindError = Optional.empty();
 
     /**
      * A connection whose TLS handshake is complete.
@@ -51,43 +64,92 @@ public final class Listener implements AutoCloseable {
         }
     }
 
-    /**
-     * @param sockets are closed with the listener, also if this fails
-     * @param setting the address's name in the configuration
-     * @throws PortUnavailable if the address cannot be bound
-     */
-    public Listener(
+    private Listener(
             Sockets sockets,
             String setting,
             Address address,
             Optional<ReloadedFiles<SslContext>> tls,
             int connectionsMax) {
         this.sockets = sockets;
+        this.setting = setting;
+        this.address = address;
         this.tls = tls;
-        this.host = address.host();
         this.limit = new ConnectionLimit(new Limit("the connection limit of " + setting, connectionsMax));
-        ChannelInitializer<Channel> initializer = new ChannelInitializer<>() {
-            @Override
-            protected void initChannel(Channel channel) {
-                admit(channel);
-            }
-        };
+    }
+
+    /**
+     * @param sockets are closed with the listener, also if this fails
+     * @param setting the address's name in the configuration
+     * @throws PortUnavailable if the address cannot be bound
+     */
+    public static Listener bind(
+            Sockets sockets,
+            String setting,
+            Address address,
+            Optional<ReloadedFiles<SslContext>> tls,
+            int connectionsMax) {
+        Listener listener = new Listener(sockets, setting, address, tls, connectionsMax);
         try {
-            this.server = sockets.listen(sockets.server(initializer).option(ChannelOption.AUTO_READ, false), address);
+            listener.bind();
+            return listener;
         } catch (UncheckedIOException e) {
-            close();
+            listener.close();
             throw new PortUnavailable(PortOwner.refusal(setting, address, e), new IOException(e));
         }
     }
 
-    /** Binds the port that the keys {@code listen} and {@code tls} of a configuration section describe. */
-    public static Listener bind(Sockets sockets, String section, PortConfig port, int connectionsMax, Disk disk) {
-        return new Listener(
+    /** Binds the port of a configuration section's keys {@code listen} and {@code tls}, as soon as it is free. */
+    public static Listener bindOrRetry(
+            Sockets sockets, String section, PortConfig port, int connectionsMax, Disk disk) {
+        Listener listener = new Listener(
                 sockets,
                 section + ".listen",
                 port.listen(),
                 port.tls().map(files -> files.open(section + ".tls", disk, Listener::sslContext)),
                 connectionsMax);
+        try {
+            listener.bind();
+        } catch (UncheckedIOException e) {
+            String error = PortOwner.refusal(listener.setting, port.listen(), e);
+            LOG.error("Failed to bind a port; retrying every second: {}", error);
+            listener.bindError = Optional.of(error);
+            Thread.ofVirtual().name("bind-" + section).start(listener::retry);
+        }
+        return listener;
+    }
+
+    private synchronized void bind() {
+        if (closed.getCount() > 0) {
+            ChannelInitializer<Channel> initializer = new ChannelInitializer<>() {
+                @Override
+                protected void initChannel(Channel channel) {
+                    admit(channel);
+                }
+            };
+            server = sockets.listen(
+                    sockets.server(initializer).option(ChannelOption.AUTO_READ, handler != null), address);
+            bindError = Optional.empty();
+        }
+    }
+
+    private void retry() {
+        try {
+            while (server == null && !closed.await(RETRY_INTERVAL.toMillis(), TimeUnit.MILLISECONDS)) {
+                try {
+                    bind();
+                    LOG.info("Bound {} {}", setting, address);
+                } catch (UncheckedIOException e) {
+                    LOG.debug("Failed to bind {} {}", setting, address, e);
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Why the port is not bound yet. */
+    public Optional<String> bindError() {
+        return bindError;
     }
 
     private static SslContext sslContext(Identity identity, List<X509Certificate> authorities) throws SSLException {
@@ -99,9 +161,11 @@ public final class Listener implements AutoCloseable {
     }
 
     /** @param next adds the protocol's handlers to each connection, on its event loop */
-    public void accept(Consumer<Client> next) {
+    public synchronized void accept(Consumer<Client> next) {
         handler = next;
-        server.config().setAutoRead(true);
+        if (server != null) {
+            server.config().setAutoRead(true);
+        }
     }
 
     private void admit(Channel channel) {
@@ -109,7 +173,7 @@ public final class Listener implements AutoCloseable {
         if (slot == null) {
             channel.close();
         } else if (tls.isEmpty()) {
-            handler.accept(new Client(channel, Optional.empty(), slot));
+            Objects.requireNonNull(handler).accept(new Client(channel, Optional.empty(), slot));
         } else {
             SslHandler ssl = tls.get().current().newHandler(channel.alloc());
             channel.pipeline().addLast(ssl, new Handshake(() -> new Client(channel, certificateName(ssl), slot)));
@@ -126,7 +190,7 @@ public final class Listener implements AutoCloseable {
         @Override
         public void userEventTriggered(ChannelHandlerContext context, Object event) {
             if (event instanceof SslHandshakeCompletionEvent done && done.isSuccess()) {
-                handler.accept(client.get());
+                Objects.requireNonNull(handler).accept(client.get());
                 context.pipeline().remove(this);
             }
         }
@@ -148,12 +212,17 @@ public final class Listener implements AutoCloseable {
 
     /** With the port that the kernel chose, if the configured one was 0. */
     public Address address() {
-        return new Address(host, ((InetSocketAddress) server.localAddress()).getPort());
+        Channel bound = server;
+        return bound == null
+                ? address
+                : new Address(address.host(), ((InetSocketAddress) bound.localAddress()).getPort());
     }
 
     /** Closes all connections too. */
     @Override
-    public void close() {
+    public synchronized void close() {
+        closed.countDown();
+        bindError = Optional.empty();
         sockets.close();
         tls.ifPresent(ReloadedFiles::close);
     }

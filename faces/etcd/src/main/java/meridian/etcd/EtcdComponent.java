@@ -1,7 +1,11 @@
 package meridian.etcd;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import meridian.component.Chart;
 import meridian.component.Component;
+import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
 import meridian.coordination.Coordination;
@@ -29,6 +33,24 @@ public final class EtcdComponent implements Component<EtcdConfig> {
     }
 
     @Override
+    public List<Chart> charts() {
+        String requests = "meridian.client.requests";
+        Meters writes = Meters.of(
+                requests,
+                "method",
+                List.of("etcdserverpb.KV/Put", "etcdserverpb.KV/DeleteRange", "etcdserverpb.KV/Txn"));
+        return List.of(
+                Chart.rate("writes", "Writes", writes),
+                Chart.rate("reads", "Reads", Meters.of(requests, "method", List.of("etcdserverpb.KV/Range"))),
+                new Chart(
+                        "writeTime",
+                        "Write, p99",
+                        "ms",
+                        Chart.Across.MOST,
+                        new Chart.Reading.Slowest(writes, TimeUnit.SECONDS.toMillis(1))));
+    }
+
+    @Override
     public RunningComponent start(EtcdConfig config, NodeContext node) {
         EtcdMetrics metrics = new EtcdMetrics(node.metrics(), node.store(), node.ports());
         Spaces spaces = node.use(Spaces.class);
@@ -38,7 +60,7 @@ public final class EtcdComponent implements Component<EtcdConfig> {
                 () -> new EtcdServer(
                         Sockets.on(node.loops()),
                         config,
-                        node.cluster(),
+                        node.clusterName(),
                         node.store(),
                         node.use(Coordination.class),
                         metrics,

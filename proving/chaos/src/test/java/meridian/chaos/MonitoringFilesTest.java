@@ -2,10 +2,13 @@ package meridian.chaos;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.chaos.base.Folders;
 import meridian.chaos.host.Command;
 import meridian.chaos.host.Needs;
@@ -28,8 +31,16 @@ class MonitoringFilesTest {
 
     @Test
     void each_alert_fires_for_its_fault_and_no_other() {
-        assertThat(promtool("test", "rules", "meridian.tests.yaml")).contains("SUCCESS");
-        String tests = Folders.read(OPS.resolve("prometheus/meridian.tests.yaml"));
+        List<Path> files = Stream.of("ops", "services", "examples")
+                .flatMap(folder ->
+                        Folders.find(
+                                OPS.resolveSibling(folder),
+                                file -> file.toString().endsWith(".tests.yaml"))
+                                .stream())
+                .toList();
+        files.forEach(
+                file -> assertThat(promtool("test", "rules", file.toString())).contains("SUCCESS"));
+        String tests = files.stream().map(Folders::read).collect(Collectors.joining());
         String guide = Folders.read(OPS.resolveSibling("docs").resolve("guides/monitoring.md"));
         Folders.read(OPS.resolve("prometheus/meridian.rules.yaml"))
                 .lines()
@@ -42,14 +53,13 @@ class MonitoringFilesTest {
     }
 
     @Test
-    void the_dashboards_are_what_their_script_makes(@TempDir Path made) {
+    void the_rules_and_dashboards_are_what_their_script_makes(@TempDir Path made) {
         Needs.program("python3", "python3");
-        new Command(List.of("python3", OPS.resolve("grafana/make.py").toString(), made.toString()), "", MAX).run();
-        List<Path> dashboards = Folders.find(made, file -> file.toString().endsWith(".json"));
+        new Command(List.of("python3", OPS.resolve("make.py").toString(), made.toString()), "", MAX).run();
+        List<Path> dashboards = Folders.find(made, Files::isRegularFile);
         assertThat(dashboards)
                 .isNotEmpty()
-                .allSatisfy(dashboard -> assertThat(
-                                Folders.read(OPS.resolve("grafana").resolve(dashboard.getFileName())))
+                .allSatisfy(dashboard -> assertThat(Folders.read(OPS.resolve(made.relativize(dashboard))))
                         .isEqualTo(Folders.read(dashboard)));
     }
 

@@ -1,6 +1,5 @@
 package meridian.testcluster;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
@@ -9,16 +8,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import meridian.base.Machine;
 import meridian.component.Component;
-import meridian.node.ConfigGuide;
 import meridian.testkit.FreePorts;
 
 /** Writes the configuration files of a new {@link TestCluster} into a temporary folder, and starts it. */
 public final class ClusterBuilder {
-    /** Kafka uses the three ports after its {@code listen} port too. */
-    private static final int PORTS_PER_LISTENER = 4;
+
+    private static final String LOOPBACK = "127.0.0.1:";
 
     /** Election timeouts keep their defaults: shorter ones cause elections on a busy machine. */
     private static final String DEFAULTS = """
@@ -69,8 +66,7 @@ public final class ClusterBuilder {
     }
 
     private List<ObjectNode> files() throws IOException {
-        List<String> listeners = listeners();
-        int base = FreePorts.take(listeners.size() * regions.size() * PORTS_PER_LISTENER);
+
         List<ObjectNode> files = new ArrayList<>();
         ArrayNode members = TestCluster.YAML.createArrayNode();
         for (int node = 0; node < regions.size(); node++) {
@@ -79,10 +75,7 @@ public final class ClusterBuilder {
                     .put("id", id(node))
                     .put("region", regions.get(node))
                     .put("data", id(node));
-            for (int i = 0; i < listeners.size(); i++) {
-                int port = base + (i * regions.size() + node) * PORTS_PER_LISTENER;
-                file.withObjectProperty(listeners.get(i)).put("listen", "127.0.0.1:" + port);
-            }
+            assignPorts(file);
             file = TestCluster.YAML.readerForUpdating(file).readValue(settings);
             members.addObject()
                     .put("id", id(node))
@@ -95,16 +88,19 @@ public final class ClusterBuilder {
         return files;
     }
 
-    /** The configuration sections that listen on a port by default. */
-    private List<String> listeners() {
-        JsonNode sections = ConfigGuide.schema(components).get("properties");
-        return sections.propertyStream()
-                .filter(section -> !section.getValue()
-                        .at("/properties/listen/default")
-                        .asText()
-                        .isEmpty())
-                .map(Map.Entry::getKey)
-                .toList();
+    private void assignPorts(ObjectNode file) {
+        for (String section : List.of("peer", "metrics")) {
+            file.withObjectProperty(section).put("listen", LOOPBACK + FreePorts.take(1));
+        }
+        for (Component<?> component : components) {
+            if (component.name().equals("client")) {
+                file.withObjectProperty("client").put("listen", LOOPBACK + FreePorts.take(1));
+            }
+            component
+                    .ports()
+                    .forEach(port -> file.withObjectProperty(component.name())
+                            .put(port.key(), LOOPBACK + FreePorts.take(port.count())));
+        }
     }
 
     private static String id(int node) {

@@ -1,5 +1,9 @@
 package meridian.backup;
 
+import java.util.List;
+import meridian.backup.command.BackupCommand;
+import meridian.command.CommandContext;
+import meridian.command.CommandEntry;
 import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
@@ -25,5 +29,10 @@ public final class BackupComponent implements Component<BackupConfig> {
     @Override
     public RunningComponent start(BackupConfig config, NodeContext node) {
         return new BackupSchedule(config, node);
+    }
+
+    @Override
+    public List<CommandEntry> commands(CommandContext context) {
+        return List.of(BackupCommand.group(context));
     }
 }

@@ -24,6 +24,7 @@ import meridian.component.NodeContext;
 import meridian.component.NodePlace;
 import meridian.component.Operations;
 import meridian.component.PageProblem;
+import meridian.component.Problem;
 import meridian.component.Reloadable;
 import meridian.raft.Role;
 import meridian.spaces.SpaceBackup;
@@ -57,6 +58,8 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
     private volatile Instant lastGood = Instant.EPOCH;
     private volatile String trouble = "";
     private int looksDue;
+
+    private record Details(long lastGoodMillis) {}
 
     BackupSchedule(BackupConfig config, NodeContext node) {
         this.config = config;
@@ -193,11 +196,21 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
         String last = lastGood.equals(Instant.EPOCH)
                 ? "none seen yet"
                 : "last good one " + lastGood.truncatedTo(ChronoUnit.SECONDS);
-        return config.to()
+        ComponentStatus status = config.to()
                 .map(to -> new ComponentStatus(
-                        trouble.isEmpty(),
-                        to.url() + ": " + last + (trouble.isEmpty() ? "" : "; " + trouble),
-                        Json.object().put("lastGoodMillis", lastGood.toEpochMilli())));
+                        ComponentStatus.State.READY,
+                        to.url() + ": " + last + (trouble.isEmpty() ? "" : "; " + trouble)))
+                .orElse(new ComponentStatus(ComponentStatus.State.DISABLED, ""))
+                .withDetails(new Details(lastGood.toEpochMilli()));
+        if (lastGood.equals(Instant.EPOCH)) {
+            status = status.with(Problem.advice(
+                    "There is no backup", "Set backup.to in the nodes' configuration; that needs no restart."));
+        }
+        return Optional.of(
+                trouble.isEmpty()
+                        ? status
+                        : status.with(Problem.warning(
+                                "Backups fail on " + node.links().self(), trouble)));
     }
 
     @Override

@@ -1,25 +1,22 @@
 package meridian.cache;
 
-import com.fasterxml.jackson.databind.node.ArrayNode;
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.ToLongFunction;
-import meridian.base.NodeId;
 import meridian.cache.command.RequiredPermission;
-import meridian.cache.engine.Cache;
-import meridian.cache.engine.Counts;
 import meridian.cache.spread.Spread;
 import meridian.cache.tool.CacheCommands;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.component.Chart;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
+import meridian.component.ConsolePage;
+import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.NodePlace;
+import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.server.Refusal;
@@ -56,9 +53,27 @@ public final class CacheComponent implements Component<CacheConfig> {
     }
 
     @Override
+    public List<PortSpec> ports() {
+        return List.of(CacheConfig.PORT);
+    }
+
+    @Override
+    public Optional<ConsolePage> page() {
+        return Optional.of(new ConsolePage("cache", "Cache", RequiredPermission.KINDS, CacheStatus::headline));
+    }
+
+    @Override
+    public List<Chart> charts() {
+        Meters hits = Meters.of("meridian.cache.hits");
+        return List.of(
+                Chart.rate("cacheCommands", "Cache commands", Meters.of("meridian.cache.commands")),
+                Chart.share("cacheHits", "Cache hit rate", hits, hits.and("meridian.cache.misses")));
+    }
+
+    @Override
     public RunningComponent start(CacheConfig config, NodeContext node) {
         if (config.startup() == Startup.NEVER) {
-            return () -> {};
+            return RunningComponent.disabled("");
         }
         long heap = Runtime.getRuntime().maxMemory();
         if (config.memory() > heap * HEAP_SHARE_MAX) {
@@ -70,13 +85,14 @@ public final class CacheComponent implements Component<CacheConfig> {
         CacheServer server = CacheServer.start(
                 config,
                 node.ports(),
+                sockets -> node.listen(sockets, config.port(), CacheServer.CONNECTIONS_MAX),
                 loop -> {
                     CacheAccess rules = new CacheAccess(node.access(), node.audit(), loop);
                     access.set(rules);
                     rules.catchUp();
                     return rules;
                 },
-                (loop, around, caches) -> Spread.over(
+                (loop, listener, around, caches) -> Spread.over(
                         around,
                         caches,
                         config.layout(node.use(NodePlace.class)),
@@ -86,7 +102,9 @@ public final class CacheComponent implements Component<CacheConfig> {
                                 node.ports(),
                                 node.folder().resolve(name()),
                                 loop,
-                                () -> Objects.requireNonNull(access.get()).isReady(),
+                                // Without its port a primary would have clients redirected to another process.
+                                () -> Objects.requireNonNull(access.get()).isReady()
+                                        && listener.bindError().isEmpty(),
                                 node.diskAlarm()::refusal)));
         if (config.startup() == Startup.ALWAYS) {
             server.spread().use();
@@ -97,48 +115,9 @@ public final class CacheComponent implements Component<CacheConfig> {
     }
 
     record Running(CacheServer server, long memory) implements RunningComponent {
-        private static final int MEBIBYTE = 1 << 20;
-
         @Override
         public Optional<ComponentStatus> status() {
-            Spread spread = server.spread();
-            List<Cache> caches = spread.caches();
-            long keys = CacheMetrics.keys(caches);
-            long used = caches.stream().mapToLong(Cache::usedBytes).sum();
-            ObjectNode details = JsonNodeFactory.instance.objectNode();
-            details.put("listen", server.address().toString());
-            details.put("keys", keys);
-            details.put("bytes", used);
-            details.put("hits", sum(caches, Counts::hits));
-            details.put("misses", sum(caches, Counts::misses));
-            details.put("evicted", sum(caches, Counts::evicted));
-            details.put("unconfirmedWrites", spread.lag().writes());
-            details.put("regionBacklog", spread.lag().keys());
-            ArrayNode shards = details.putArray("shards");
-            for (int i = 0; i < caches.size(); i++) {
-                shards.addObject()
-                        .put("owner", spread.owner(i).map(NodeId::name).orElse(""))
-                        .put("copies", caches.get(i).copies());
-            }
-            if (!spread.isInUse()) {
-                details.put("idle", true);
-                return Optional.of(
-                        new ComponentStatus(true, server.address() + ": waiting for its first client", details));
-            }
-            String owns = caches.size() == 1
-                    ? spread.owned() == 1 ? "owner" : "copy"
-                    : "owns " + spread.owned() + " of " + caches.size() + " shards";
-            return Optional.of(new ComponentStatus(
-                    true,
-                    server.address() + ": " + owns + ", " + keys + " keys, " + used / MEBIBYTE + " of "
-                            + memory / MEBIBYTE + " MiB",
-                    details));
-        }
-
-        private static long sum(List<Cache> caches, ToLongFunction<Counts> figure) {
-            return caches.stream()
-                    .mapToLong(cache -> figure.applyAsLong(cache.counts()))
-                    .sum();
+            return Optional.of(CacheStatus.of(server, memory));
         }
 
         @Override

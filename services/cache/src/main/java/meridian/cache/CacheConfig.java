@@ -7,6 +7,7 @@ import meridian.cache.engine.Eviction;
 import meridian.cache.region.Regions;
 import meridian.cache.spread.Spread;
 import meridian.component.NodePlace;
+import meridian.component.PortSpec;
 import meridian.component.Startup;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
@@ -38,6 +39,7 @@ public record CacheConfig(
         Regions regions,
         List<String> durable,
         Duration warmStart) {
+    static final PortSpec PORT = PortSpec.of(6379, true);
     private static final int SHARDS_MAX = 64;
 
     public CacheConfig {
@@ -62,11 +64,7 @@ public record CacheConfig(
         return new CacheConfig(
                 Startup.read(fields, "With `never` this node has neither a port nor a replica."),
                 new PortConfig(
-                        fields.value(
-                                "listen",
-                                Kinds.ADDRESS,
-                                "127.0.0.1:6379",
-                                "Where Redis clients connect. Beyond loopback it requires `cache.tls`."),
+                        PORT.read(fields, "Where Redis clients connect. Beyond loopback it requires `cache.tls`."),
                         fields.optionalGroup("tls", CacheConfig::readTls, "TLS for Redis clients.")),
                 fields.value(
                         "memory",

@@ -20,7 +20,7 @@ import meridian.server.Sockets;
 /** The port of a cache, and the thread that runs all of its commands. */
 final class CacheServer implements AutoCloseable {
     private static final Duration LOOK = Duration.ofMillis(100);
-    private static final int CONNECTIONS_MAX = 10_000;
+    static final int CONNECTIONS_MAX = 10_000;
 
     private final Sockets sockets = Sockets.alone(1, EventLoops.Io.AUTO);
     private final EventLoop loop = sockets.loops().next();
@@ -34,15 +34,21 @@ final class CacheServer implements AutoCloseable {
          * @param loop the thread that runs commands
          * @param caches one for each shard
          */
-        Spread spread(EventLoop loop, Spread.Around around, List<Cache> caches);
+        Spread spread(EventLoop loop, Listener listener, Spread.Around around, List<Cache> caches);
     }
 
-    private CacheServer(CacheConfig config, Ports ports, Function<EventLoop, AccessRules> rules, Spreading spreading) {
-        this.listener = Listener.bind(sockets, "cache", config.port(), CONNECTIONS_MAX, ports.disk());
+    private CacheServer(
+            CacheConfig config,
+            Ports ports,
+            Function<Sockets, Listener> listen,
+            Function<EventLoop, AccessRules> rules,
+            Spreading spreading) {
+        this.listener = listen.apply(sockets);
         Spread.Around around = new Spread.Around(
                 Commands.table(), rules.apply(loop), config.requestMax(), new ClientMemory(config.clientLimit()));
         this.spread = spreading.spread(
                 loop,
+                listener,
                 around,
                 Stream.generate(() -> new Cache(
                                 around.commands(),
@@ -68,16 +74,24 @@ final class CacheServer implements AutoCloseable {
      * Listens from now on.
      *
      * @param rules makes them for the thread that runs commands
-     * @throws Listener.PortUnavailable if the address cannot be bound
      */
     static CacheServer start(
-            CacheConfig config, Ports ports, Function<EventLoop, AccessRules> rules, Spreading spreading) {
-        return new CacheServer(config, ports, rules, spreading);
+            CacheConfig config,
+            Ports ports,
+            Function<Sockets, Listener> listen,
+            Function<EventLoop, AccessRules> rules,
+            Spreading spreading) {
+        return new CacheServer(config, ports, listen, rules, spreading);
     }
 
     /** As above, for a cache that is here alone and asks nobody who they are. */
     static CacheServer start(CacheConfig config, Ports ports) {
-        return start(config, ports, _ -> AccessRules.NONE, (_, around, caches) -> Spread.alone(around, caches));
+        return start(
+                config,
+                ports,
+                sockets -> Listener.bindOrRetry(sockets, "cache", config.port(), CONNECTIONS_MAX, ports.disk()),
+                _ -> AccessRules.NONE,
+                (_, _, around, caches) -> Spread.alone(around, caches));
     }
 
     Address address() {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,7 @@ import java.util.stream.IntStream;
 import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.component.NodeReport;
+import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.raft.Role;
 import meridian.server.config.Fields;
@@ -42,6 +44,11 @@ class FailureStatusTest {
         @Override
         public CacheConfig configure(Fields section) {
             return CacheConfig.read(section);
+        }
+
+        @Override
+        public List<PortSpec> ports() {
+            return List.of(CacheConfig.PORT);
         }
 
         @Override

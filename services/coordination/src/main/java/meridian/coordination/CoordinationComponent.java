@@ -1,12 +1,18 @@
 package meridian.coordination;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.access.Permission;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.Component;
+import meridian.component.ConsolePage;
 import meridian.component.NodeContext;
+import meridian.component.PageGuard;
 import meridian.component.RunningComponent;
 import meridian.coordination.command.CoordinationCommands;
+import meridian.server.HttpPage;
 import meridian.server.config.Fields;
 
 /** Locks, elections and other coordination. Offers them to whoever has a protocol for them. */
@@ -32,11 +38,27 @@ public final class CoordinationComponent implements Component<CoordinationConfig
                 Coordination.open(node.store(), config, node.ports().randomness());
         node.offer(Coordination.class, coordination);
         node.offer(CoordinationConfig.class, config);
-        return coordination::close;
+        HttpPage locks = new PageGuard(node).forUsers(new LocksPage(node.store())::list);
+        return new RunningComponent() {
+            @Override
+            public Map<String, HttpPage> pagesByPath() {
+                return Map.of("GET /api/locks", locks);
+            }
+
+            @Override
+            public void close() {
+                coordination.close();
+            }
+        };
     }
 
     @Override
     public List<CommandEntry> commands(CommandContext context) {
         return CoordinationCommands.all(context);
+    }
+
+    @Override
+    public Optional<ConsolePage> page() {
+        return Optional.of(new ConsolePage("locks", "Locks", List.of(Permission.KEYS), _ -> ConsolePage.Headline.NONE));
     }
 }

@@ -8,8 +8,12 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.component.Chart;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
+import meridian.component.ConsolePage;
+import meridian.component.Formats;
+import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.PageGuard;
 import meridian.component.PageProblem;
@@ -84,7 +88,7 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                 return new OfKey(
                         new StoredGateway(node.store(), config.key.get(), node.folder(), context), new PageGuard(node));
             }
-            return () -> {};
+            return RunningComponent.disabled("");
         } catch (IllegalArgumentException | UncheckedIOException e) {
             throw new Refusal("edge.config: " + e.getMessage());
         }
@@ -95,9 +99,42 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
         return EdgeCommands.all(context);
     }
 
-    private static ComponentStatus describe(Gateway gateway) {
-        return ComponentStatus.healthy(gateway.services().size() + " services, " + gateway.underWay()
-                + " requests under way" + (gateway.isDraining() ? ", accepts no new connections" : ""));
+    @Override
+    public Optional<ConsolePage> page() {
+        return Optional.of(new ConsolePage(
+                "gateway",
+                "Gateway",
+                List.of("edge"),
+                all -> new ConsolePage.Headline(
+                        Formats.count(
+                                all.stream()
+                                        .mapToLong(each -> each.path("services").asLong())
+                                        .max()
+                                        .orElse(0),
+                                "service"),
+                        Formats.count(ConsolePage.sum(all, "requests"), "request") + " in flight")));
+    }
+
+    @Override
+    public List<Chart> charts() {
+        Meters requests = Meters.of("meridian.edge.requests");
+        return List.of(
+                Chart.rate("gatewayRequests", "Gateway requests", requests),
+                Chart.share(
+                        "gatewayErrors",
+                        "Gateway errors",
+                        Meters.of("meridian.edge.requests", "answer", List.of("5xx", "none")),
+                        requests));
+    }
+
+    private record Details(int services, long requests) {}
+
+    static ComponentStatus describe(Gateway gateway) {
+        return new ComponentStatus(
+                        ComponentStatus.State.READY,
+                        gateway.services().size() + " services, " + gateway.underWay() + " requests under way"
+                                + (gateway.isDraining() ? ", accepts no new connections" : ""))
+                .withDetails(new Details(gateway.services().size(), gateway.underWay()));
     }
 
     /** As at the gateway's own port for operators, for whoever may. */
@@ -138,7 +175,7 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
 
         @Override
         public Optional<ComponentStatus> status() {
-            return stored.gateway().map(GatewayComponent::describe);
+            return Optional.of(stored.status());
         }
 
         @Override

@@ -1,10 +1,13 @@
 package meridian.edge;
 
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.component.ComponentStatus;
+import meridian.component.Problem;
 import meridian.server.config.ConfigFile;
 import meridian.store.KeyRangeWatcher;
 import meridian.store.KeyValue;
@@ -25,6 +28,7 @@ final class StoredGateway implements AutoCloseable {
     private final GatewayContext context;
     private final KeyRangeWatcher keys;
     private @Nullable Gateway gateway;
+    private boolean invalid;
 
     /** @param folder where relative paths in the configuration start */
     StoredGateway(Store store, String key, Path folder, GatewayContext context) {
@@ -36,6 +40,7 @@ final class StoredGateway implements AutoCloseable {
 
     private synchronized void changed(List<KeyValue> found) {
         Optional<KeyValue> value = found.stream().findFirst();
+        invalid = false;
         if (value.isEmpty()) {
             LOG.info("the key {} is not there, so this node has no gateway", key);
             closeGateway();
@@ -52,7 +57,8 @@ final class StoredGateway implements AutoCloseable {
                     "the gateway does what the key {} says since revision {}",
                     key,
                     value.get().modRevision());
-        } catch (IllegalArgumentException e) {
+        } catch (IllegalArgumentException | UncheckedIOException e) {
+            invalid = true;
             LOG.warn("what the key {} says cannot be used, and nothing changes:\n{}", key, e.getMessage());
         }
     }
@@ -60,6 +66,18 @@ final class StoredGateway implements AutoCloseable {
     /** Nothing while the key is not there. */
     synchronized Optional<Gateway> gateway() {
         return Optional.ofNullable(gateway);
+    }
+
+    /** Without the error itself, which may quote a secret: every user sees the status. */
+    synchronized ComponentStatus status() {
+        String error = "The configuration in the key of edge.key cannot be applied; node.log has the error";
+        if (gateway == null) {
+            return invalid
+                    ? new ComponentStatus(ComponentStatus.State.FAILED, error)
+                    : new ComponentStatus(ComponentStatus.State.IDLE, "the key of edge.key does not exist");
+        }
+        ComponentStatus running = GatewayComponent.describe(gateway);
+        return invalid ? running.with(Problem.warning("The gateway runs an old configuration", error + ".")) : running;
     }
 
     private void closeGateway() {

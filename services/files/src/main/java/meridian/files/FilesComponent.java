@@ -1,10 +1,16 @@
 package meridian.files;
 
 import java.util.List;
+import java.util.Optional;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.component.Chart;
 import meridian.component.Component;
+import meridian.component.ConsolePage;
+import meridian.component.Formats;
+import meridian.component.Meters;
 import meridian.component.NodeContext;
+import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.files.command.FilesCommand;
 import meridian.files.s3.S3Access;
@@ -30,6 +36,26 @@ public final class FilesComponent implements Component<FilesConfig> {
     @Override
     public List<String> resourceKinds() {
         return List.of(S3Access.KIND);
+    }
+
+    @Override
+    public List<PortSpec> ports() {
+        return List.of(FilesConfig.PORT);
+    }
+
+    @Override
+    public Optional<ConsolePage> page() {
+        return Optional.of(new ConsolePage(
+                "files",
+                "Files",
+                resourceKinds(),
+                nodes -> new ConsolePage.Headline(
+                        Formats.bytes(ConsolePage.sum(nodes, "bytes")), "in chunks, with replicas")));
+    }
+
+    @Override
+    public List<Chart> charts() {
+        return List.of(Chart.rate("s3Requests", "S3 requests", Meters.of("meridian.files.requests")));
     }
 
     @Override

@@ -3,6 +3,7 @@ package meridian.files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import meridian.component.PortSpec;
 import meridian.component.Startup;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
@@ -20,6 +21,9 @@ public record FilesConfig(
         long userQuota,
         Duration upkeep,
         Duration grace) {
+    /** S3 clients sign their requests. */
+    static final PortSpec PORT = PortSpec.of(9000, false);
+
     public FilesConfig {
         port.requireClosed("files.listen", "files.tls");
     }
@@ -28,11 +32,7 @@ public record FilesConfig(
         return new FilesConfig(
                 Startup.read(fields, "With `never` this node has no port for S3, but keeps its share of the replicas."),
                 new PortConfig(
-                        fields.value(
-                                "listen",
-                                Kinds.ADDRESS,
-                                "127.0.0.1:9000",
-                                "Where S3 clients connect. Beyond loopback it requires `files.tls`."),
+                        PORT.read(fields, "Where S3 clients connect. Beyond loopback it requires `files.tls`."),
                         fields.optionalGroup(
                                 "tls",
                                 tls -> TlsFiles.read(tls, Optional.empty()),

@@ -1,6 +1,5 @@
 package meridian.files;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Objects;
@@ -13,7 +12,6 @@ import meridian.access.Access;
 import meridian.access.AuditEntry;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
-import meridian.command.Json;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
@@ -32,17 +30,14 @@ import meridian.files.upkeep.Upkeep;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
 import meridian.server.HttpPage;
-import meridian.server.Listener;
 import meridian.server.Refusal;
 import meridian.server.streaming.StreamingServer;
 import meridian.spaces.Spaces;
 import meridian.store.GroupControl;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /** Puts the parts together on one node. */
 final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Access.Users {
-    private static final Logger LOG = LoggerFactory.getLogger(RunningFiles.class);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
     private final FilesConfig config;
@@ -61,7 +56,8 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     private final Semaphore lookUps = new Semaphore(8);
 
     private final Thread opener = Thread.ofVirtual().name("files-open").unstarted(this::openAtStart);
-    private String listenError = "";
+    /** @param bytes of this node's chunks, at the last repair pass */
+    private record Details(@Nullable String listen, long bytes) {}
 
     RunningFiles(FilesConfig config, NodeContext node) {
         this.config = config;
@@ -93,13 +89,13 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 config,
                 new PendingUploads(node.ports().ticker()));
         server = config.startup() != Startup.NEVER
-                ? listen(new S3Handler(
+                ? Optional.of(listen(new S3Handler(
                         objects,
                         access,
                         this,
                         config.domain(),
                         new Quotas(objects.buckets(), config.userQuota(), node.diskAlarm()::refusal),
-                        new RequestLimits(config.requestsMax(), config.memory())))
+                        new RequestLimits(config.requestsMax(), config.memory()))))
                 : Optional.empty();
         metadata.whenOpened(() -> {
             volumes.watch(node.watchdog());
@@ -141,22 +137,16 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
         return key;
     }
 
-    private Optional<StreamingServer> listen(S3Handler handler) {
-        try {
-            return Optional.of(new StreamingServer(
-                    node.listen("files", config.port(), StreamingServer.CONNECTIONS_MAX),
-                    node.ports().ticker(),
-                    config.requestsMax(),
-                    READ_TIMEOUT,
-                    handler.andThen(exchange -> {
-                        requests.increment();
-                        failures.add(exchange.status() == 500 || exchange.status() == 503 ? 1 : 0);
-                    })));
-        } catch (Listener.PortUnavailable e) {
-            listenError = String.valueOf(e.getMessage());
-            LOG.error("Failed to start S3: {}", listenError);
-            return Optional.empty();
-        }
+    private StreamingServer listen(S3Handler handler) {
+        return new StreamingServer(
+                node.listen(config.port(), StreamingServer.CONNECTIONS_MAX),
+                node.ports().ticker(),
+                config.requestsMax(),
+                READ_TIMEOUT,
+                handler.andThen(exchange -> {
+                    requests.increment();
+                    failures.add(exchange.status() == 500 || exchange.status() == 503 ? 1 : 0);
+                }));
     }
 
     /** After a start, or without its leader, the first group's state may be old: members and users could be missing. */
@@ -226,22 +216,29 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
 
     @Override
     public Optional<ComponentStatus> status() {
-        if (!listenError.isEmpty()) {
-            return Optional.of(ComponentStatus.failed(listenError));
+        Details details = new Details(
+                server.map(_ -> config.port().listen().toString()).orElse(null),
+                upkeep.last().liveBytes());
+        return Optional.of(summarize(server.isPresent() ? config.port().url() + ": " : "no port: ")
+                .withDetails(details));
+    }
+
+    private ComponentStatus summarize(String port) {
+        if (!isUsed()) {
+            return server.isPresent()
+                    ? new ComponentStatus(ComponentStatus.State.IDLE, port + "waiting for its first client")
+                    : new ComponentStatus(ComponentStatus.State.DISABLED, "");
         }
-        if (server.isEmpty() && !isUsed()) {
-            return Optional.empty();
-        }
-        ObjectNode details = Json.object();
-        server.ifPresent(_ -> details.put("listen", config.port().listen().toString()));
         long bad = Math.max(upkeep.last().missing(), volumes.damaged());
-        String trouble =
-                bad > 0 ? bad + " chunks are missing or damaged: see `meridian files repair`" : upkeep.trouble();
-        String state = isUsed() ? (upkeep.last().liveBytes() >> 20) + " MiB in chunks" : "waiting for its first client";
-        return Optional.of(new ComponentStatus(
-                trouble.isEmpty(),
-                (server.isPresent() ? config.port().url() : "no port") + ": " + (trouble.isEmpty() ? state : trouble),
-                details));
+        if (bad > 0) {
+            return new ComponentStatus(
+                    ComponentStatus.State.DEGRADED,
+                    port + bad + " chunks are missing or damaged: see `meridian files repair`");
+        }
+        return upkeep.trouble().isEmpty()
+                ? new ComponentStatus(
+                        ComponentStatus.State.READY, port + (upkeep.last().liveBytes() >> 20) + " MiB in chunks")
+                : new ComponentStatus(ComponentStatus.State.DEGRADED, port + upkeep.trouble());
     }
 
     @Override

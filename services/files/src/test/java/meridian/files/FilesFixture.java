@@ -88,7 +88,7 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
                 .toList();
         IntStream.range(0, 3).forEach(i -> members.put(nodes.get(i).id, "r" + i));
         server = new StreamingServer(
-                new Listener(Sockets.alone(), "files.listen", new Address("127.0.0.1", 0), Optional.empty(), 1024),
+                Listener.bind(Sockets.alone(), "files.listen", new Address("127.0.0.1", 0), Optional.empty(), 1024),
                 Machine.ticker(),
                 16,
                 patience,

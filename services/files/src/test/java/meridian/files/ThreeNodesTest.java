@@ -122,7 +122,7 @@ class ThreeNodesTest {
             assertThat(send(1, "PUT", "tiny").status()).isEqualTo(200);
             assertThat(send(0, "DELETE", "tiny").status()).isEqualTo(204);
             commands.done("kv put the store");
-            assertThat(commands.run("status")).containsPattern("disk +unhealthy +n1 +The disk of n1 is full");
+            assertThat(commands.run("status")).containsPattern("disk +failed +n1 +The disk of n1 is full");
         } finally {
             cluster.setFreeDisk(0, 1);
         }

@@ -31,7 +31,6 @@ final class FirstUse implements AutoCloseable {
     private final boolean tls;
     private final Runnable listener;
 
-    /** @throws Listener.PortUnavailable if a port cannot be bound */
     FirstUse(NodeContext node, PortConfig port, Runnable listener) {
         this.tls = port.tls().isPresent();
         this.listener = listener;
@@ -39,7 +38,7 @@ final class FirstUse implements AutoCloseable {
             for (int i = 0; i < PORTS; i++) {
                 Address address =
                         new Address(port.listen().host(), port.listen().port() + i);
-                ports.add(node.listen("kafka", new PortConfig(address, Optional.empty()), CONNECTIONS_MAX));
+                ports.add(node.listen(new PortConfig(address, Optional.empty()), CONNECTIONS_MAX));
                 ports.getLast().accept(client -> client.channel().pipeline().addLast(new Trigger()));
             }
         } catch (RuntimeException e) {

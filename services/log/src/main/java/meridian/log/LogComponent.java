@@ -9,9 +9,13 @@ import meridian.base.KeyRange;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.component.Chart;
 import meridian.component.Component;
-import meridian.component.ComponentStatus;
+import meridian.component.ConsolePage;
+import meridian.component.Formats;
+import meridian.component.Meters;
 import meridian.component.NodeContext;
+import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.log.command.LeavingBroker;
@@ -58,11 +62,34 @@ public final class LogComponent implements Component<LogConfig> {
     }
 
     @Override
+    public List<PortSpec> ports() {
+        return List.of(LogConfig.PORTS);
+    }
+
+    @Override
+    public Optional<ConsolePage> page() {
+        return Optional.of(new ConsolePage(
+                "topics",
+                "Kafka",
+                RoleAuthorizer.KINDS,
+                nodes -> new ConsolePage.Headline(
+                        Formats.count(ConsolePage.sum(nodes, "leaders"), "partition"),
+                        Formats.bytes(ConsolePage.sum(nodes, "bytes")))));
+    }
+
+    @Override
+    public List<Chart> charts() {
+        return List.of(Chart.rate("messages", "Messages", Meters.of("meridian.kafka.messages.in")));
+    }
+
+    @Override
     public RunningComponent start(LogConfig config, NodeContext node) {
         if (config.startup() == Startup.NEVER) {
-            return () -> {};
+            return RunningComponent.disabled("");
         }
-        return isInstalled() ? LogService.start(config, node) : new Missing();
+        return isInstalled()
+                ? LogService.start(config, node)
+                : RunningComponent.disabled("not part of this installation");
     }
 
     @Override
@@ -79,18 +106,6 @@ public final class LogComponent implements Component<LogConfig> {
             return true;
         } catch (ClassNotFoundException _) {
             return false;
-        }
-    }
-
-    private record Missing() implements RunningComponent {
-        @Override
-        public Optional<ComponentStatus> status() {
-            return Optional.of(ComponentStatus.healthy("not part of this installation"));
-        }
-
-        @Override
-        public void close() {
-            // There is nothing.
         }
     }
 

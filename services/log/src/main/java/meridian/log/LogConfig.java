@@ -3,6 +3,7 @@ package meridian.log;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Address;
+import meridian.component.PortSpec;
 import meridian.component.Startup;
 import meridian.s3.StorageLocation;
 import meridian.server.PortConfig;
@@ -25,6 +26,8 @@ public record LogConfig(
         Optional<StorageLocation> tieredStorage,
         boolean publicGroupNames,
         Map<String, String> settings) {
+    static final PortSpec PORTS = new PortSpec("listen", 9092, 4, true);
+
     public LogConfig {
         port.requireClosed("kafka.listen", "kafka.tls");
         settings = Map.copyOf(settings);
@@ -35,10 +38,8 @@ public record LogConfig(
                 Startup.read(fields, "Until then it costs nothing. The first client must be on the machine of a node.");
         fields.retired("process");
         long memory = fields.value("memory", Kinds.MEMORY, "100%", "The maximum heap of the broker's process.");
-        Address listen = fields.value(
-                "listen",
-                Kinds.ADDRESS,
-                "127.0.0.1:9092",
+        Address listen = PORTS.read(
+                fields,
                 "Where Kafka clients connect. The next port is for those who log in with a password or a token (SASL"
                         + " PLAIN), and the two after that for the brokers themselves. Beyond loopback it requires"
                         + " `kafka.tls`.");

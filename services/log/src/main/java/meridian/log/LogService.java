@@ -1,7 +1,5 @@
 package meridian.log;
 
-import com.fasterxml.jackson.databind.node.JsonNodeFactory;
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import meridian.base.Address;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.NodePlace;
@@ -28,7 +27,6 @@ import meridian.log.security.ReloadedTls;
 import meridian.net.TransportSecurity;
 import meridian.raft.Member;
 import meridian.server.HttpPage;
-import meridian.server.Listener;
 import meridian.server.Refusal;
 import meridian.server.Supervisor;
 import meridian.server.TlsFiles;
@@ -66,7 +64,7 @@ final class LogService implements RunningComponent, Supervisor.Program {
     private volatile @Nullable FirstUse door;
     private @Nullable Supervisor supervisor;
     private @Nullable BrokerMap agreed;
-    private volatile String listenError = "";
+
     private volatile @Nullable BrokerProcess launched;
     private volatile @Nullable BrokerProcess broker;
     private volatile Broker.Load load = Broker.Load.UNKNOWN;
@@ -98,7 +96,7 @@ final class LogService implements RunningComponent, Supervisor.Program {
         if (config.startup() == Startup.ALWAYS) {
             service.used.countDown();
         } else {
-            service.listen();
+            service.door = new FirstUse(node, config.port(), service.used::countDown);
         }
         service.watcher = KeyRangeWatcher.follow(node.store(), BrokerRegistry.ALL, found -> {
             if (!found.isEmpty()) {
@@ -122,15 +120,6 @@ final class LogService implements RunningComponent, Supervisor.Program {
                         || !node.access().state().enabled()
                 ? all
                 : Map.of("*", Collections.max(all.values()));
-    }
-
-    private void listen() {
-        try {
-            door = new FirstUse(node, config.port(), used::countDown);
-        } catch (Listener.PortUnavailable e) {
-            listenError = String.valueOf(e.getMessage());
-            LOG.error("Failed to start kafka: {}", listenError);
-        }
     }
 
     @Override
@@ -313,38 +302,55 @@ final class LogService implements RunningComponent, Supervisor.Program {
         }
     }
 
+    /** @param state the values of release 1.0.0-rc1, whose commands read it */
+    private record Details(
+            String listen,
+            boolean tls,
+            String state,
+            long leaders,
+            long partitions,
+            long underReplicated,
+            long bytes) {}
+
     @Override
     public Optional<ComponentStatus> status() {
-        Supervisor.Status now =
-                Objects.requireNonNull(supervisor, "set by start").status();
         BrokerProcess running = broker;
-        ObjectNode details = JsonNodeFactory.instance.objectNode();
-        details.put("listen", config.port().listen().toString());
-        details.put("tls", config.port().tls().isPresent());
-        if (now.state() == Supervisor.State.FAILED) {
-            return Optional.of(new ComponentStatus(false, now.error(), details.put("state", "failed")));
+        Supervisor.Status process =
+                Objects.requireNonNull(supervisor, "set by start").status();
+        Broker.Load now =
+                running == null || process.state() == Supervisor.State.FAILED ? Broker.Load.UNKNOWN : running.load();
+        ComponentStatus status = summarize(process, now);
+        String state =
+                switch (status.state()) {
+                    case DISABLED, IDLE -> "waits";
+                    case STARTING -> "starts";
+                    case READY, SYNCING, DEGRADED -> "runs";
+                    case FAILED -> "failed";
+                };
+        return Optional.of(status.withDetails(new Details(
+                config.port().listen().toString(),
+                config.port().tls().isPresent(),
+                state,
+                now.leaders(),
+                now.partitions(),
+                now.underReplicated(),
+                now.bytes())));
+    }
+
+    private ComponentStatus summarize(Supervisor.Status process, Broker.Load now) {
+        Address listen = config.port().listen();
+        if (process.state() == Supervisor.State.FAILED) {
+            return new ComponentStatus(ComponentStatus.State.FAILED, process.error());
         }
-        if (running == null) {
-            boolean idle = used.getCount() > 0;
-            if (idle && !listenError.isEmpty()) {
-                return Optional.of(ComponentStatus.failed(listenError));
-            }
-            return Optional.of(new ComponentStatus(
-                    true,
-                    idle ? config.port().listen() + " starts it" : "starting",
-                    details.put("state", idle ? "waits" : "starts")));
+        if (!now.runs()) {
+            return used.getCount() > 0
+                    ? new ComponentStatus(ComponentStatus.State.IDLE, listen + ": waiting for its first client")
+                    : new ComponentStatus(ComponentStatus.State.STARTING, listen + ": starting the broker");
         }
-        details.put("state", "runs");
-        Broker.Load load = running.load();
-        details.put("leaders", load.leaders());
-        details.put("partitions", load.partitions());
-        details.put("underReplicated", load.underReplicated());
-        details.put("bytes", load.bytes());
-        return Optional.of(new ComponentStatus(
-                load.underReplicated() == 0,
-                config.port().listen() + ": leads " + load.leaders() + " of " + load.partitions() + " partitions, "
-                        + load.underReplicated() + " lack a replica",
-                details));
+        return new ComponentStatus(
+                now.underReplicated() == 0 ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
+                listen + ": leads " + now.leaders() + " of " + now.partitions() + " partitions, "
+                        + now.underReplicated() + " lack a replica");
     }
 
     @Override

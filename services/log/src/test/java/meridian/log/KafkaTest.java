@@ -99,7 +99,8 @@ class KafkaTest {
             browser.getOutputStream().write("POST / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             assertThat(browser.getInputStream().read()).isEqualTo(-1);
         }
-        assertThat(commands.done("status")).containsPattern("kafka +healthy +n1 +127.0.0.1:" + port + " starts it");
+        assertThat(commands.done("status"))
+                .containsPattern("kafka +idle +n1 +127.0.0.1:" + port + ": waiting for its first client");
         createTopic(commands, "first");
     }
 
@@ -111,7 +112,7 @@ class KafkaTest {
 
     @Test
     void the_status_counts_the_partitions() {
-        commands.until("status", "kafka +healthy +n1 +127.0.0.1:" + port + ": leads [1-9]");
+        commands.until("status", "kafka +ready +n1 +127.0.0.1:" + port + ": leads [1-9]");
     }
 
     @Test

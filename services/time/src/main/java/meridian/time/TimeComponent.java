@@ -4,16 +4,22 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Clock;
 import meridian.base.Disk;
+import meridian.base.NodeId;
 import meridian.base.Ports;
+import meridian.base.Ticker;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.component.Chart;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
+import meridian.component.ConsolePage;
+import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
 import meridian.server.HttpAnswer;
@@ -76,7 +82,12 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
         PeerClocks peers = PeerClocks.compare(node.links(), time, machine.clock(), machine.ticker());
         node.offer(Clock.class, time.clock());
         TimeMetrics.bind(node.metrics(), time);
-        return new Running(time, peers);
+        return new Running(
+                time,
+                peers,
+                node.links().self(),
+                machine.ticker(),
+                machine.ticker().nanos());
     }
 
     private static Timekeeper open(Config config, Ports machine) {
@@ -105,16 +116,40 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
     }
 
     @Override
+    public Optional<ConsolePage> page() {
+        return Optional.of(new ConsolePage("time", "Time", List.of(), TimeOverview::headline));
+    }
+
+    @Override
+    public List<Chart> charts() {
+        return List.of(Chart.gauge(
+                "clockBound",
+                "Clock bound",
+                "ms",
+                Meters.of("meridian.time.bound.seconds"),
+                TimeOverview.MILLIS_PER_SECOND));
+    }
+
+    @Override
     public List<CommandEntry> commands(CommandContext context) {
         return TimeCommands.all(context);
     }
 
-    private record Running(Timekeeper time, PeerClocks peers) implements RunningComponent {
+    private record Running(Timekeeper time, PeerClocks peers, NodeId node, Ticker ticker, long startNanos)
+            implements RunningComponent {
+        /** The first responses of the time servers take a while. */
+        private static final Duration START = Duration.ofSeconds(30);
+
         @Override
         public Optional<ComponentStatus> status() {
             TimeStatus now = time.status();
             ObjectNode details = TimeJson.of(now);
-            return Optional.of(new ComponentStatus(!now.outvoted(), TimeCommand.summary(details), details));
+            return Optional.of(new ComponentStatus(
+                    ComponentStatus.State.READY,
+                    TimeCommand.summary(details),
+                    TimeOverview.problems(
+                            node, details, ticker.since(startNanos).compareTo(START) < 0),
+                    details));
         }
 
         @Override

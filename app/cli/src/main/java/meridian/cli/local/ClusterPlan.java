@@ -17,7 +17,7 @@ public final class ClusterPlan {
     private static final int NODES_DEFAULT = 3;
     static final int NODES_MAX = 9;
     static final int BASE_PORT_DEFAULT = 2379;
-    private static final int BASE_PORT_MAX = 65_535 - NODES_MAX * PORT_STEP;
+    private static final int BASE_PORT_MAX = 65_000;
     private static final String REGION_DEFAULT = "local";
 
     @Option(names = "--nodes", paramLabel = "N", description = "How many nodes a new cluster gets (default: 3).")

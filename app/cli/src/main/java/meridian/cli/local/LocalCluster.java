@@ -163,7 +163,7 @@ public final class LocalCluster {
         }
         Map<Path, byte[]> files = new LinkedHashMap<>();
         for (NodeFile.Place place : places) {
-            NodeFile file = NodeFile.write(settings, place, places, folder, certificates);
+            NodeFile file = NodeFile.write(settings, place, places, folder, certificates, components);
             files.put(folder.resolve(file.id() + SUFFIX), file.yaml().getBytes(StandardCharsets.UTF_8));
         }
         // All or none: some of them would pass for a cluster, and wait for the others for ever.

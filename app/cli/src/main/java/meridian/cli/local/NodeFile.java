@@ -14,6 +14,8 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.cli.certificate.Certificates;
 import meridian.command.Failure;
+import meridian.component.Component;
+import meridian.component.PortSpec;
 
 /** The configuration file that {@code up} writes for a node: the operator's settings plus what tells nodes apart. */
 public record NodeFile(String id, String yaml) {
@@ -21,6 +23,8 @@ public record NodeFile(String id, String yaml) {
             .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
             .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
             .build();
+    private static final int PORTS_OF_NODE = 3;
+    private static final int BLOCK_DISTANCE = 100;
     private static final String HEADER = "# Written by `meridian up`; give it settings of your own with --config.\n";
 
     /**
@@ -29,7 +33,12 @@ public record NodeFile(String id, String yaml) {
      * @param certificates those that the nodes are to use; none for plain text
      */
     static NodeFile write(
-            String settings, Place place, List<Place> places, Path folder, Optional<Certificates> certificates) {
+            String settings,
+            Place place,
+            List<Place> places,
+            Path folder,
+            Optional<Certificates> certificates,
+            List<Component<?>> components) {
         try {
             JsonNode root = YAML.readTree(settings);
             ObjectNode file = root instanceof ObjectNode object ? object : YAML.createObjectNode();
@@ -40,14 +49,12 @@ public record NodeFile(String id, String yaml) {
             section(file, "peer").put("listen", place.peer());
             section(file, "client").put("listen", place.client());
             section(file, "metrics").put("listen", place.metrics());
-            section(file, "kafka").put("listen", place.kafka());
-            section(file, "cache").put("listen", place.cache());
-            section(file, "files").put("listen", place.files());
+            assignPorts(file, place, components);
             place.delays()
                     .forEach((to, delay) -> section(section(file, "links").put("shaping-allowed", true), "delays")
                             .put(to, delay.toMillis() + "ms"));
             certificates.ifPresentOrElse(
-                    given -> secure(file, place.id(), given),
+                    given -> secure(file, place.id(), given, components),
                     () -> section(file, "peer")
                             .put("secret-file", secret(folder).toString()));
             String scheme = file.path("client").has("tls") ? "https://" : "http://";
@@ -68,23 +75,43 @@ public record NodeFile(String id, String yaml) {
         return folder.resolve("peers").resolve("secret");
     }
 
-    private static void secure(ObjectNode file, String id, Certificates certificates) {
-        tls(section(file, "peer"), id, certificates, certificates.nodesAuthority());
-        tls(section(file, "client"), id, certificates, certificates.clientsAuthority());
-        tls(section(file, "kafka"), id, certificates, certificates.clientsAuthority());
-        tls(section(file, "cache"), id, certificates, certificates.clientsAuthority());
-        // Clients of S3 sign their requests, and show no certificate.
-        section(file, "files")
-                .putObject("tls")
-                .put("certificate", certificates.certificate(id).toString())
-                .put("key", certificates.key(id).toString());
+    /**
+     * With the usual base port a component gets its usual port, plus the node's offset. Otherwise the ports fill the node's
+     * block of ten, and then the blocks that are a hundred higher.
+     */
+    private static void assignPorts(ObjectNode file, Place place, List<Component<?>> components) {
+        int offset = place.base - ClusterPlan.BASE_PORT_DEFAULT;
+        boolean usual = offset >= 0 && offset < ClusterPlan.NODES_MAX * ClusterPlan.PORT_STEP;
+        int next = PORTS_OF_NODE;
+        for (Component<?> component : components) {
+            for (PortSpec port : component.ports()) {
+                if (next % BLOCK_DISTANCE + port.count() > ClusterPlan.PORT_STEP) {
+                    next += BLOCK_DISTANCE - next % BLOCK_DISTANCE;
+                }
+                section(file, component.name())
+                        .put(port.key(), Place.HOST + (usual ? port.usual() + offset : place.base + next));
+                next += port.count();
+            }
+        }
     }
 
-    private static void tls(ObjectNode section, String id, Certificates certificates, Path authorities) {
-        section.putObject("tls")
+    private static void secure(ObjectNode file, String id, Certificates certificates, List<Component<?>> components) {
+        tls(section(file, "peer"), id, certificates)
+                .put("authorities", certificates.nodesAuthority().toString());
+        String clients = certificates.clientsAuthority().toString();
+        tls(section(file, "client"), id, certificates).put("authorities", clients);
+        components.forEach(component -> component.ports().forEach(port -> {
+            ObjectNode tls = tls(section(file, component.name()), id, certificates);
+            if (port.clientCertificates()) {
+                tls.put("authorities", clients);
+            }
+        }));
+    }
+
+    private static ObjectNode tls(ObjectNode section, String id, Certificates certificates) {
+        return section.putObject("tls")
                 .put("certificate", certificates.certificate(id).toString())
-                .put("key", certificates.key(id).toString())
-                .put("authorities", authorities.toString());
+                .put("key", certificates.key(id).toString());
     }
 
     private static ObjectNode section(ObjectNode file, String name) {
@@ -94,13 +121,10 @@ public record NodeFile(String id, String yaml) {
     /**
      * Where one node of a cluster on this machine is.
      *
-     * @param base the client port; the ports for peers, metrics, Kafka, the cache and files follow it
+     * @param base the client port; the peer and admin ports follow it
      */
     public record Place(String id, String region, int base, Map<String, Duration> delays) {
         private static final String HOST = "127.0.0.1:";
-        private static final int KAFKA_PORT = 9092;
-        private static final int CACHE_PORT = 6379;
-        private static final int FILES_PORT = 9000;
 
         public Place(String id, String region, int base) {
             this(id, region, base, Map.of());
@@ -124,25 +148,6 @@ public record NodeFile(String id, String yaml) {
 
         String metrics() {
             return HOST + (base + 2);
-        }
-
-        String kafka() {
-            return HOST + usualOr(KAFKA_PORT, 3);
-        }
-
-        String cache() {
-            return HOST + usualOr(CACHE_PORT, 7);
-        }
-
-        String files() {
-            return HOST + usualOr(FILES_PORT, 8);
-        }
-
-        /** Beside etcd's usual ports are the usual ones of others. */
-        private int usualOr(int port, int step) {
-            boolean usual = base >= ClusterPlan.BASE_PORT_DEFAULT
-                    && base < ClusterPlan.BASE_PORT_DEFAULT + ClusterPlan.NODES_MAX * ClusterPlan.PORT_STEP;
-            return usual ? base - ClusterPlan.BASE_PORT_DEFAULT + port : base + step;
         }
     }
 }

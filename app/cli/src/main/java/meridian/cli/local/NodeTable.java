@@ -9,13 +9,18 @@ import meridian.command.Screen;
 
 /** The short table of a cluster's nodes. */
 record NodeTable(Screen screen) {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
 
-    void show(List<LocalNode> nodes) {
+    /** Returns a line for each node that does not respond, and for each component that has failed. */
+    List<String> show(List<LocalNode> nodes) {
+        List<String> errors = new ArrayList<>();
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("NODE", "REGION", "ROLE", "PID", "CLIENT", "METRICS", "DATA"));
         for (LocalNode node : nodes) {
             Optional<JsonNode> status = node.isRunning() ? node.status(ANSWER_MAX) : Optional.empty();
+            status.map(StatusCommand::failures)
+                    .orElse(List.of("does not respond"))
+                    .forEach(error -> errors.add(node.id() + ": " + error));
             rows.add(List.of(
                     node.id(),
                     node.config().node().region(),
@@ -26,6 +31,7 @@ record NodeTable(Screen screen) {
                     node.config().node().data().toString()));
         }
         screen.table(rows);
+        return errors;
     }
 
     /** What a node does in its group, or why that is not known. */

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.StreamSupport;
 import meridian.base.Disk;
 import meridian.base.Machine;
@@ -24,6 +24,7 @@ import meridian.command.Json;
 import meridian.command.OutputFormat;
 import meridian.command.Remote;
 import meridian.command.Screen;
+import meridian.component.ComponentStatus;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -33,7 +34,7 @@ import picocli.CommandLine.Option;
         description = "Shows how the members of the cluster are, wherever they run.",
         footer = {
             "",
-            "Exits with 0 if all of them run, answer and know a leader, else with 1.",
+            "Exits with 0 if all of them run and know a leader, and no component has failed; else with 1.",
             "With --config FILE it shows that one node.",
             "",
             "Examples:",
@@ -45,9 +46,6 @@ public final class StatusCommand implements Callable<Integer> {
     private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    /** Their trouble takes no replica away. */
-    private static final Set<String> WITHOUT_REPLICAS = Set.of("config", "backup", "time", "edge");
-
     private static final int CERTIFICATE_DAYS_MIN = 30;
 
     @Mixin
@@ -58,7 +56,7 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
-            description = "Wait up to so long for that, and for spaces and topics to be in sync, as after a restart.")
+            description = "Wait up to so long for that, and for all data to be fully replicated.")
     private int waitSeconds;
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
@@ -145,19 +143,17 @@ public final class StatusCommand implements Callable<Integer> {
     private static List<List<String>> components(List<Seen> seen) {
         Map<List<String>, List<String>> nodes = new LinkedHashMap<>();
         for (Seen node : seen) {
-            JsonNode components = node.status.path("components");
-            components
-                    .properties()
-                    .forEach(each -> nodes.computeIfAbsent(
-                                    List.of(
-                                            each.getKey(),
-                                            each.getValue().path("healthy").asBoolean() ? "healthy" : "unhealthy",
-                                            each.getValue().path("summary").asText()),
-                                    _ -> new ArrayList<>())
-                            .add(node.text("id")));
+            ComponentStatus.allOf(node.status).forEach((name, status) -> {
+                if (!status.summary().isEmpty()) {
+                    String state = status.state().label()
+                            + (status.state().isSettled() && !status.isHealthy() ? " (warning)" : "");
+                    nodes.computeIfAbsent(List.of(name, state, status.summary()), _ -> new ArrayList<>())
+                            .add(node.text("id"));
+                }
+            });
         }
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("COMPONENT", "HEALTH", "NODES", "STATUS"));
+        rows.add(List.of("COMPONENT", "STATE", "NODES", "STATUS"));
         nodes.entrySet().stream()
                 .sorted(Comparator.comparing(each -> each.getKey().getFirst()))
                 .forEach(each -> rows.add(List.of(
@@ -172,15 +168,20 @@ public final class StatusCommand implements Callable<Integer> {
         warnings(seen.status).forEach(warning -> screen.remark(seen.text("id") + ": " + warning));
     }
 
-    /** What the components of a node say that lack replicas, or still catch up. */
+    /** A line for each component of a node that has failed, lacks replicas, or is still starting or syncing. */
     public static List<String> outOfSync(JsonNode status) {
-        return status.path("components")
-                .propertyStream()
-                .filter(each -> !WITHOUT_REPLICAS.contains(each.getKey()))
-                .filter(each -> !each.getValue().path("healthy").asBoolean()
-                        || each.getValue().at("/details/state").asText().equals("starts"))
-                .map(each -> each.getKey() + " is not in sync: "
-                        + each.getValue().path("summary").asText())
+        return describe(status, state -> !state.isSettled());
+    }
+
+    static List<String> failures(JsonNode status) {
+        return describe(status, state -> state == ComponentStatus.State.FAILED);
+    }
+
+    private static List<String> describe(JsonNode status, Predicate<ComponentStatus.State> wanted) {
+        return ComponentStatus.allOf(status).entrySet().stream()
+                .filter(each -> wanted.test(each.getValue().state()))
+                .map(each -> each.getKey() + " (" + each.getValue().state().label() + "): "
+                        + each.getValue().summary())
                 .toList();
     }
 
@@ -250,7 +251,7 @@ public final class StatusCommand implements Callable<Integer> {
         }
 
         boolean isWell() {
-            return !text("leader").equals("-");
+            return !text("leader").equals("-") && failures(status).isEmpty();
         }
 
         boolean isInSync() {

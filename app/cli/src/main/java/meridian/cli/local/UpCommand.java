@@ -22,7 +22,8 @@ import picocli.CommandLine.Option;
             "",
             "A cluster that ran before in the same folder is started again from its data; nodes that run are left",
             "alone. The first node listens on the base port for clients, on the next one for other nodes and on the",
-            "one after for metrics; each further node ten ports higher.",
+            "one after for metrics; each further node ten ports higher. Exits with 1 if a component has failed, for",
+            "example because its port is taken.",
             "",
             "Examples:",
             "  meridian up                        three nodes, client ports 2379, 2389 and 2399",
@@ -83,7 +84,7 @@ public final class UpCommand implements Callable<Integer> {
         }
         if (!found.isEmpty() && found.stopped().isEmpty() && rejoin == null) {
             screen.say("The cluster in " + found.folder() + " is running already; nothing was changed.\n");
-            new NodeTable(screen).show(found.nodes());
+            show(found);
             return ExitCode.OK;
         }
         LocalCluster local = configure(found);
@@ -174,12 +175,19 @@ public final class UpCommand implements Callable<Integer> {
                 .run(local.nodes().getFirst().file());
     }
 
+    private void show(LocalCluster local) {
+        List<String> errors = new NodeTable(screen).show(local.nodes());
+        if (!errors.isEmpty()) {
+            throw new Failure("\nThe nodes keep running, but:\n  " + String.join("\n  ", errors));
+        }
+    }
+
     private Integer start(LocalCluster local) {
         List<LocalNode> toStart = local.stopped();
         screen.remark("Starting "
                 + String.join(", ", toStart.stream().map(LocalNode::id).toList()));
         new Starter(installation, disk).start(toStart, heap == null ? List.of() : heapOptions(heap));
-        new NodeTable(screen).show(local.nodes());
+        show(local);
         String same = cluster.asArguments(installation, disk);
         screen.remark("""
 

@@ -5,6 +5,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import meridian.component.ConsolePage;
+import meridian.component.Problem;
 import meridian.console.Json;
 
 /** All that the overview shows, as JSON. */
@@ -29,8 +32,10 @@ public final class ClusterPage {
 
     private ClusterPage() {}
 
-    public static ObjectNode of(ClusterView view) {
-        List<Problem> problems = Problems.in(view);
+    public static ObjectNode of(ClusterView view, Map<String, ConsolePage> pages) {
+        List<Problem> problems = Problems.in(view, pages).stream()
+                .filter(problem -> !problem.isAdvice())
+                .toList();
         ObjectNode page = Json.object()
                 .put("cluster", view.cluster())
                 .put("at", view.at())
@@ -43,14 +48,14 @@ public final class ClusterPage {
         view.nodes().forEach(node -> nodes.add(node(view, node)));
         page.set("roundTrips", roundTrips(view));
         page.set("group", group(view));
-        page.set("components", ComponentRows.of(view, problems));
+        page.set("components", ComponentRows.of(view, problems, pages));
         ArrayNode events = page.putArray("events");
         view.events().forEach(event -> events.add(event.toJson()));
         return page;
     }
 
     /** For {@code meridian status} and {@code meridian doctor}: each node's whole status, and the problems. */
-    public static ObjectNode inspection(ClusterView view) {
+    public static ObjectNode inspection(ClusterView view, Map<String, ConsolePage> pages) {
         ObjectNode page = Json.object().put("cluster", view.cluster());
         ArrayNode nodes = page.putArray("nodes");
         view.nodes()
@@ -62,7 +67,7 @@ public final class ClusterPage {
                                         .put("region", node.text("region"))
                                         .put("role", node.state().name().toLowerCase(Locale.ROOT))));
         ArrayNode problems = page.putArray("problems");
-        Problems.in(view).forEach(problem -> problems.add(problem.toJson()));
+        Problems.in(view, pages).forEach(problem -> problems.add(problem.toJson()));
         return page;
     }
 

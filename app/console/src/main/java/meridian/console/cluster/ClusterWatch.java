@@ -74,7 +74,12 @@ public final class ClusterWatch implements AutoCloseable {
     public ClusterView afresh() throws InterruptedException {
         ClusterView last = latest();
         return look(
-                new ClusterView(last.cluster(), last.seenFrom(), 0, List.of(), List.of()),
+                new ClusterView(
+                        last.cluster(),
+                        last.seenFrom(),
+                        0,
+                        last.nodes().stream().map(NodeView::forgotten).toList(),
+                        List.of()),
                 questions.ask("facts", Json.object(), PATIENCE_OF_COMMANDS));
     }
 
@@ -157,7 +162,9 @@ public final class ClusterWatch implements AutoCloseable {
             NodeView known = before.node(id).orElseGet(() -> NodeView.neverSeen(id));
             JsonNode answer = answers.get(id);
             nodes.add(
-                    answer != null ? known.answers(answer, now) : known.isSilent(isConnected(self, id), isEarly, now));
+                    answer != null
+                            ? known.answers(answer, now)
+                            : known.isSilent(id.equals(before.seenFrom()) || isConnected(self, id), isEarly, now));
         }
         ClusterView after = new ClusterView(before.cluster(), before.seenFrom(), now, nodes, before.events());
         List<Event> events = new ArrayList<>(before.events());

@@ -4,7 +4,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import meridian.component.ComponentStatus;
 import meridian.console.Json;
 
 /**
@@ -48,7 +50,7 @@ public record Event(long at, String kind, String text, String node, String sever
         if (before.state() != after.state() && !isFirstLook) {
             switch (after.state()) {
                 case UP -> events.add(new Event(at, "node", after.id() + " is back", after.id(), ""));
-                case DOWN -> events.add(new Event(at, "node", after.id() + " ended", after.id(), "bad"));
+                case DOWN -> events.add(new Event(at, "node", after.id() + " is unreachable", after.id(), "bad"));
                 case UNKNOWN -> {
                     // Who comes back takes a while to speak.
                     if (before.isUp()) {
@@ -59,14 +61,14 @@ public record Event(long at, String kind, String text, String node, String sever
         } else if (after.isUp() && before.isUp() && isRestart(before, after)) {
             events.add(new Event(at, "node", after.id() + " was restarted", after.id(), ""));
         }
-        after.facts().path("components").properties().forEach(component -> {
-            JsonNode earlier = before.component(component.getKey()).path("healthy");
-            boolean healthy = component.getValue().path("healthy").asBoolean();
-            if (earlier.isBoolean() && earlier.asBoolean() != healthy && after.isUp()) {
+        Map<String, ComponentStatus> earlier = before.components();
+        after.components().forEach((name, status) -> {
+            boolean healthy = status.isHealthy();
+            if (after.isUp() && earlier.getOrDefault(name, status).isHealthy() != healthy) {
                 events.add(new Event(
                         at,
-                        component.getKey(),
-                        component.getKey() + " on " + after.id() + (healthy ? " is well again" : " needs a look"),
+                        name,
+                        name + " on " + after.id() + (healthy ? " has recovered" : " is unhealthy"),
                         after.id(),
                         healthy ? "" : "look"));
             }

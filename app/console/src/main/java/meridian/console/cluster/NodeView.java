@@ -4,6 +4,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Map;
+import meridian.component.ComponentStatus;
 import meridian.console.Json;
 
 /**
@@ -28,6 +30,11 @@ public record NodeView(String id, State state, long since, long heardAt, JsonNod
 
     static NodeView neverSeen(String id) {
         return new NodeView(id, State.UNKNOWN, 0, 0, Json.object());
+    }
+
+    /** Without all that may have changed. */
+    NodeView forgotten() {
+        return new NodeView(id, State.UNKNOWN, 0, 0, Json.object().put("region", text("region")));
     }
 
     NodeView answers(JsonNode answer, long now) {
@@ -60,8 +67,8 @@ public record NodeView(String id, State state, long since, long heardAt, JsonNod
         return facts.path(field).asLong();
     }
 
-    JsonNode component(String name) {
-        return facts.path("components").path(name);
+    Map<String, ComponentStatus> components() {
+        return ComponentStatus.allOf(facts);
     }
 
     /** For the file that remembers it. */

@@ -4,6 +4,9 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import meridian.component.ComponentStatus;
+import meridian.component.Formats;
+import meridian.component.Problem;
 import meridian.console.Json;
 
 /**
@@ -20,12 +23,16 @@ public record Outlook(String state, String title, String text) {
         }
         Problem worst = problems.getFirst();
         boolean isServed = view.spare() >= 0 && !view.self().text("leader").isEmpty() && !isReadOnly(view);
+        boolean hasFailed = view.up().stream()
+                .flatMap(node -> node.components().values().stream())
+                .anyMatch(status -> status.state() == ComponentStatus.State.FAILED);
         String others = problems.size() == 1
                 ? ""
-                : " " + Words.count(problems.size() - 1L, "other thing") + (problems.size() == 2 ? " needs" : " need")
+                : " " + Formats.count(problems.size() - 1L, "other thing") + (problems.size() == 2 ? " needs" : " need")
                         + " a look, too.";
-        return isServed
-                ? new Outlook(worst.severity().word(), "Everything is served. " + worst.title() + ".", reserve + others)
+        return isServed && !hasFailed
+                ? new Outlook(
+                        worst.severity().label(), "Everything is served. " + worst.title() + ".", reserve + others)
                 : new Outlook("bad", worst.title() + ".", worst.text() + others);
     }
 
@@ -51,7 +58,7 @@ public record Outlook(String state, String title, String text) {
         }
         if (spare == 0) {
             return "If "
-                    + Words.either(view.votersUp().stream().map(NodeView::id).toList())
+                    + Formats.either(view.votersUp().stream().map(NodeView::id).toList())
                     + " ends, nothing can be written until one more is back.";
         }
         return (spare == 1 ? "Any one node may fail" : "Any " + spare + " nodes may fail") + " and all goes on."

@@ -4,12 +4,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.base.Timestamp;
+import meridian.component.ConsolePage;
+import meridian.component.Formats;
+import meridian.component.Problem;
 import meridian.store.state.FeatureLevel;
 
 /**
@@ -26,10 +30,11 @@ final class Problems {
     private static final long CERTIFICATE_DAYS_LOOK = 30;
     private static final long CERTIFICATE_DAYS_BAD = 7;
 
-    /** Nodes that have just started look for each other, and ask for the time. */
+    /** Nodes that have just started are still connecting. */
     private static final Duration START = Duration.ofSeconds(30);
 
     private static final List<Function<ClusterView, Stream<Problem>>> RULES = List.of(
+            Problems::regionCut,
             Problems::noMajority,
             Problems::noLeader,
             Problems::alarms,
@@ -39,8 +44,6 @@ final class Problems {
             Problems::storeNearlyFull,
             Problems::disksNearlyFull,
             Problems::certificatesEnd,
-            Problems::clocks,
-            Problems::componentsUnhealthy,
             Problems::fileLimits,
             Problems::versionsDiffer,
             Problems::upgradeUnfinished,
@@ -49,26 +52,61 @@ final class Problems {
     private Problems() {}
 
     /** The worst first. */
-    static List<Problem> in(ClusterView view) {
-        return RULES.stream()
-                .flatMap(rule -> rule.apply(view))
+    static List<Problem> in(ClusterView view, Map<String, ConsolePage> pages) {
+        return Stream.concat(RULES.stream().flatMap(rule -> rule.apply(view)), new ComponentProblems(view, pages).all())
                 .sorted(Comparator.comparing(Problem::severity))
                 .toList();
     }
 
+    private static Problem critical(String component, String title, String text, String page) {
+        return Problem.critical(title, text).about(component, page);
+    }
+
+    private static Problem warning(String component, String title, String text, String page) {
+        return Problem.warning(title, text).about(component, page);
+    }
+
+    /** The nodes that a simulated cut separates from this one. They run, so starting them would not help. */
+    private static List<String> cutOff(ClusterView view) {
+        return view.self()
+                .facts()
+                .path("links")
+                .valueStream()
+                .filter(link -> link.path("cut").asBoolean())
+                .map(link -> link.path("peer").asText())
+                .sorted()
+                .toList();
+    }
+
+    private static Stream<Problem> regionCut(ClusterView view) {
+        List<String> cut = cutOff(view);
+        if (cut.isEmpty()) {
+            return Stream.empty();
+        }
+        NodeView isolated =
+                view.spare() < 0 ? view.self() : view.node(cut.getFirst()).orElseGet(view::self);
+        String region = isolated.text("region").isEmpty() ? "REGION" : isolated.text("region");
+        return Stream.of(critical(
+                        "nodes",
+                        view.seenFrom() + " is cut off from " + Formats.list(cut),
+                        "The links were cut by meridian region cut.",
+                        "regions")
+                .with("meridian region heal " + region, "restores the links"));
+    }
+
     private static Stream<Problem> noMajority(ClusterView view) {
-        if (view.spare() >= 0 || view.members(false).isEmpty()) {
+        if (view.spare() >= 0 || view.members(false).isEmpty() || !cutOff(view).isEmpty()) {
             return Stream.empty();
         }
         int voters = view.members(false).size();
         List<String> missing = view.members(false).stream()
                 .filter(id -> view.node(id).filter(NodeView::isUp).isEmpty())
                 .toList();
-        return Stream.of(Problem.bad(
+        return Stream.of(critical(
                         "nodes",
                         "Nothing can be written: " + missing.size() + " of " + voters
                                 + " nodes with a vote are missing",
-                        "Of " + Words.list(missing) + ", " + -view.spare()
+                        "Of " + Formats.list(missing) + ", " + -view.spare()
                                 + " must come back. Nothing that was acknowledged is lost; reads that may be old still"
                                 + " work.",
                         "regions")
@@ -79,7 +117,7 @@ final class Problems {
         return view.spare() >= 0
                         && view.self().isUp()
                         && view.self().text("leader").isEmpty()
-                ? Stream.of(Problem.bad(
+                ? Stream.of(critical(
                                 "nodes",
                                 "Nobody leads, so writes wait",
                                 "The nodes choose a leader, which takes a second or two. If it takes longer, they do"
@@ -94,7 +132,7 @@ final class Problems {
             String text = alarm.asText();
             String node = text.substring(text.lastIndexOf(' ') + 1);
             return text.startsWith("CORRUPT")
-                    ? Problem.bad(
+                    ? critical(
                                     "keys",
                                     "The data of " + node + " differ from those of the others",
                                     "Nothing is written until that is settled: give " + node
@@ -103,7 +141,7 @@ final class Problems {
                             .with(
                                     "meridian up --rejoin " + node,
                                     "on its machine; deletes its data and gets the others'")
-                    : Problem.bad(
+                    : critical(
                                     "keys",
                                     "The store is full, so nothing is written",
                                     "Only deletions go through. Forget old history with meridian compact, give the"
@@ -118,11 +156,13 @@ final class Problems {
             return Stream.empty();
         }
         return view.down().stream()
-                .map(node -> Problem.bad(
+                .filter(node -> !cutOff(view).contains(node.id()))
+                .map(node -> critical(
                                 "nodes",
                                 node.since() == 0
                                         ? node.id() + " is down"
-                                        : node.id() + " has been down for " + Words.duration(view.at() - node.since()),
+                                        : node.id() + " has been down for "
+                                                + Formats.duration(view.at() - node.since()),
                                 "The others do its work. " + Outlook.canLose(view),
                                 "regions?node=" + node.id())
                         .with("meridian up", "on its machine; starts it from its data"));
@@ -130,12 +170,12 @@ final class Problems {
 
     private static Stream<Problem> nodesSilent(ClusterView view) {
         return view.nodes().stream()
-                .filter(node -> node.state() == NodeView.State.UNKNOWN)
-                .map(node -> Problem.look(
+                .filter(node ->
+                        node.state() == NodeView.State.UNKNOWN && !cutOff(view).contains(node.id()))
+                .map(node -> warning(
                                 "nodes",
-                                node.id() + " is there and says nothing",
-                                "It takes connections of other nodes, but does not say how it is: it is overloaded, its"
-                                        + " disk hangs, or its console is off.",
+                                node.id() + " is not responding",
+                                "It is connected but sends no status: it is overloaded, its disk hangs, or its console is off.",
                                 "regions?node=" + node.id())
                         .with("meridian status", "on its machine; asks it directly"));
     }
@@ -150,7 +190,7 @@ final class Problems {
                         .filter(link -> !link.path("connected").asBoolean())
                         .flatMap(link -> view.node(link.path("peer").asText()).stream())
                         .filter(peer -> peer.isUp() && peer.number("uptimeMillis") > START.toMillis())
-                        .filter(peer -> known.add(Words.list(
+                        .filter(peer -> known.add(Formats.list(
                                 Stream.of(node.id(), peer.id()).sorted().toList())))
                         .map(peer -> linkMissing(view, node, peer)));
     }
@@ -164,7 +204,7 @@ final class Problems {
                 .map(member -> member.path("peer").asText())
                 .findFirst()
                 .orElse("");
-        return Problem.look(
+        return warning(
                         "nodes",
                         node.id() + " does not reach " + peer.id() + ", though both run",
                         "As long as a majority reaches each other, all goes on. Look at the network and firewalls"
@@ -195,10 +235,10 @@ final class Problems {
                 Timestamp.of(view.at() - Duration.ofDays(1).toMillis(), 0).bits();
         boolean isYesterdayKept = node.number("compacted") < yesterday;
         Problem problem = new Problem(
-                share(node) >= STORE_BAD ? Problem.Severity.BAD : Problem.Severity.LOOK,
+                share(node) >= STORE_BAD ? Problem.Severity.CRITICAL : Problem.Severity.WARNING,
                 "keys",
-                "Keys fill " + Words.percent(share(node)) + " of their space",
-                Words.bytes(bytes) + " of " + Words.bytes(node.number("quotaBytes"))
+                "Keys fill " + Formats.percent(share(node)) + " of their space",
+                Formats.bytes(bytes) + " of " + Formats.bytes(node.number("quotaBytes"))
                         + "; when it is full, writes are refused. "
                         + (isMostlyEmpty
                                 ? "Most of it can be given back:"
@@ -219,11 +259,11 @@ final class Problems {
             return disk.path("total").asLong() == 0 || free >= DISK_LOOK
                     ? Stream.empty()
                     : Stream.of(new Problem(
-                                    free < DISK_BAD ? Problem.Severity.BAD : Problem.Severity.LOOK,
+                                    free < DISK_BAD ? Problem.Severity.CRITICAL : Problem.Severity.WARNING,
                                     "nodes",
                                     "The disk of " + node.id() + " is nearly full",
-                                    Words.bytes(disk.path("free").asLong()) + " of "
-                                            + Words.bytes(disk.path("total").asLong())
+                                    Formats.bytes(disk.path("free").asLong()) + " of "
+                                            + Formats.bytes(disk.path("total").asLong())
                                             + " are left. A node that cannot write its log ends.",
                                     Optional.empty(),
                                     "regions?node=" + node.id())
@@ -244,11 +284,11 @@ final class Problems {
 
     private static Problem certificateEnds(NodeView node, long days) {
         return new Problem(
-                        days < CERTIFICATE_DAYS_BAD ? Problem.Severity.BAD : Problem.Severity.LOOK,
+                        days < CERTIFICATE_DAYS_BAD ? Problem.Severity.CRITICAL : Problem.Severity.WARNING,
                         "access",
                         days < 0
                                 ? "A certificate of " + node.id() + " has ended"
-                                : "A certificate of " + node.id() + " ends in " + Words.count(days, "day"),
+                                : "A certificate of " + node.id() + " ends in " + Formats.count(days, "day"),
                         node.facts().at("/certificate/file").asText()
                                 + ": from then on neither clients nor other nodes connect to it. The node takes a new"
                                 + " file without a restart.",
@@ -259,59 +299,15 @@ final class Problems {
                         "where the cluster's authorities are, with its --hosts; makes a new one");
     }
 
-    private static Stream<Problem> clocks(ClusterView view) {
-        return view.up().stream().flatMap(node -> {
-            JsonNode time = node.component("time").path("details");
-            if (time.path("outvoted").asBoolean()) {
-                return Stream.of(Problem.look(
-                                "time",
-                                "The clock of " + node.id() + " is wrong",
-                                "The clocks of most nodes show another time, and the node goes by theirs.",
-                                "time")
-                        .with("meridian time", "on its machine; shows by how much"));
-            }
-            boolean isLost = !time.path("sources").isEmpty()
-                    && !time.path("boundSeconds").isNumber()
-                    && node.number("uptimeMillis") > START.toMillis();
-            return isLost
-                    ? Stream.of(Problem.look(
-                                    "time",
-                                    node.id() + " does not know what time it is",
-                                    "It asks "
-                                            + Words.count(time.path("sources").size(), "server") + ": "
-                                            + time.path("reason").asText() + ".",
-                                    "time")
-                            .with("meridian time", "on its machine; shows what each server says"))
-                    : Stream.empty();
-        });
-    }
-
-    /** Kafka lacks replicas while a node is down, which is told already. */
-    private static Stream<Problem> componentsUnhealthy(ClusterView view) {
-        return view.up().stream()
-                .flatMap(node -> node.facts().path("components").properties().stream()
-                        .filter(each -> !each.getValue().path("healthy").asBoolean(true))
-                        .filter(each -> !each.getKey().equals("time"))
-                        .filter(each -> !each.getKey().equals("kafka")
-                                || view.down().isEmpty()
-                                || each.getValue().at("/details/state").asText().equals("failed"))
-                        .map(each -> Problem.look(
-                                        Parts.partOf(each.getKey()),
-                                        Parts.titleOf(each.getKey()) + " on " + node.id() + " needs a look",
-                                        each.getValue().path("summary").asText(),
-                                        Parts.pageOf(each.getKey()))
-                                .with("meridian status", "on its machine; shows all of its components")));
-    }
-
     private static Stream<Problem> versionsDiffer(ClusterView view) {
         Set<String> versions = new TreeSet<>();
         view.up().forEach(node -> versions.add(node.text("version")));
         return versions.size() < 2
                 ? Stream.empty()
-                : Stream.of(Problem.look(
+                : Stream.of(warning(
                         "nodes",
                         "The nodes run " + versions.size() + " versions",
-                        Words.list(List.copyOf(versions))
+                        Formats.list(List.copyOf(versions))
                                 + ": what is new in the latest works once all have it. Upgrade one after the other.",
                         "regions"));
     }
@@ -322,11 +318,10 @@ final class Problems {
             long max = node.facts().at("/files/max").asLong(Long.MAX_VALUE);
             return max >= OPEN_FILES_MIN && open < OPEN_FILES_LOOK * max
                     ? Stream.empty()
-                    : Stream.of(Problem.look(
+                    : Stream.of(warning(
                                     "nodes",
                                     node.id() + " may open too few files",
-                                    open + " of " + max
-                                            + " are open. Each connection and each segment of a topic takes some.",
+                                    open + " of " + max + " are open. Each connection takes one.",
                                     "regions?node=" + node.id())
                             .with("systemctl edit meridian", "on its machine; raise LimitNOFILE, then restart"));
         });
@@ -337,7 +332,7 @@ final class Problems {
         return level > FeatureLevel.FIRST
                         && view.nodes().stream()
                                 .allMatch(node -> node.isUp() && node.number("featureLevelKnown") > level)
-                ? Stream.of(Problem.look(
+                ? Stream.of(warning(
                                 "nodes",
                                 "An upgrade is not finished",
                                 "All nodes run the new version. Its new features wait, so that you can go back.",
@@ -349,10 +344,10 @@ final class Problems {
     private static Stream<Problem> portsOpen(ClusterView view) {
         return view.up().stream()
                 .filter(node -> !node.facts().path("openPorts").isEmpty())
-                .map(node -> Problem.look(
+                .map(node -> warning(
                                 "access",
                                 "Everybody who reaches " + node.id() + " can read along",
-                                Words.list(node.facts()
+                                Formats.list(node.facts()
                                                 .path("openPorts")
                                                 .valueStream()
                                                 .map(JsonNode::asText)

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.access.AuditLog;
 import meridian.base.Disk;
+import meridian.component.KeyJson;
 import meridian.component.PageProblem;
 import meridian.console.Json;
 import meridian.console.cluster.NodeQuestions;
@@ -98,7 +99,7 @@ public final class AuditPage {
     }
 
     public HttpAnswer show(HttpQuestion question, NodeQuestions nodes) {
-        int limit = Shown.limit(question);
+        int limit = KeyJson.limit(question);
         Place begin = Place.parse(question.parameter("after").orElse(""));
         ObjectNode asked = Json.object().put("until", begin.at).put("limit", limit + begin.shown + 1);
         FILTERS.forEach(name ->

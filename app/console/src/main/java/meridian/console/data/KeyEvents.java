@@ -10,6 +10,7 @@ import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.component.KeyJson;
 import meridian.component.PageProblem;
 import meridian.console.Json;
 import meridian.console.ServerEvent;
@@ -57,10 +58,10 @@ public record KeyEvents(Store store) {
 
     private static ObjectNode describe(WatchEvent event) {
         KeyValue keyValue = event.keyValue();
-        return Shown.putKey(Json.object(), keyValue.key())
+        return KeyJson.putKey(Json.object(), keyValue.key())
                 .put("type", event.kind().name().toLowerCase(Locale.ROOT))
                 .put("modRevision", Long.toString(event.revision()))
                 .put("size", keyValue.value().length())
-                .put("preview", Shown.preview(keyValue.value()));
+                .put("preview", KeyJson.preview(keyValue.value()));
     }
 }

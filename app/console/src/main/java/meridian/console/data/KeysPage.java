@@ -16,6 +16,7 @@ import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Timestamp;
+import meridian.component.KeyJson;
 import meridian.component.PageProblem;
 import meridian.console.Json;
 import meridian.server.HttpAnswer;
@@ -49,7 +50,7 @@ public final class KeysPage {
         Optional<Byte> delimiter = question.parameter("depth")
                 .filter(text -> text.length() == 1)
                 .map(text -> text.getBytes(StandardCharsets.UTF_8)[0]);
-        KeyBrowser.Look look = new KeyBrowser.Look(prefix, Shown.after(question), delimiter, Shown.limit(question));
+        KeyBrowser.Look look = new KeyBrowser.Look(prefix, KeyJson.after(question), delimiter, KeyJson.limit(question));
         Reply<KeyBrowser.Listing> reply = store.as(caller).browser().list(look).join();
         if (reply instanceof Reply.Refused<?>(StoreError.AccessRefused(AccessProblem problem))
                 && problem == AccessProblem.PERMISSION_DENIED) {
@@ -67,7 +68,7 @@ public final class KeysPage {
         ArrayNode folders = page.putArray("folders");
         listing.folders().forEach(folder -> folders.addObject().put("name", folder.toUtf8()));
         listing.count().ifPresent(count -> page.put("count", count));
-        listing.next().ifPresent(next -> page.put("next", Shown.cursor(next)));
+        listing.next().ifPresent(next -> page.put("next", KeyJson.cursor(next)));
         return page;
     }
 
@@ -76,12 +77,14 @@ public final class KeysPage {
         boolean isLeftOut = entry.keyValue().value().isEmpty() && entry.size() > 0;
         return json.put(
                         "text",
-                        isLeftOut || Shown.text(entry.keyValue().value()).isPresent())
-                .put("preview", isLeftOut ? "" : Shown.preview(entry.keyValue().value()));
+                        isLeftOut || KeyJson.text(entry.keyValue().value()).isPresent())
+                .put(
+                        "preview",
+                        isLeftOut ? "" : KeyJson.preview(entry.keyValue().value()));
     }
 
     private static ObjectNode describe(KeyValue keyValue) {
-        ObjectNode json = Shown.putKey(Json.object(), keyValue.key())
+        ObjectNode json = KeyJson.putKey(Json.object(), keyValue.key())
                 .put("createRevision", Long.toString(keyValue.createRevision()))
                 .put("modRevision", Long.toString(keyValue.modRevision()))
                 .put("version", keyValue.version())
@@ -120,14 +123,14 @@ public final class KeysPage {
     }
 
     public HttpAnswer show(HttpQuestion question, Caller caller) {
-        Bytes key = Shown.key(question);
+        Bytes key = KeyJson.key(question);
         long revision = revision(question.parameter("revision").orElse(""));
         Reply.Done<Result.Read> done = PageProblem.unless(
                 store.as(caller).read(RangeQuery.of(KeyRange.single(key)).at(revision)));
         KeyValue found = done.value().keyValues().stream()
                 .findFirst()
                 .orElseThrow(() -> new PageProblem(HttpAnswer.NOT_FOUND, "There is no such key."));
-        ObjectNode json = Shown.putValue(describe(found), found.value())
+        ObjectNode json = KeyJson.putValue(describe(found), found.value())
                 .put("size", found.value().length());
         if (found.lease() != 0) {
             ObjectNode lease = json.putObject("lease").put("id", Long.toHexString(found.lease()));
@@ -141,9 +144,9 @@ public final class KeysPage {
     }
 
     public HttpAnswer history(HttpQuestion question, Caller caller) {
-        int limit = Math.min(Shown.limit(question), VERSIONS_MAX);
+        int limit = Math.min(KeyJson.limit(question), VERSIONS_MAX);
         KeyBrowser.History history = PageProblem.unless(
-                        store.as(caller).browser().history(Shown.key(question), limit))
+                        store.as(caller).browser().history(KeyJson.key(question), limit))
                 .value();
         ObjectNode page = Json.object().put("complete", history.isWhole());
         ArrayNode versions = page.putArray("versions");
@@ -162,7 +165,7 @@ public final class KeysPage {
                     .put("at", millis(keyValue.modRevision()))
                     .put("size", past.entry().size());
             if (keyValue.value().length() == past.entry().size()) {
-                Shown.putValue(version, keyValue.value());
+                KeyJson.putValue(version, keyValue.value());
             }
             later = keyValue.modRevision();
         }
@@ -171,16 +174,16 @@ public final class KeysPage {
 
     public HttpAnswer put(HttpQuestion question, Caller caller) {
         JsonNode wish = Json.read(question);
-        Bytes key = Shown.key(wish);
+        Bytes key = KeyJson.key(wish);
         long before = expected(wish);
         // What lives as long as a lease goes on doing so.
-        Operation put = new Operation.Put(key, Shown.value(wish), 0, false, false, before != 0);
+        Operation put = new Operation.Put(key, KeyJson.value(wish), 0, false, false, before != 0);
         return change(question, caller, "KV/Put", key, before, put);
     }
 
     public HttpAnswer delete(HttpQuestion question, Caller caller) {
         JsonNode wish = Json.read(question);
-        Bytes key = Shown.key(wish);
+        Bytes key = KeyJson.key(wish);
         return change(
                 question,
                 caller,

@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import meridian.component.Chart;
+import meridian.component.Meters;
 
 /** Reads figures off the node's meters. What is counted since the start becomes what happened since the last look. */
 final class FigureReader {
@@ -17,11 +19,11 @@ final class FigureReader {
     private static final double SLOWEST = 0.99;
 
     private final MeterRegistry registry;
-    private final List<Figure> figures;
+    private final List<Chart> figures;
     private final Map<Meters, Double> counts = new HashMap<>();
     private final Map<Meters, NavigableMap<Double, Double>> buckets = new HashMap<>();
 
-    FigureReader(MeterRegistry registry, List<Figure> figures) {
+    FigureReader(MeterRegistry registry, List<Chart> figures) {
         this.registry = registry;
         this.figures = figures;
     }
@@ -33,22 +35,22 @@ final class FigureReader {
     Map<String, Double> look(double seconds) {
         Map<Meters, Double> before = Map.copyOf(counts);
         Map<String, Double> read = new LinkedHashMap<>();
-        for (Figure figure : figures) {
+        for (Chart figure : figures) {
             read.put(figure.name(), read(figure.reading(), before, seconds));
         }
         return read;
     }
 
-    private double read(Figure.Reading reading, Map<Meters, Double> before, double seconds) {
+    private double read(Chart.Reading reading, Map<Meters, Double> before, double seconds) {
         return switch (reading) {
-            case Figure.Reading.Now(Meters meters, double scale) -> meters.now(registry) * scale;
-            case Figure.Reading.Rate(Meters meters) -> more(meters, before) / seconds;
-            case Figure.Reading.Share(Meters part, Meters whole) -> {
+            case Chart.Reading.Now(Meters meters, double scale) -> meters.now(registry) * scale;
+            case Chart.Reading.Rate(Meters meters) -> more(meters, before) / seconds;
+            case Chart.Reading.Share(Meters part, Meters whole) -> {
                 double some = more(part, before);
                 double all = more(whole, before);
                 yield all > 0 ? PERCENT * some / all : Double.NaN;
             }
-            case Figure.Reading.Slowest(Meters timers, double scale) -> slowest(timers) * scale;
+            case Chart.Reading.Slowest(Meters timers, double scale) -> slowest(timers) * scale;
         };
     }
 

@@ -3,11 +3,15 @@ package meridian.console.history;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import meridian.base.Ports;
+import meridian.component.Chart;
+import meridian.component.Meters;
 import meridian.server.Metrics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -17,6 +21,13 @@ public final class History implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(History.class);
     private static final double NANOS_PER_SECOND = 1e9;
 
+    private static final double PERCENT = 100;
+    private static final List<Chart> OF_NODE = List.of(
+            Chart.gauge("databaseBytes", "Store", "B", Meters.of("meridian.store.size.bytes"), 1),
+            Chart.gauge("heapBytes", "Heap", "B", Meters.of("jvm.memory.used", "area", List.of("heap")), 1),
+            Chart.gauge("cpu", "Processors", "%", Meters.of("system.cpu.usage"), PERCENT));
+
+    private final List<Chart> charts;
     private final HistoryFile file;
     private final FigureReader reader;
     private final Metrics metrics;
@@ -25,20 +36,29 @@ public final class History implements AutoCloseable {
     private final Thread thread;
     private volatile Map<String, Double> latest = Map.of();
 
-    private History(HistoryFile file, Metrics metrics, Ports ports) {
+    private History(List<Chart> charts, HistoryFile file, Metrics metrics, Ports ports) {
+        this.charts = charts;
         this.file = file;
-        this.reader = new FigureReader(metrics.registry(), Figure.ALL);
+        this.reader = new FigureReader(metrics.registry(), charts);
         this.metrics = metrics;
         this.ports = ports;
         this.thread = Thread.ofVirtual().name("console-history").unstarted(this::run);
     }
 
-    public static History start(Path folder, Duration step, Metrics metrics, Ports ports) {
-        List<String> names = Figure.ALL.stream().map(Figure::name).toList();
+    public static History start(Path folder, Duration step, Stream<Chart> declared, Metrics metrics, Ports ports) {
+        // The overview shows the first ones, and traffic says more than levels.
+        List<Chart> charts = Stream.concat(declared, OF_NODE.stream())
+                .sorted(Comparator.comparing(chart -> chart.reading() instanceof Chart.Reading.Now))
+                .toList();
+        List<String> names = charts.stream().map(Chart::name).toList();
         HistoryFile file = HistoryFile.open(ports.disk(), folder.resolve("history"), step.toMillis(), names);
-        History history = new History(file, metrics, ports);
+        History history = new History(charts, file, metrics, ports);
         history.thread.start();
         return history;
+    }
+
+    List<Chart> charts() {
+        return charts;
     }
 
     private void run() {

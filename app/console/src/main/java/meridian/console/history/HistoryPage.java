@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Clock;
+import meridian.component.Chart;
 import meridian.component.PageProblem;
 import meridian.console.Json;
 import meridian.console.cluster.NodeQuestions;
@@ -79,11 +80,11 @@ public final class HistoryPage {
     public HttpAnswer names() {
         ObjectNode page = Json.object();
         ArrayNode names = page.putArray("names");
-        Figure.ALL.forEach(figure -> names.add(describe(figure)));
+        history.charts().forEach(figure -> names.add(describe(figure)));
         return HttpAnswer.json(HttpAnswer.OK, page);
     }
 
-    private static ObjectNode describe(Figure figure) {
+    private static ObjectNode describe(Chart figure) {
         return Json.object()
                 .put("name", figure.name())
                 .put("title", figure.title())
@@ -98,7 +99,7 @@ public final class HistoryPage {
         Span span = history.span(from, to, points);
         Optional<List<String>> names = question.parameter("names").map(text -> List.of(text.split(",", -1)));
         Span days = history.days();
-        List<Figure> figures = Figure.ALL.stream()
+        List<Chart> figures = history.charts().stream()
                 .filter(figure -> names.isEmpty() || names.get().contains(figure.name()))
                 .limit(FIGURES_MAX)
                 .toList();

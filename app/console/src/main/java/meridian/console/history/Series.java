@@ -7,19 +7,20 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
+import meridian.component.Chart;
 
 /**
  * One figure of the cluster, made of what the nodes noted of theirs.
  *
  * @param now the last one that was noted
  */
-record Series(Figure figure, Curve values, Usual usual, double now) {
+record Series(Chart figure, Curve values, Usual usual, double now) {
     private static final long USUAL_STEP = Duration.ofMinutes(30).toMillis();
 
     /** These say something by being nothing, too. */
     private static final List<String> ALWAYS = List.of("writes", "reads");
 
-    static Series join(Figure figure, Collection<JsonNode> told, Span span, Span days) {
+    static Series join(Chart figure, Collection<JsonNode> told, Span span, Span days) {
         List<JsonNode> nodes =
                 told.stream().map(each -> each.path(figure.name())).toList();
         return new Series(
@@ -29,13 +30,13 @@ record Series(Figure figure, Curve values, Usual usual, double now) {
                 join(figure, nodes, node -> number(node.path("now"))));
     }
 
-    private static Curve join(Figure figure, List<JsonNode> nodes, String field, Span span) {
+    private static Curve join(Chart figure, List<JsonNode> nodes, String field, Span span) {
         return new Curve(
                 span,
                 index -> join(figure, nodes, node -> number(node.path(field).path(index))));
     }
 
-    private static double join(Figure figure, List<JsonNode> nodes, ToDoubleFunction<JsonNode> value) {
+    private static double join(Chart figure, List<JsonNode> nodes, ToDoubleFunction<JsonNode> value) {
         return nodes.stream().mapToDouble(value).reduce(Double.NaN, figure.across()::join);
     }
 

@@ -9,11 +9,18 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import meridian.component.ComponentStatus;
+import meridian.component.ConsolePage;
+import meridian.component.Problem;
 import meridian.console.Json;
 import org.junit.jupiter.api.Test;
 
 class ProblemsTest {
     private static final long NOW = Duration.ofDays(20_000).toMillis();
+
+    private static final Map<String, ConsolePage> PAGES =
+            Map.of("kafka", new ConsolePage("topics", "Kafka", List.of(), _ -> ConsolePage.Headline.NONE));
 
     /** Three nodes of which nothing bad can be said. */
     private final List<NodeView> nodes = new ArrayList<>(List.of(well("n1", "eu"), well("n2", "us"), well("n3", "ap")));
@@ -44,8 +51,12 @@ class ProblemsTest {
         return new ClusterView("orders", "n1", NOW, nodes, List.of());
     }
 
+    private List<Problem> problems() {
+        return Problems.in(view(), PAGES);
+    }
+
     private List<String> titles() {
-        return Problems.in(view()).stream().map(Problem::title).toList();
+        return problems().stream().map(Problem::title).toList();
     }
 
     private ObjectNode facts(int node) {
@@ -65,7 +76,7 @@ class ProblemsTest {
     }
 
     private Outlook outlook() {
-        return Outlook.of(view(), Problems.in(view()));
+        return Outlook.of(view(), problems());
     }
 
     @Test
@@ -82,8 +93,8 @@ class ProblemsTest {
     void a_node_that_is_down_is_told_with_what_it_means_and_what_helps() {
         stop(1);
 
-        assertThat(Problems.in(view())).singleElement().satisfies(problem -> {
-            assertThat(problem.severity()).isEqualTo(Problem.Severity.BAD);
+        assertThat(problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.severity()).isEqualTo(Problem.Severity.CRITICAL);
             assertThat(problem.title()).isEqualTo("n2 has been down for 5 minutes");
             assertThat(problem.text())
                     .isEqualTo("The others do its work. If n1 or n3 ends, nothing can be written until one more is"
@@ -115,7 +126,7 @@ class ProblemsTest {
         NodeView known = nodes.get(2);
         nodes.set(2, new NodeView("n3", NodeView.State.UNKNOWN, NOW, NOW, known.facts()));
 
-        assertThat(titles()).containsExactly("n3 is there and says nothing");
+        assertThat(titles()).containsExactly("n3 is not responding");
     }
 
     @Test
@@ -123,7 +134,7 @@ class ProblemsTest {
         facts(1).setAll(json("{\"links\": [{\"peer\": \"n3\", \"connected\": false}]}"));
         facts(2).setAll(json("{\"links\": [{\"peer\": \"n2\", \"connected\": false}]}"));
 
-        assertThat(Problems.in(view())).singleElement().satisfies(problem -> {
+        assertThat(problems()).singleElement().satisfies(problem -> {
             assertThat(problem.title()).isEqualTo("n2 does not reach n3, though both run");
             assertThat(problem.remedy().orElseThrow().command()).isEqualTo("nc -vz 10.0.0.3 2380");
         });
@@ -134,14 +145,14 @@ class ProblemsTest {
     @Test
     void a_store_that_fills_up_is_told_and_worse_when_it_is_nearly_full() {
         facts(2).put("databaseBytes", 850).put("databaseBytesInUse", 800);
-        assertThat(Problems.in(view())).singleElement().satisfies(problem -> {
-            assertThat(problem.severity()).isEqualTo(Problem.Severity.LOOK);
+        assertThat(problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.severity()).isEqualTo(Problem.Severity.WARNING);
             assertThat(problem.title()).isEqualTo("Keys fill 85 % of their space");
             assertThat(problem.remedy().orElseThrow().command()).matches("meridian compact \\d+");
         });
         facts(2).put("databaseBytes", 970).put("databaseBytesInUse", 100);
-        assertThat(Problems.in(view())).singleElement().satisfies(problem -> {
-            assertThat(problem.severity()).isEqualTo(Problem.Severity.BAD);
+        assertThat(problems()).singleElement().satisfies(problem -> {
+            assertThat(problem.severity()).isEqualTo(Problem.Severity.CRITICAL);
             assertThat(problem.remedy().orElseThrow().command()).isEqualTo("meridian defrag");
         });
     }
@@ -154,8 +165,7 @@ class ProblemsTest {
         assertThat(outlook().title()).isEqualTo("The store is full, so nothing is written.");
 
         all("alarms", "[\"CORRUPT on n2\"]");
-        assertThat(Problems.in(view()).getFirst().remedy().orElseThrow().command())
-                .isEqualTo("meridian up --rejoin n2");
+        assertThat(problems().getFirst().remedy().orElseThrow().command()).isEqualTo("meridian up --rejoin n2");
     }
 
     @Test
@@ -175,12 +185,50 @@ class ProblemsTest {
     }
 
     @Test
-    void a_clock_that_is_outvoted_or_lost_is_told() {
-        component(0, "time", "{\"healthy\": false, \"details\": {\"outvoted\": true, \"sources\": []}}");
-        component(1, "time", "{\"healthy\": true, \"details\": {\"boundSeconds\": null, \"sources\": [{}]}}");
-        component(2, "time", "{\"healthy\": true, \"details\": {\"boundSeconds\": null, \"sources\": []}}");
+    void a_failed_component_is_critical_and_not_reported_as_served() {
+        component(
+                1,
+                "kafka",
+                new ComponentStatus(ComponentStatus.State.FAILED, "the port is in use")
+                        .toJson()
+                        .toString());
+        assertThat(titles()).containsExactly("Kafka has failed on n2");
+        assertThat(outlook().title()).isEqualTo("Kafka has failed on n2.");
+    }
 
-        assertThat(titles()).containsExactly("The clock of n1 is wrong", "n2 does not know what time it is");
+    @Test
+    void a_degraded_component_is_not_green_while_a_node_is_down() {
+        component(
+                0,
+                "kafka",
+                new ComponentStatus(ComponentStatus.State.DEGRADED, "").toJson().toString());
+        stop(1);
+        assertThat(ClusterPage.of(view(), PAGES).at("/components/1/state").asText())
+                .isEqualTo("look");
+    }
+
+    @Test
+    void advice_is_given_once_and_only_if_all_nodes_give_it() {
+        String status = new ComponentStatus(ComponentStatus.State.DISABLED, "")
+                .with(Problem.advice("There is no backup", ""))
+                .toJson()
+                .toString();
+        component(0, "backup", status);
+        component(1, "backup", status);
+        assertThat(titles()).isEmpty();
+        component(2, "backup", status);
+        assertThat(titles()).containsExactly("There is no backup");
+        assertThat(ClusterPage.of(view(), PAGES).path("problems")).isEmpty();
+    }
+
+    @Test
+    void a_region_that_is_cut_off_is_to_be_healed_and_not_started() {
+        facts(0).setAll(json("{\"links\": [{\"peer\": \"n2\", \"cut\": true}]}"));
+        stop(1);
+        assertThat(problems())
+                .singleElement()
+                .satisfies(problem ->
+                        assertThat(problem.remedy().orElseThrow().command()).isEqualTo("meridian region heal us"));
     }
 
     private void component(int node, String name, String value) {
@@ -193,7 +241,7 @@ class ProblemsTest {
                 0,
                 "kafka",
                 "{\"healthy\": false, \"summary\": \"3 lack a replica\", \"details\": {\"state\": \"runs\"}}");
-        assertThat(titles()).containsExactly("Topics on n1 needs a look");
+        assertThat(titles()).containsExactly("Kafka is degraded on n1");
 
         stop(1);
         assertThat(titles()).containsExactly("n2 has been down for 5 minutes");
@@ -224,7 +272,7 @@ class ProblemsTest {
     void the_page_has_all_of_it() {
         stop(1);
 
-        ObjectNode page = ClusterPage.of(view());
+        ObjectNode page = ClusterPage.of(view(), PAGES);
 
         assertThat(page.at("/answer/state").asText()).isEqualTo("bad");
         assertThat(page.at("/problems/0/command").asText()).isEqualTo("meridian up");

@@ -1,0 +1,95 @@
+package meridian.cli;
+
+import java.nio.file.Path;
+import java.util.List;
+import meridian.base.Disk;
+import meridian.cli.local.ClusterOptions;
+import meridian.cli.local.ClusterPlan;
+import meridian.cli.local.Installation;
+import meridian.cli.local.LocalCluster;
+import meridian.cli.local.LocalNode;
+import meridian.cli.restore.Restoration;
+import meridian.cli.restore.SnapshotFile;
+import meridian.command.Failure;
+import meridian.command.OutputFormat;
+import meridian.command.ProgressBar;
+import meridian.command.RestoreTarget;
+import meridian.command.Screen;
+import meridian.node.NodeConfig;
+import picocli.CommandLine.Mixin;
+
+/** The options that describe the nodes of a restored cluster. */
+final class RestoreOptions implements RestoreTarget {
+
+    @Mixin
+    private ClusterOptions cluster = new ClusterOptions();
+
+    @Mixin
+    private ClusterPlan plan = new ClusterPlan();
+
+    private final Installation installation;
+    private final Screen screen;
+    private final Disk disk;
+
+    RestoreOptions(Installation installation, Screen screen, Disk disk) {
+        this.installation = installation;
+        this.screen = screen;
+        this.disk = disk;
+    }
+
+    @Override
+    public boolean isPartOfCluster() {
+        return cluster.namesNode(installation, disk)
+                && node().cluster().members().size() > 1;
+    }
+
+    private NodeConfig node() {
+        return cluster.cluster(installation, disk).nodes().getFirst().config();
+    }
+
+    @Override
+    public Path scratch() {
+        Path folder = cluster.namesNode(installation, disk) ? node().node().data() : cluster.folder(installation);
+        return folder.resolve("backup-download");
+    }
+
+    @Override
+    public void restore(Path archive, List<Path> spaces) {
+        new SnapshotFile(disk, archive).check();
+        LocalCluster created = create();
+        List<NodeConfig> nodes = created.nodes().stream().map(LocalNode::config).toList();
+        try (ProgressBar progress = screen.progressBar(OutputFormat.text)) {
+            new Restoration(disk, archive, spaces).into(nodes, restored -> progress.show(restored, nodes.size()));
+        } catch (RuntimeException e) {
+            created.deleteFiles();
+            throw e;
+        }
+        screen.say((cluster.namesNode(installation, disk)
+                        ? "Restored " + node().node().data() + ". When all nodes are, start their services, or"
+                        : "Restored " + nodes.size() + " nodes in " + created.folder() + ". Start them")
+                + ": ./meridian up" + cluster.asArguments(installation, disk));
+    }
+
+    /** Did an earlier attempt come to a sudden end? */
+    private boolean isUnfinished(LocalCluster found) {
+        return found.running().isEmpty()
+                && found.nodes().stream().anyMatch(node -> Restoration.isUnfinished(node.config(), disk));
+    }
+
+    private LocalCluster create() {
+        Path folder = cluster.folder(installation);
+        LocalCluster found = cluster.cluster(installation, disk);
+        boolean isUnfinished = isUnfinished(found);
+        if (isUnfinished) {
+            found.clear();
+        }
+        if (cluster.namesNode(installation, disk)) {
+            return found;
+        }
+        if (!found.isEmpty() && !isUnfinished) {
+            throw new Failure(folder + " holds a cluster already: restore into another folder (--data DIR).");
+        }
+        return LocalCluster.create(
+                folder, cluster.settings(installation, disk), plan.places(false), installation.components(), disk);
+    }
+}

@@ -1,0 +1,109 @@
+package meridian.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import meridian.component.Component;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What a component declares is all that the rest of the project knows of it. */
+class DeclarationsTest {
+    private static final Path ROOT = Path.of("..", "..");
+
+    /** In a string: the name alone, as a part of a path or of a metric's name, or as the section of a setting. */
+    private static final String USE = "\"(|[^\" ]*/|meridian[._]|org\\.apache\\.)%s(|[./_][^\" ]*)\"";
+
+    /** These use the word for something else, or name a key that clients write. */
+    private static final Map<String, Set<String>> EXCEPTIONS = Map.of(
+            "files", Set.of("NodeFacts.java", "Problems.java", "SnapshotSummary.java"),
+            "time", Set.of("Amount.java", "AuditEntry.java", "AuditCommand.java", "AuditPage.java", "AuditLog.java"),
+            "kafka", Set.of("Outbox.java", "Logs.java", "LogStart.java"));
+
+    /** The folder of a component in {@code services}. The others are parts of the node itself. */
+    static Optional<Path> folderOf(Component<?> component) {
+        String module = component.getClass().getPackageName().replace("meridian.", "");
+        return Optional.of(ROOT.resolve("services").resolve(module)).filter(Files::isDirectory);
+    }
+
+    static List<Component<?>> services() {
+        return Components.ALL.stream()
+                .filter(component -> folderOf(component).isPresent())
+                .toList();
+    }
+
+    private static boolean names(String source, String component) {
+        return Pattern.compile(USE.formatted(component)).matcher(source).find();
+    }
+
+    private static List<Path> sources(String folder) throws IOException {
+        try (Stream<Path> files = Files.walk(ROOT.resolve(folder))) {
+            return files.filter(file -> file.toString().matches(".*/src/main/java/.*\\.java"))
+                    .filter(file -> !file.startsWith(ROOT.resolve("app/main")))
+                    .toList();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"app", "core"})
+    void no_source_outside_the_list_names_a_component(String folder) throws IOException {
+        List<String> uses = new ArrayList<>();
+        assertThat(sources(folder)).isNotEmpty();
+        for (Path file : sources(folder)) {
+            String source = Files.readString(file);
+            services().stream()
+                    .map(Component::name)
+                    .filter(name -> !EXCEPTIONS
+                            .getOrDefault(name, Set.of())
+                            .contains(file.getFileName().toString()))
+                    .filter(name -> names(source, name))
+                    .forEach(name -> uses.add(file.getFileName() + " names " + name));
+        }
+        assertThat(uses).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "section(file, \"cache\")",
+                "node.at(\"/components/cache/details\")",
+                "Meters.of(\"meridian.cache.hits\")"
+            })
+    void a_name_is_noticed(String source) {
+        assertThat(names(source, "cache")).isTrue();
+    }
+
+    @Test
+    void a_declared_page_has_a_source_with_its_name() throws IOException {
+        for (Component<?> component : services()) {
+            if (component.page().isPresent()) {
+                assertThat(Files.readString(folderOf(component).orElseThrow().resolve("src/main/web/page.tsx")))
+                        .contains("name: \"" + component.page().get().name() + "\"");
+            }
+        }
+    }
+
+    @Test
+    void a_component_with_a_port_has_a_page_a_chart_alerts_and_a_dashboard() {
+        assertThat(services())
+                .filteredOn(component -> !component.ports().isEmpty())
+                .isNotEmpty()
+                .allSatisfy(component -> {
+                    assertThat(component.page()).isPresent();
+                    assertThat(component.charts()).isNotEmpty();
+                    Path ops = folderOf(component).orElseThrow().resolve("src/main/ops");
+                    assertThat(ops.resolve("rules.yaml")).exists();
+                    assertThat(ops.resolve("dashboard.py")).exists();
+                });
+    }
+}

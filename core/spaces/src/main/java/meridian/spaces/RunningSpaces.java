@@ -1,0 +1,271 @@
+package meridian.spaces;
+
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import meridian.access.AccessConfig;
+import meridian.base.NodeId;
+import meridian.base.Outcome;
+import meridian.component.ComponentStatus;
+import meridian.component.NodeContext;
+import meridian.component.PageGuard;
+import meridian.component.RunningComponent;
+import meridian.paxos.Proposer;
+import meridian.protocol.CreateSpaceRequest;
+import meridian.protocol.SpaceStatus;
+import meridian.protocol.SurveyResponse;
+import meridian.raft.Member;
+import meridian.raft.RaftConfig;
+import meridian.raft.Replicator;
+import meridian.server.HttpAnswer;
+import meridian.server.HttpPage;
+import meridian.server.Metrics;
+import meridian.server.Refusal;
+import meridian.store.GroupControl;
+import meridian.store.Reply;
+import meridian.store.Store;
+import meridian.store.StoreConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The spaces, as one node has them. */
+final class RunningSpaces implements Spaces, RunningComponent {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningSpaces.class);
+
+    private static final String RESTORING =
+            "the spaces of a backup wait for all members to run, restored from the same one";
+
+    private final FirstGroup first;
+    private final GroupHost host;
+    private final CatalogueChanges changes;
+    private final PageGuard guard;
+    private final NodeContext node;
+
+    RunningSpaces(SpacesConfig config, NodeContext node) {
+        this.first = new FirstGroup(
+                node.use(GroupControl.class),
+                node.use(RaftConfig.class),
+                node.use(StoreConfig.class),
+                node.use(AccessConfig.class));
+        this.host = new GroupHost(first, config, node);
+        this.changes = new CatalogueChanges(first, config);
+        this.node = node;
+        this.guard = new PageGuard(node);
+    }
+
+    void start(Metrics metrics) throws InterruptedException {
+        first.control().afterAccessChanges(this::spreadAccess);
+        metrics.observe(first::catalogue)
+                .gauge(
+                        "meridian.spaces",
+                        "Spaces besides the default one",
+                        catalogue -> catalogue.spaces().size())
+                .gauge(
+                        "meridian.spaces.leaderless",
+                        "Spaces that this node cannot serve, or knows no leader of",
+                        catalogue -> leaderless(catalogue).size());
+        metrics.observe(host::proposers)
+                .counter(
+                        "meridian.paxos.proposals",
+                        "Proposals of this node in Paxos spaces",
+                        all -> sum(all, Proposer.Counts::proposals))
+                .counter(
+                        "meridian.paxos.rounds",
+                        "Round trips to a majority that proposals took",
+                        all -> sum(all, Proposer.Counts::rounds))
+                .counter(
+                        "meridian.paxos.conflicts",
+                        "Rounds that were lost to a higher ballot",
+                        all -> sum(all, Proposer.Counts::conflicts))
+                .counter(
+                        "meridian.paxos.failures",
+                        "Proposals that ended as not applied or unknown",
+                        all -> sum(all, Proposer.Counts::failures));
+        host.start();
+    }
+
+    private static long sum(List<Proposer.Counts> all, ToLongFunction<Proposer.Counts> count) {
+        return all.stream().mapToLong(count).sum();
+    }
+
+    private CompletableFuture<Boolean> spreadAccess() {
+        if (first.catalogue().spaces().isEmpty()) {
+            return CompletableFuture.completedFuture(true);
+        }
+        return first.control()
+                .catchUp()
+                .thenCompose(current -> first.catalogue().spaces().stream()
+                        .filter(space -> space.paxos().isEmpty())
+                        .map(this::spreadAccess)
+                        .reduce(
+                                CompletableFuture.completedFuture(current instanceof Reply.Done<Boolean>),
+                                (some, more) -> some.thenCombine(more, Boolean::logicalAnd)));
+    }
+
+    private CompletableFuture<Boolean> spreadAccess(Space space) {
+        return host.group(space.number())
+                .map(group -> group.adopt(first.control().access().forKeysOf(space.permissionKind())))
+                .orElseGet(() -> CompletableFuture.completedFuture(Reply.unknown("it is not open here")))
+                .thenApply(reply -> {
+                    if (reply instanceof Reply.Done<Long>) {
+                        return true;
+                    }
+                    LOG.warn("a change of users or roles is not in force in space {} yet: {}", space.name(), reply);
+                    return false;
+                });
+    }
+
+    @Override
+    public CompletableFuture<Reply<Boolean>> create(CreateSpaceRequest request) {
+        if (isRestoring()) {
+            return CompletableFuture.completedFuture(Reply.notApplied(Outcome.Refusal.INVALID, RESTORING));
+        }
+        return first.control()
+                .catchUp()
+                .thenCompose(current -> current instanceof Reply.Done<Boolean>
+                        ? host.released(request.getName())
+                                .thenCompose(_ -> host.census().take())
+                                .thenCompose(heard -> changes.create(request, heard))
+                        : CompletableFuture.completedFuture(current));
+    }
+
+    private boolean isRestoring() {
+        return SpaceBackup.pending(first.catalogue(), node).isPresent();
+    }
+
+    @Override
+    public long exportBytes() {
+        return first.control().store().status().sizeOnDisk()
+                + first.catalogue().ofClients().stream()
+                        .flatMap(space -> host.store(space.number()).stream())
+                        .mapToLong(store -> store.status().sizeOnDisk())
+                        .sum();
+    }
+
+    @Override
+    public void export(Path folder) {
+        if (isRestoring()) {
+            throw new Refusal(RESTORING);
+        }
+        SpaceBackup.export(first, host, folder, node.ports());
+    }
+
+    @Override
+    public CompletableFuture<Reply<Boolean>> delete(String name) {
+        return changes.delete(name);
+    }
+
+    @Override
+    public CompletableFuture<Reply<Boolean>> setHome(String name, String region) {
+        List<Member> members = name.equals(DEFAULT)
+                ? first.members()
+                : first.catalogue()
+                        .space(name)
+                        .flatMap(this::group)
+                        .map(Replicator.Status::members)
+                        .orElse(List.of());
+        return changes.setHome(name, region, members);
+    }
+
+    private Optional<Replicator.Status> group(Space space) {
+        return host.store(space.number()).map(Store::group);
+    }
+
+    @Override
+    public CompletableFuture<SurveyResponse> survey() {
+        // Before the others are asked, or they would seem behind by what is written while one of them is waited for.
+        Catalogue catalogue = first.catalogue();
+        Replicator.Status own = first.control().store().group();
+        Map<Space, Optional<Replicator.Status>> groups = new LinkedHashMap<>();
+        catalogue.spaces().forEach(space -> groups.put(space, group(space)));
+        return host.census().take().thenApply(heard -> {
+            Survey survey = new Survey(catalogue, heard);
+            SurveyResponse.Builder all = SurveyResponse.newBuilder()
+                    .addSpaces(survey.describe(
+                            SpaceStatus.newBuilder().setName(DEFAULT).setHome(catalogue.home()), 0, own));
+            groups.forEach((space, group) -> {
+                SpaceStatus.Builder status = SpaceStatus.newBuilder()
+                        .setName(space.name())
+                        .setHome(space.home())
+                        .setSurvive(space.survival().word())
+                        .setPort(first.ownPort(space))
+                        .setSpareVoters(-1);
+                all.addSpaces(group.map(open -> space.paxos()
+                                .map(paxos -> survey.describe(status, space.number(), paxos, own.members()))
+                                .orElseGet(() -> survey.describe(status, space.number(), open)))
+                        .orElseGet(status::build));
+            });
+            catalogue.sitesOf(own.members()).stream()
+                    .map(Site::region)
+                    .distinct()
+                    .sorted()
+                    .forEach(region -> all.addRegions(survey.region(region, own.members())));
+            return all.build();
+        });
+    }
+
+    @Override
+    public Map<NodeId, String> regions() {
+        Catalogue catalogue = first.catalogue();
+        return first.members().stream()
+                .map(Member::node)
+                .distinct()
+                .collect(Collectors.toMap(node -> node, catalogue::region));
+    }
+
+    @Override
+    public boolean exists(String name) {
+        return first.catalogue().space(name).isPresent();
+    }
+
+    @Override
+    public void listen(Spaces.Listener listener) {
+        host.listen(listener);
+    }
+
+    private List<String> leaderless(Catalogue catalogue) {
+        return catalogue.spaces().stream()
+                .filter(space -> group(space).flatMap(Replicator.Status::leader).isEmpty())
+                .map(Space::name)
+                .toList();
+    }
+
+    @Override
+    public Optional<ComponentStatus> status() {
+        Catalogue catalogue = first.catalogue();
+        boolean behind = IntStream.rangeClosed(0, catalogue.lastNumber())
+                .boxed()
+                .flatMap(number -> host.group(number).stream())
+                .anyMatch(group -> group.store().age().isEmpty());
+        if (behind && leaderless(catalogue).isEmpty()) {
+            return Optional.of(new ComponentStatus(ComponentStatus.State.SYNCING, "catching up"));
+        }
+        if (catalogue.spaces().isEmpty()) {
+            return Optional.of(new ComponentStatus(ComponentStatus.State.DEGRADED, RESTORING))
+                    .filter(_ -> isRestoring());
+        }
+        List<String> leaderless = leaderless(catalogue);
+        String words = leaderless.isEmpty()
+                ? catalogue.spaces().stream().map(Space::name).collect(Collectors.joining(", "))
+                : "no leader or majority for " + String.join(", ", leaderless);
+        return Optional.of(new ComponentStatus(
+                leaderless.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED, words));
+    }
+
+    @Override
+    public Map<String, HttpPage> pages() {
+        return Map.of(
+                "GET /survey", guard.forUsers(_ -> HttpAnswer.json(HttpAnswer.OK, SurveyText.json(survey().join()))));
+    }
+
+    @Override
+    public void close() {
+        host.close();
+    }
+}

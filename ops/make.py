@@ -1,0 +1,283 @@
+#!/usr/bin/env python3
+"""Writes prometheus/meridian.rules.yaml and Grafana's dashboards: ops/make.py [FOLDER]
+
+The node's rules are in node.rules.yaml and its dashboards below. Each component has its own in src/main/ops.
+In a query, @ stands for the selected cluster and nodes.
+"""
+import json
+import pathlib
+import runpy
+import sys
+
+CHOSEN = 'cluster=~"$cluster", instance=~"$node"'
+SOURCE = {"type": "prometheus", "uid": "${datasource}"}
+WIDTH = 24
+
+GOOD, LOOK, BAD = "green", "orange", "red"
+
+
+def target(number, query, legend):
+    return {
+        "refId": chr(ord("A") + number),
+        "datasource": SOURCE,
+        "expr": query.replace("@", CHOSEN),
+        "legendFormat": legend,
+    }
+
+
+def graph(title, unit, description, *queries, width=12, stack=False, top=None):
+    """Lines over time. Each query comes with what its lines are called."""
+    lines = {"fillOpacity": 30 if stack else 8, "showPoints": "never", "spanNulls": False}
+    if stack:
+        lines["stacking"] = {"mode": "normal"}
+    defaults = {"unit": unit, "min": 0, "custom": lines}
+    if top is not None:
+        defaults["max"] = top
+    return {
+        "type": "timeseries",
+        "title": title,
+        "description": description,
+        "width": width,
+        "height": 8,
+        "fieldConfig": {"defaults": defaults, "overrides": []},
+        "options": {
+            "legend": {"showLegend": True, "displayMode": "list", "placement": "bottom", "calcs": []},
+            "tooltip": {"mode": "multi", "sort": "desc"},
+        },
+        "targets": [target(i, query, legend) for i, (query, legend) in enumerate(queries)],
+    }
+
+
+def figure(title, unit, description, query, *steps, legend="", width=4, name=False):
+    """One number, or the name of its line. Each step is a value and the colour from there on."""
+    colours = [{"value": value, "color": colour} for value, colour in steps or [(None, "blue")]]
+    return {
+        "type": "stat",
+        "title": title,
+        "description": description,
+        "width": width,
+        "height": 4,
+        "fieldConfig": {
+            "defaults": {"unit": unit, "thresholds": {"mode": "absolute", "steps": colours}},
+            "overrides": [],
+        },
+        "options": {
+            "colorMode": "background",
+            "graphMode": "none",
+            "textMode": "name" if name else "value",
+            "reduceOptions": {"calcs": ["lastNotNull"], "fields": "", "values": False},
+        },
+        # As it is now: over time there would be a line for each node that ever led.
+        "targets": [{**target(0, query, legend), "instant": True, "range": False}],
+    }
+
+
+def row(title):
+    return {"type": "row", "title": title, "collapsed": False, "panels": [], "width": WIDTH, "height": 1}
+
+
+def share_below(buckets, by="instance"):
+    """The time that half and nearly all of something took."""
+    return [
+        (f"histogram_quantile({part}, sum by ({by}, le) (rate({buckets}[$__rate_interval])))", "{{%s}} %s" % (by, name))
+        for part, name in [(0.5, "half"), (0.99, "99 %")]
+    ]
+
+
+OPS = pathlib.Path(__file__).resolve().parent
+COMPONENTS = [runpy.run_path(str(file), globals()) for file in sorted(OPS.parent.glob("services/*/src/main/ops/dashboard.py"))]
+
+OVERVIEW = [
+    row("Now"),
+    figure("Nodes that answer", "none", "Nodes that Prometheus reached at its last try.",
+           'sum(up{job="meridian", @})', (None, BAD), (1, GOOD)),
+    figure("Leader", "none", "Who leads. None: no writes and no linearizable reads.",
+           "meridian_raft_leading{@} == 1", (None, GOOD), legend="{{instance}}", name=True),
+    figure("Alerts", "none", "Alerts that fire, of all clusters. docs/guides/monitoring.md says what to do about each.",
+           'count(ALERTS{alertstate="firing", alertname=~"Meridian.*"}) or vector(0)', (None, GOOD), (1, BAD)),
+    figure("Database", "percentunit", "The fullest database, as a share of its quota. At 100 % writes are refused.",
+           "max(meridian_store_size_bytes{@} / meridian_store_quota_bytes{@})", (None, GOOD), (0.7, LOOK), (0.85, BAD)),
+    figure("Disk free", "percentunit", "The fullest disk with a data folder.",
+           "min(meridian_disk_free_bytes{@} / meridian_disk_size_bytes{@})", (None, BAD), (0.1, LOOK), (0.2, GOOD)),
+    figure("Elections today", "none", "Each one interrupts writes for a moment.",
+           "max(changes(meridian_raft_term{@}[1d]))", (None, GOOD), (3, LOOK), (20, BAD)),
+    row("Clients"),
+    graph("Requests", "reqps", "Requests of etcd's clients, by method. Streams count when they end.",
+          ("sum by (grpc_method) (rate(grpc_server_handled_total{@}[$__rate_interval]))", "{{grpc_method}}"), stack=True),
+    graph("Requests by outcome", "reqps",
+          "Anything but OK. NotFound and the like are answers; Unavailable means that nobody leads, ResourceExhausted that a limit is reached.",
+          ('sum by (grpc_code) (rate(grpc_server_handled_total{grpc_code!="OK", @}[$__rate_interval])) or vector(0)', "{{grpc_code}}")),
+    graph("How long writes take", "s", "From this node through the leader, onto the disks of a majority, into the store.",
+          *share_below("meridian_raft_batch_seconds_bucket{@}")),
+    graph("How long the disks take", "s", "For an fsync of the log. A good disk needs less than 10 ms for 99 %.",
+          *share_below("meridian_raft_fsync_seconds_bucket{@}")),
+    row("Components"),
+    graph("State", "none", "0 disabled, 1 idle, 2 ready, 3 starting, 4 syncing, 5 degraded, 6 failed; the worst of all nodes.",
+          ("max by (component) (meridian_component_state{@})", "{{component}}"), width=8, top=6),
+    *(panel for component in COMPONENTS for panel in component.get("OVERVIEW", [])),
+    row("Machines"),
+    graph("Processors", "percentunit", "Share of each machine's processors that is busy, with all that runs there.",
+          ("system_cpu_usage{@}", "{{instance}}"), width=8, top=1),
+    graph("Memory", "bytes", "What the processes have in memory.",
+          ("process_resident_memory_bytes{@}", "{{instance}}"), width=8),
+    graph("Disk free", "bytes", "On the disks with the data folders.",
+          ("meridian_disk_free_bytes{@}", "{{instance}}"), width=8),
+]
+
+STORE = [
+    row("Consensus"),
+    graph("Who leads", "none", "1 for the leader. Two at once: one of them was cut off and does not know yet.",
+          ("meridian_raft_leading{@}", "{{instance}}"), width=8, top=1),
+    graph("Term", "none", "Each step is an election.", ("max(meridian_raft_term{@})", "term"), width=8),
+    graph("Entries behind", "none", "How many log entries a node has still to apply.",
+          ("scalar(max(meridian_raft_committed_index{@})) - meridian_raft_applied_index{@}", "{{instance}}"), width=8),
+    graph("Round trips", "s", "From node to node and back, as measured last.",
+          ("meridian_link_round_trip_seconds{@}", "{{instance}} to {{peer}}"), width=8),
+    graph("Between the nodes", "Bps", "Bytes sent to other nodes.",
+          ("sum by (instance) (rate(meridian_link_sent_bytes_total{@}[$__rate_interval]))", "{{instance}}"), width=8),
+    graph("Lost connections", "none", "Connections between nodes that had to be made again within five minutes.",
+          ("sum by (instance, peer) (increase(meridian_link_reconnects_total{@}[5m]))", "{{instance}} to {{peer}}"), width=8),
+    row("The way of a write"),
+    graph("1. Until it has its outcome", "s", "The whole way, from this node's clients on. What follows are its parts.",
+          *share_below("meridian_raft_batch_seconds_bucket{@}")),
+    graph("2. Onto the disk", "s", "An fsync of the log; the leader needs that of a majority.",
+          *share_below("meridian_raft_fsync_seconds_bucket{@}")),
+    graph("3. Into the store", "s", "To apply an entry, which holds all writes that waited together.",
+          *share_below("meridian_store_apply_seconds_bucket{@}")),
+    graph("Making the store durable", "s", "Goes on beside the writes; the log can be shortened after it.",
+          ("sum by (instance) (rate(meridian_store_persist_seconds_sum{@}[5m])) / sum by (instance) (rate(meridian_store_persist_seconds_count{@}[5m]))", "{{instance}}")),
+    graph("Writes that wait", "none", "All without outcome, and those of them that are not on their way to the leader yet.",
+          ("meridian_store_writes_pending{@}", "{{instance}}"),
+          ("meridian_raft_commands_waiting{@}", "{{instance}} not sent yet")),
+    graph("Writes given up", "ops", "Because nobody led in time or too many waited. Their clients were told.",
+          ("rate(meridian_store_writes_failed_total{@}[$__rate_interval])", "{{instance}}")),
+    row("Requests of etcd's clients"),
+    graph("Time by method", "s", "99 % took less. Streams are left out: how long they last is up to the client.",
+          ("histogram_quantile(0.99, sum by (method, le) (rate(meridian_client_requests_seconds_bucket{@}[$__rate_interval])))", "{{method}}")),
+    graph("By status", "reqps", "Requests that ended, by gRPC's status.",
+          ("sum by (grpc_code) (rate(grpc_server_handled_total{@}[$__rate_interval]))", "{{grpc_code}}"), stack=True),
+    row("What is in it"),
+    graph("Database", "bytes", "Size of the files. What is not in use comes back by `./meridian defrag`; at the quota writes are refused.",
+          ("meridian_store_size_bytes{@}", "{{instance}}"),
+          ("meridian_store_size_in_use_bytes{@}", "{{instance}} in use"),
+          ("max(meridian_store_quota_bytes{@})", "quota")),
+    graph("Watches and leases", "none", "The leader counts the leases, each node the watches of its own clients.",
+          ("sum(meridian_store_watchers{@})", "watches"), ("sum(meridian_store_leases{@})", "leases"), width=6),
+    graph("Slow watchers", "none", "How often within five minutes a client was slower than the changes that it watches.",
+          ("increase(meridian_store_watchers_fell_behind_total{@}[5m])", "{{instance}}"), width=6),
+]
+
+MACHINE = [
+    row("Java"),
+    graph("Heap", "bytes", "In use, with garbage that is still to be collected.",
+          ('sum by (instance) (jvm_memory_used_bytes{area="heap", @})', "{{instance}}"), width=8),
+    graph("Heap after a collection", "percentunit", "What really is in use. Near 100 % the heap is too small.",
+          ("jvm_gc_live_data_size_bytes{@} / jvm_gc_max_data_size_bytes{@}", "{{instance}}"), width=8, top=1),
+    graph("Standing still", "percentunit", "Share of the time in which garbage collection stops everything.",
+          ("sum by (instance) (rate(jvm_gc_pause_seconds_sum{@}[5m]))", "{{instance}}"), width=8),
+    graph("Longest pause", "s", "For garbage collection, within the last minutes. From a second on leaders may change.",
+          ("max by (instance) (jvm_gc_pause_seconds_max{@})", "{{instance}}"), width=8),
+    graph("Memory beside the heap", "bytes", "Buffers of the network, and others.",
+          ("sum by (instance) (jvm_buffer_memory_used_bytes{@})", "{{instance}}"), width=8),
+    graph("Threads", "none", "Threads that the system knows; virtual ones do not count.", ("jvm_threads_live_threads{@}", "{{instance}}"), width=8),
+    row("Process"),
+    graph("Processor time", "none", "Processors that the process keeps busy.",
+          ("rate(process_cpu_seconds_total{@}[$__rate_interval])", "{{instance}}"), width=8),
+    graph("Memory", "bytes", "What the process has in memory, with all that is beside the heap.", ("process_resident_memory_bytes{@}", "{{instance}}"), width=8),
+    graph("Files and connections", "percentunit", "Share of those that the process may have open.",
+          ("process_open_fds{@} / process_max_fds{@}", "{{instance}}"), width=8, top=1),
+    graph("Age", "s", "Time since the process started: each fall is a restart.",
+          ("time() - process_start_time_seconds{@}", "{{instance}}"), width=8),
+    row("Machine"),
+    graph("Processors", "percentunit", "Share that is busy, with all that runs on the machine.", ("system_cpu_usage{@}", "{{instance}}"), width=8, top=1),
+    graph("Load", "none", "Tasks that run or wait for a processor, for each processor.",
+          ("system_load_average_1m{@} / system_cpus{@}", "{{instance}}"), width=8),
+    graph("Disk free", "bytes", "On the disk with the data folder.", ("meridian_disk_free_bytes{@}", "{{instance}}"), width=8),
+]
+
+DASHBOARDS = {
+    "overview": ("Overview", "Is everything well, and if not, where to look.", OVERVIEW),
+    "store": ("Store and consensus", "What becomes of a write, and what takes its time.", STORE),
+    "machine": ("JVM and machine", "What the processes take, and what there is.", MACHINE),
+    **{each["NAME"]: (each["TITLE"], each["DESCRIPTION"], each["PANELS"]) for each in COMPONENTS},
+}
+
+
+def choice(name, label, query):
+    return {
+        "type": "query",
+        "name": name,
+        "label": label,
+        "datasource": SOURCE,
+        "query": {"query": query, "refId": name},
+        "refresh": 2,
+        "sort": 1,
+        "multi": True,
+        "includeAll": True,
+        "allValue": ".*",
+        "current": {"text": ["All"], "value": ["$__all"]},
+    }
+
+
+def placed(panels):
+    """From left to right, and on in the next line when one does not fit."""
+    x = y = line = 0
+    for number, panel in enumerate(panels, start=1):
+        panel = dict(panel)
+        width, height = panel.pop("width"), panel.pop("height")
+        if x + width > WIDTH:
+            x, y, line = 0, y + line, 0
+        place = {"x": x, "y": y, "w": width, "h": height}
+        x, line = x + width, max(line, height)
+        if panel["type"] != "row":
+            panel["datasource"] = SOURCE
+        yield {"id": number, "gridPos": place, **panel}
+
+
+def dashboard(name, title, description, panels):
+    return {
+        "uid": f"meridian-{name}",
+        "title": f"Meridian: {title}",
+        "description": description,
+        "tags": ["meridian"],
+        "schemaVersion": 39,
+        "editable": True,
+        "refresh": "30s",
+        "time": {"from": "now-3h", "to": "now"},
+        "links": [
+            {
+                "type": "dashboards",
+                "title": "Meridian",
+                "tooltip": "The other dashboards, with what is chosen here",
+                "icon": "external link",
+                "targetBlank": False,
+                "tags": ["meridian"],
+                "asDropdown": False,
+                "includeVars": True,
+                "keepTime": True,
+            }
+        ],
+        "templating": {
+            "list": [
+                {"type": "datasource", "name": "datasource", "label": "Prometheus", "query": "prometheus"},
+                choice("cluster", "Cluster", 'label_values(up{job=~"meridian.*"}, cluster)'),
+                choice("node", "Node", 'label_values(up{job=~"meridian.*", cluster=~"$cluster"}, instance)'),
+            ]
+        },
+        "panels": list(placed(panels)),
+    }
+
+
+def main():
+    folder = pathlib.Path(sys.argv[1]) if len(sys.argv) > 1 else OPS
+    for part in ("grafana", "prometheus"):
+        (folder / part).mkdir(exist_ok=True)
+    groups = [file.read_text().removeprefix("groups:") for file in sorted(OPS.parent.glob("services/*/src/main/ops/rules.yaml"))]
+    rules = "# Generated by ops/make.py.\n" + (OPS / "node.rules.yaml").read_text() + "".join(groups)
+    (folder / "prometheus/meridian.rules.yaml").write_text(rules)
+    for name, (title, description, panels) in DASHBOARDS.items():
+        text = json.dumps(dashboard(name, title, description, panels), indent=2)
+        (folder / f"grafana/meridian-{name}.json").write_text(text + "\n")
+
+
+main()

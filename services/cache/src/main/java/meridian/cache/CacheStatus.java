@@ -1,0 +1,84 @@
+package meridian.cache;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.function.ToLongFunction;
+import java.util.stream.IntStream;
+import meridian.base.NodeId;
+import meridian.cache.engine.Cache;
+import meridian.cache.engine.Counts;
+import meridian.cache.spread.Spread;
+import meridian.component.ComponentStatus;
+import meridian.component.ConsolePage;
+import meridian.component.Formats;
+
+/** The details in the cache's status. */
+record CacheStatus(
+        String listen,
+        long keys,
+        long bytes,
+        long hits,
+        long misses,
+        long evicted,
+        long unconfirmedWrites,
+        long regionBacklog,
+        boolean idle,
+        List<Shard> shards) {
+    private static final int MEBIBYTE = 1 << 20;
+
+    /** @param copies known to the primary only */
+    record Shard(String owner, int copies) {}
+
+    static ComponentStatus of(CacheServer server, long memory) {
+        Spread spread = server.spread();
+        List<Cache> caches = spread.caches();
+        CacheStatus details = new CacheStatus(
+                server.address().toString(),
+                CacheMetrics.keys(caches),
+                caches.stream().mapToLong(Cache::usedBytes).sum(),
+                sum(caches, Counts::hits),
+                sum(caches, Counts::misses),
+                sum(caches, Counts::evicted),
+                spread.lag().writes(),
+                spread.lag().keys(),
+                !spread.isInUse(),
+                IntStream.range(0, caches.size())
+                        .mapToObj(i -> new Shard(
+                                spread.owner(i).map(NodeId::name).orElse(""),
+                                caches.get(i).copies()))
+                        .toList());
+        return details.summarize(spread, memory).withDetails(details);
+    }
+
+    private ComponentStatus summarize(Spread spread, long memory) {
+        if (idle) {
+            return new ComponentStatus(ComponentStatus.State.IDLE, listen + ": waiting for its first client");
+        }
+        String role = shards.size() == 1
+                ? spread.owned() == 1 ? "owner" : "copy"
+                : "owns " + spread.owned() + " of " + shards.size() + " shards";
+        return new ComponentStatus(
+                ComponentStatus.State.READY,
+                listen + ": " + role + ", " + keys + " keys, " + bytes / MEBIBYTE + " of " + memory / MEBIBYTE
+                        + " MiB");
+    }
+
+    private static long sum(List<Cache> caches, ToLongFunction<Counts> count) {
+        return caches.stream()
+                .mapToLong(cache -> count.applyAsLong(cache.counts()))
+                .sum();
+    }
+
+    static ConsolePage.Headline headline(List<JsonNode> nodes) {
+        long hits = ConsolePage.sum(nodes, "hits");
+        long lookups = hits + ConsolePage.sum(nodes, "misses");
+        return new ConsolePage.Headline(
+                Formats.count(
+                        nodes.stream()
+                                .mapToLong(each -> each.path("keys").asLong())
+                                .max()
+                                .orElse(0),
+                        "key"),
+                lookups == 0 ? "" : "hit rate " + Formats.percent((double) hits / lookups));
+    }
+}

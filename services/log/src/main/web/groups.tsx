@@ -1,0 +1,82 @@
+import { useAsked } from "@console/asked";
+import { Command, Empty, Section, Trouble } from "@console/pieces/pieces";
+import { type Column, Listing, Table } from "@console/pieces/table";
+import { count, shell } from "@console/text";
+
+const REFRESH = 5000;
+
+interface Group {
+  name: string;
+  type: string;
+  state: string;
+  lag?: number;
+}
+
+interface Progress {
+  topic: string;
+  partition: number;
+  position: number;
+  end: number;
+  lag: number;
+}
+
+const COLUMNS: Column<Group>[] = [
+  { title: "Group", class: "name", by: (group) => group.name, cell: (group) => group.name },
+  { title: "State", by: (group) => group.state, cell: (group) => <span class="dim">{group.state}</span> },
+  { title: "Kind", class: "mid", by: (group) => group.type, cell: (group) => <span class="dim">{group.type}</span> },
+  {
+    title: "Unread",
+    class: "n",
+    by: (group) => group.lag ?? 0,
+    cell: (group) => group.lag !== undefined && count(group.lag),
+  },
+];
+
+const PROGRESS: Column<Progress>[] = [
+  { title: "Topic", class: "name", by: (each) => each.topic, cell: (each) => each.topic },
+  { title: "Partition", class: "n", by: (each) => each.partition, cell: (each) => each.partition },
+  { title: "Read up to", class: "n", by: (each) => each.position, cell: (each) => count(each.position) },
+  { title: "of", class: "n mid", by: (each) => each.end, cell: (each) => count(each.end) },
+  { title: "Unread", class: "n", by: (each) => each.lag, cell: (each) => count(each.lag) },
+];
+
+function Details({ group }: { group: Group }) {
+  const asked = useAsked<{ partitions: Progress[] }>("kafka/group", { name: group.name }, REFRESH);
+  return (
+    <>
+      <Trouble asked={asked} />
+      <Table
+        name="How far it has read"
+        columns={PROGRESS}
+        rows={asked.value?.partitions}
+        id={(each) => `${each.topic} ${each.partition}`}
+        empty={<p class="dim">It has read nothing yet.</p>}
+      />
+      <Command text={`meridian group describe ${shell(group.name)}`} />
+    </>
+  );
+}
+
+/** Who reads topics together, and how far they have come. */
+export function Groups() {
+  const asked = useAsked<{ groups: Group[] }>("kafka/groups", {}, REFRESH);
+  const none = (
+    <Empty title="Nobody reads together yet" command="meridian topic consume orders --group billing">
+      Members of a group share the messages of a topic:
+    </Empty>
+  );
+  if (asked.error?.status === 404) return none;
+  return (
+    <Section title="Groups">
+      <Listing
+        name="Groups"
+        asked={asked}
+        columns={COLUMNS}
+        rows={(value) => value.groups}
+        id={(group) => group.name}
+        more={(group) => <Details group={group} />}
+        empty={none}
+      />
+    </Section>
+  );
+}

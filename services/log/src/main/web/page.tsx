@@ -1,0 +1,142 @@
+import { useAsked } from "@console/asked";
+import type { PageOf } from "@console/pages";
+import { Problems } from "@console/pieces/answer";
+import { Command, Empty, Facts, Mark, Section, Trouble } from "@console/pieces/pieces";
+import { type Column, Listing, Table } from "@console/pieces/table";
+import { place } from "@console/place";
+import { count, shell } from "@console/text";
+import { Groups } from "./groups";
+
+const REFRESH = 5000;
+
+interface Topic {
+  name: string;
+  partitions: number;
+  replicas: number;
+  messages?: number;
+  underReplicated?: number;
+  internal?: boolean;
+}
+
+interface Partition {
+  partition: number;
+  leader: string | number | null;
+  replicas: (string | number)[];
+  inSync: (string | number)[];
+  begin?: number;
+  end?: number;
+}
+
+interface TopicDetails {
+  partitions: Partition[];
+  settings?: { key: string; value: string }[];
+}
+
+const COLUMNS: Column<Topic>[] = [
+  {
+    title: "Topic",
+    class: "name",
+    by: (topic) => topic.name,
+    cell: (topic) => (
+      <>
+        <Mark state={topic.underReplicated ? "look" : "well"} />
+        {topic.name}
+      </>
+    ),
+  },
+  {
+    title: "State",
+    by: (topic) => topic.underReplicated ?? 0,
+    cell: (topic) =>
+      topic.underReplicated ? <span class="is-warn">{topic.underReplicated} partitions lack a copy</span> : "",
+  },
+  { title: "Partitions", class: "n", by: (topic) => topic.partitions, cell: (topic) => count(topic.partitions) },
+  { title: "Copies", class: "n mid", by: (topic) => topic.replicas, cell: (topic) => topic.replicas },
+  {
+    title: "Messages",
+    class: "n",
+    by: (topic) => topic.messages ?? 0,
+    cell: (topic) => topic.messages !== undefined && count(topic.messages),
+  },
+];
+
+const PARTITIONS: Column<Partition>[] = [
+  { title: "Partition", cell: (each) => each.partition },
+  { title: "Leader", cell: (each) => each.leader ?? <span class="is-bad">none</span> },
+  { title: "Copies on", cell: (each) => each.replicas.join(", ") },
+  {
+    title: "Lacking",
+    cell: (each) => {
+      const lacking = each.replicas.filter((replica) => !each.inSync.includes(replica));
+      return lacking.length > 0 && <span class="is-warn">{lacking.join(", ")}</span>;
+    },
+  },
+  { title: "First", class: "n mid", cell: (each) => each.begin !== undefined && count(each.begin) },
+  { title: "Next", class: "n mid", cell: (each) => each.end !== undefined && count(each.end) },
+];
+
+function Details({ topic }: { topic: Topic }) {
+  const asked = useAsked<TopicDetails>("kafka/topic", { name: topic.name }, REFRESH);
+  return (
+    <>
+      <Trouble asked={asked} />
+      <Table
+        name="Partitions"
+        columns={PARTITIONS}
+        rows={asked.value?.partitions}
+        id={(each) => String(each.partition)}
+      />
+      <Facts facts={(asked.value?.settings ?? []).map(({ key, value }) => [key, <code>{value}</code>] as const)} />
+      <Command text={`meridian topic consume ${shell(topic.name)} --count 10`} />
+    </>
+  );
+}
+
+function Topics() {
+  return (
+    <>
+      <Problems />
+      {place.value.query.get("show") === "groups" ? <Groups /> : <AllTopics />}
+    </>
+  );
+}
+
+function AllTopics() {
+  const asked = useAsked<{ topics: Topic[] }>("kafka/topics", {}, REFRESH);
+  // Kafka starts with its first client, and a look at it is none.
+  if (asked.error?.status === 404) {
+    return (
+      <Empty title="Nobody has used topics yet" command="meridian topic create orders">
+        Make the first one. Kafka's clients find it on their usual port:
+      </Empty>
+    );
+  }
+  return (
+    <Section title="Topics" about={asked.value && count(asked.value.topics.filter((topic) => !topic.internal).length)}>
+      <Listing
+        name="Topics"
+        asked={asked}
+        columns={COLUMNS}
+        rows={(value) => value.topics.filter((topic) => !topic.internal)}
+        id={(topic) => topic.name}
+        more={(topic) => <Details topic={topic} />}
+        empty={
+          <Empty title="No topics yet" command="meridian topic create orders">
+            Make the first one:
+          </Empty>
+        }
+      />
+    </Section>
+  );
+}
+
+export const page: PageOf = {
+  name: "topics",
+  title: "Kafka",
+  group: "Data",
+  view: Topics,
+  tabs: [
+    ["", "Topics"],
+    ["groups", "Groups"],
+  ],
+};
