@@ -12,23 +12,18 @@ import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.chaos.base.ChaosFailure;
-import meridian.chaos.base.Folders;
 import meridian.chaos.host.Command;
 import meridian.chaos.host.IsolatedHost;
 import meridian.chaos.host.IsolatedHosts;
 import meridian.chaos.host.Mechanism;
 import meridian.chaos.host.Network;
-import meridian.chaos.load.Endpoint;
 
 /** A host for each node, with an address, a disk, a share of the CPU and a clock of its own, all of which can fail. */
 final class IsolatedSite implements Site {
     private static final int CLIENT_PORT = 2379;
     private static final int PEER_PORT = 2380;
     private static final int METRICS_PORT = 2381;
-    private static final int KAFKA_PORT = 9092;
-    private static final int CACHE_PORT = 6379;
-    private static final int FILES_PORT = 9000;
-    private static final String LOOPBACK = "127.0.0.1";
+
     private static final Duration CERTIFICATES_MAX = Duration.ofSeconds(60);
 
     private final Path folder;
@@ -67,10 +62,8 @@ final class IsolatedSite implements Site {
                 new Address(host.address(), CLIENT_PORT),
                 new Address(host.address(), PEER_PORT),
                 new Address(host.address(), METRICS_PORT),
-                new Address(host.address(), KAFKA_PORT),
-                new Address(LOOPBACK, CACHE_PORT),
-                new Endpoint.S3(
-                        new Address(host.address(), FILES_PORT), Optional.of(certificate("nodes-authority.crt"))),
+                Place.declaredPorts(port -> new Address(host.address(), port.usual())),
+                Optional.of(folder.resolve("certs")),
                 own);
     }
 
@@ -112,28 +105,6 @@ final class IsolatedSite implements Site {
 
     private Path certificate(String name) {
         return folder.resolve("certs").resolve(name);
-    }
-
-    @Override
-    public String kafkaSettings(Place place) {
-        return tls(place, certificate("clients-authority.crt"));
-    }
-
-    @Override
-    public Map<String, Object> kafkaClient() {
-        return Map.of(
-                "security.protocol",
-                "SSL",
-                "ssl.truststore.type",
-                "PEM",
-                "ssl.truststore.certificates",
-                Folders.read(certificate("nodes-authority.crt")),
-                "ssl.keystore.type",
-                "PEM",
-                "ssl.keystore.certificate.chain",
-                Folders.read(certificate("client-root.crt")),
-                "ssl.keystore.key",
-                Folders.read(certificate("client-root.key")));
     }
 
     /** Everybody who could read along is us. */

@@ -2,7 +2,6 @@ package meridian.chaos;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
@@ -29,16 +28,6 @@ record Loopback() implements Site {
     @Override
     public String clientSettings() {
         return "";
-    }
-
-    @Override
-    public String kafkaSettings(Place place) {
-        return "";
-    }
-
-    @Override
-    public Map<String, Object> kafkaClient() {
-        return Map.of();
     }
 
     @Override

@@ -1,7 +1,17 @@
 package meridian.chaos;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
+import meridian.chaos.base.ChaosFailure;
+import meridian.chaos.load.WorkloadKind;
+import meridian.component.Component;
+import meridian.component.PortSpec;
+import meridian.main.Components;
 
 /** The configuration files of a cluster's nodes. */
 final class NodeFile {
@@ -15,6 +25,8 @@ final class NodeFile {
               log-entries-kept: 5
             """;
 
+    private static final ObjectMapper YAML = new YAMLMapper();
+
     private NodeFile() {}
 
     /** @param settings more of the file, the same for all nodes */
@@ -23,7 +35,7 @@ final class NodeFile {
                 .map(it -> "    - {id: %s, peer: '%s', client: 'http://%s', metrics: 'http://%s'}\n"
                         .formatted(it.id(), it.peer(), it.client(), it.metrics()))
                 .collect(Collectors.joining());
-        return """
+        return withComponents(place, """
                 node:
                   id: %s
                   region: %s
@@ -37,15 +49,6 @@ final class NodeFile {
                   listen: %s
                 %smetrics:
                   listen: %s
-                kafka:
-                  listen: %s
-                %scache:
-                  listen: %s
-                  enabled: %s
-                  shards: 3
-                  durable: ['durable/']
-                spaces:
-                  paxos-tombstones: 2s
                 links:
                   shaping-allowed: true
                 %s""".formatted(
@@ -59,22 +62,34 @@ final class NodeFile {
                         place.client(),
                         site.clientSettings(),
                         place.metrics(),
-                        place.kafka(),
-                        site.kafkaSettings(place),
-                        place.cache(),
-                        place.cache().isLoopback(),
-                        files(place) + settings);
+                        settings));
     }
 
-    private static String files(Place place) {
-        return "files: {listen: '%s', upkeep: 3s, garbage-grace: 0s%s}\n"
-                .formatted(
-                        place.files().address(),
-                        place.files()
-                                .authority()
-                                .map(beside -> ", tls: {certificate: '%1$s.crt', key: '%1$s.key'}"
-                                        .formatted(
-                                                beside.resolveSibling(place.id().name())))
-                                .orElse(""));
+    /** Adds the declared ports, and what the workloads need. */
+    private static String withComponents(Place place, String yaml) {
+        try {
+            ObjectNode file = YAML.createObjectNode();
+            for (WorkloadKind kind : WorkloadKind.values()) {
+                file = YAML.readerForUpdating(file).readValue(kind.settings());
+            }
+            for (Component<?> component : Components.ALL) {
+                for (PortSpec port : component.ports()) {
+                    ObjectNode section = file.withObjectProperty(component.name())
+                            .put(port.key(), place.port(component.name()).toString());
+                    place.certificates().ifPresent(folder -> secure(section.putObject("tls"), folder, place, port));
+                }
+            }
+            return YAML.writeValueAsString(YAML.readerForUpdating(file).readValue(yaml));
+        } catch (JsonProcessingException e) {
+            throw new ChaosFailure("The settings are not YAML: " + e.getMessage(), e);
+        }
+    }
+
+    private static void secure(ObjectNode tls, Path folder, Place place, PortSpec port) {
+        tls.put("certificate", folder.resolve(place.id() + ".crt").toString())
+                .put("key", folder.resolve(place.id() + ".key").toString());
+        if (port.clientCertificates()) {
+            tls.put("authorities", folder.resolve("clients-authority.crt").toString());
+        }
     }
 }

@@ -7,30 +7,34 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.load.Endpoint;
+import meridian.component.Component;
+import meridian.component.PortSpec;
+import meridian.main.Components;
 import meridian.testkit.FreePorts;
 
 /**
  * Where a node is: its ports and its folder.
  *
- * @param kafka the first of several ports in a row
+ * @param ports see {@link Endpoint}
  */
 public record Place(
         NodeId id,
         Address client,
         Address peer,
         Address metrics,
-        Address kafka,
-        Address cache,
-        Endpoint.S3 files,
+        Map<String, Address> ports,
+        Optional<Path> certificates,
         Path folder) {
     private static final List<String> REGIONS = List.of("eu", "us", "ap");
-    private static final int PORTS = 5;
-    private static final int PORTS_OF_KAFKA = 4;
+    private static final int PORTS = 3;
 
     /** As many places on ports that nobody uses right now, and folders that do not exist yet. */
     static List<Place> find(int count, Path parent) {
@@ -39,18 +43,24 @@ public record Place(
         for (int i = 0; i < count; i++) {
             NodeId id = new NodeId("n" + (i + 1));
             List<Address> own = addresses.subList(i * PORTS, (i + 1) * PORTS);
-            Address kafka = new Address(own.getFirst().host(), FreePorts.take(PORTS_OF_KAFKA));
             places.add(new Place(
                     id,
                     own.get(0),
                     own.get(1),
                     own.get(2),
-                    kafka,
-                    own.get(3),
-                    new Endpoint.S3(own.get(4), Optional.empty()),
+                    declaredPorts(port -> new Address(own.getFirst().host(), FreePorts.take(port.count()))),
+                    Optional.empty(),
                     parent.resolve(id.name())));
         }
         return List.copyOf(places);
+    }
+
+    static Map<String, Address> declaredPorts(Function<PortSpec, Address> assign) {
+        return Components.ALL.stream()
+                .filter(component -> !component.ports().isEmpty())
+                .collect(Collectors.toMap(
+                        Component::name,
+                        component -> assign.apply(component.ports().getFirst())));
     }
 
     /** All of them are held open until the last one is found, so that no two are the same. */
@@ -85,7 +95,11 @@ public record Place(
     }
 
     public Endpoint endpoint() {
-        return new Endpoint(id, client, cache, files, "");
+        return new Endpoint(id, client, ports, certificates, "");
+    }
+
+    public Address port(String component) {
+        return endpoint().port(component);
     }
 
     /** What may be a disk of its own; nothing but the node's data is there. */

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import meridian.base.NodeId;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
@@ -144,15 +143,6 @@ public final class ProcessCluster implements AutoCloseable {
                 others(from).forEach(to -> port(from).cut(to.id(), false));
             }
         }
-    }
-
-    /** What Kafka's clients have to be told to find the nodes. */
-    Map<String, Object> kafka() {
-        Map<String, Object> settings = new LinkedHashMap<>(site.kafkaClient());
-        settings.put(
-                "bootstrap.servers",
-                nodes().stream().map(node -> node.place().kafka().toString()).collect(Collectors.joining(",")));
-        return settings;
     }
 
     /** Everybody runs, nobody is paused or cut off, and everybody serves. */

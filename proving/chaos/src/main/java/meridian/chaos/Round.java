@@ -62,7 +62,7 @@ final class Round {
     }
 
     private Stage stage(String name) {
-        return new Stage(cluster.endpoints(), cluster.kafka(), plan.prefix(), name, timeline, randomness.fork());
+        return new Stage(cluster.endpoints(), plan.prefix(), name, timeline, randomness.fork());
     }
 
     private List<Finding> judge(List<Workload> workloads, long start, Path folder) {

@@ -2,7 +2,6 @@ package meridian.chaos;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import meridian.chaos.host.IsolatedHost;
@@ -31,12 +30,6 @@ sealed interface Site extends AutoCloseable permits Loopback, IsolatedSite {
 
     /** The same of the port for clients. */
     String clientSettings();
-
-    /** The same of the port for Kafka's clients. */
-    String kafkaSettings(Place place);
-
-    /** What Kafka's clients have to be told to come in there. */
-    Map<String, Object> kafkaClient();
 
     /** The machine that a place is on. Throws if it has none of its own. */
     IsolatedHost host(Place place);

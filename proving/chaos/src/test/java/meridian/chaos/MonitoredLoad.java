@@ -19,6 +19,7 @@ import meridian.base.Address;
 import meridian.cache.tool.RespClient;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
+import meridian.chaos.load.LogWorkload;
 import meridian.edge.Gateway;
 import meridian.edge.GatewayConfig;
 import meridian.edge.GatewayContext;
@@ -79,7 +80,7 @@ final class MonitoredLoad implements AutoCloseable {
 
     /** The first use starts it, which takes a while. */
     void useKafka() {
-        Map<String, Object> settings = cluster.kafka();
+        Map<String, Object> settings = LogWorkload.clientSettings(cluster.endpoints());
         settings.put("default.api.timeout.ms", 180_000);
         settings.put("max.block.ms", 180_000);
         try (Admin client = Admin.create(settings)) {
@@ -116,7 +117,7 @@ final class MonitoredLoad implements AutoCloseable {
     void goOn() {
         for (NodeProcess node : cluster.nodes()) {
             put(node, "load/" + node.id(), "some");
-            try (RespClient cache = new RespClient(node.place().cache().port())) {
+            try (RespClient cache = new RespClient(node.place().port("cache").port())) {
                 cache.ask("SET", "load", "some");
                 cache.ask("GET", "load");
             }

@@ -4,6 +4,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -18,6 +19,7 @@ import meridian.base.Bytes;
 import meridian.cache.tool.RespClient;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.Folders;
+import meridian.chaos.load.Workload.Count;
 import meridian.testkit.History;
 import meridian.testkit.KeyValueModel;
 import meridian.testkit.KeyValueModel.Answer;
@@ -32,7 +34,8 @@ import meridian.testkit.SeededRandomness;
 public final class CacheWorkload implements Workload {
     private static final int CLIENTS = 4;
     private static final int KEYS = 8;
-    private static final int ANSWERS_MIN = 1000;
+    private static final int HITS_MIN = 400;
+    private static final int DURABLE_ANSWERS_MIN = 50;
     private static final Duration BETWEEN = Duration.ofMillis(2);
     private static final Duration CALM_MAX = Duration.ofSeconds(30);
 
@@ -77,7 +80,7 @@ public final class CacheWorkload implements Workload {
         long counted = 0;
         for (int node = client; over.getCount() > 0; node++) {
             Endpoint endpoint = stage.endpoints().get(node % stage.endpoints().size());
-            try (RespClient cache = new RespClient(endpoint.cache().port())) {
+            try (RespClient cache = new RespClient(endpoint.port("cache").port())) {
                 while (!over.await(BETWEEN.toNanos(), TimeUnit.NANOSECONDS)) {
                     String key = key(randomness.nextInt(KEYS));
                     if (randomness.nextInt(8) == 0) {
@@ -150,33 +153,48 @@ public final class CacheWorkload implements Workload {
     @Override
     public List<Finding> judge(Truth truth) {
         return List.of(
-                Finding.of("the cache shows only what somebody wrote", () -> {
-                    Finding.require(answers.get() >= ANSWERS_MIN, "only %d answers came", answers.get());
-                    for (String each : read) {
-                        int blank = each.indexOf(' ');
-                        String value = each.substring(blank + 1);
-                        Finding.require(
-                                value.equals("nil")
-                                        || (value.startsWith("$" + each.substring(0, blank) + "=")
-                                                && written.contains(value.substring(1))),
-                                "nobody wrote that: %s",
-                                each);
-                    }
-                }),
-                Finding.of("durable keys are linearizable", () -> {
-                    long answered = durable.operations().stream()
-                            .filter(History.Operation::isAnswered)
-                            .count();
-                    Finding.require(answered >= ANSWERS_MIN / 20, "only %d answers came", answered);
-                    Linearizability.requireByKey(new KeyValueModel(), durable.operations(), Ask::key);
-                }),
+                checkReads(read, written),
+                checkDurable(durable),
                 Finding.of("all nodes show the same cache", () -> Await.until("they do", CALM_MAX, this::isSame)));
+    }
+
+    /** @param reads each a key, a space and the reply */
+    static Finding checkReads(Collection<String> reads, Set<String> written) {
+        return Finding.of("the cache shows only what was written", () -> {
+            for (String each : reads) {
+                int blank = each.indexOf(' ');
+                String value = each.substring(blank + 1);
+                Finding.require(
+                        value.equals("nil")
+                                || (value.startsWith("$" + each.substring(0, blank) + "=")
+                                        && written.contains(value.substring(1))),
+                        "it was never written: %s",
+                        each);
+            }
+            // Keys are written as often as they are read, so even a lost shard is filled again at once.
+            long hits = reads.stream().filter(each -> !each.endsWith(" nil")).count();
+            Finding.require(
+                    hits >= HITS_MIN && hits > reads.size() / 2,
+                    "only %d of %d reads found a value",
+                    hits,
+                    reads.size());
+        });
+    }
+
+    static Finding checkDurable(History<Ask, Answer> history) {
+        return Finding.of("durable keys are linearizable", () -> {
+            long answered = history.operations().stream()
+                    .filter(History.Operation::isAnswered)
+                    .count();
+            Finding.require(answered >= DURABLE_ANSWERS_MIN, "only %d answers came", answered);
+            Linearizability.requireByKey(new KeyValueModel(), history.operations(), Ask::key);
+        });
     }
 
     private boolean isSame() {
         Set<Object> shown = new HashSet<>();
         for (Endpoint endpoint : stage.endpoints()) {
-            try (RespClient cache = new RespClient(endpoint.cache().port())) {
+            try (RespClient cache = new RespClient(endpoint.port("cache").port())) {
                 List<Object> all = new ArrayList<>();
                 for (int i = 0; i < KEYS; i++) {
                     all.add(cache.ask("get", key(i)));

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
 import meridian.access.AccessKey;
 import meridian.base.Bytes;
 import meridian.chaos.base.Await;
+import meridian.chaos.load.Workload.Count;
 import meridian.command.Failure;
 import meridian.protocol.AccessGrpc;
 import meridian.protocol.CreateSpaceRequest;
@@ -34,10 +35,9 @@ final class FilesWorkload implements Workload {
         this.stage = stage;
         Map<String, Bytes> values = new ConcurrentHashMap<>();
         ports = stage.endpoints().stream()
-                .map(Endpoint::files)
-                .map(port -> new S3Answerer(
-                        port,
-                        port.authority().map(file -> TlsFiles.clientSockets(file, null, null)),
+                .map(node -> new S3Answerer(
+                        node,
+                        node.authority().map(file -> TlsFiles.clientSockets(file, null, null)),
                         () -> key,
                         values))
                 .toList();

@@ -15,11 +15,13 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.base.Bytes;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
+import meridian.chaos.load.Workload.Count;
 import meridian.testkit.KeyValueModel.Ask;
 import meridian.testkit.LogChecker;
 import meridian.testkit.LogChecker.Read;
@@ -151,8 +153,32 @@ public final class LogWorkload implements Workload {
                 .allMatch(each -> each.isr().size() == each.replicas().size());
     }
 
+    public static Map<String, Object> clientSettings(List<Endpoint> endpoints) {
+        Map<String, Object> settings = new HashMap<>();
+        settings.put(
+                SERVERS,
+                endpoints.stream().map(each -> each.port("kafka").toString()).collect(Collectors.joining(",")));
+        endpoints
+                .getFirst()
+                .certificates()
+                .ifPresent(folder -> settings.putAll(Map.of(
+                        "security.protocol",
+                        "SSL",
+                        "ssl.truststore.type",
+                        "PEM",
+                        "ssl.truststore.certificates",
+                        Folders.read(folder.resolve("nodes-authority.crt")),
+                        "ssl.keystore.type",
+                        "PEM",
+                        "ssl.keystore.certificate.chain",
+                        Folders.read(folder.resolve("client-root.crt")),
+                        "ssl.keystore.key",
+                        Folders.read(folder.resolve("client-root.key")))));
+        return settings;
+    }
+
     private Map<String, Object> settings() {
-        Map<String, Object> settings = new HashMap<>(stage.kafka());
+        Map<String, Object> settings = clientSettings(stage.endpoints());
         settings.put("default.api.timeout.ms", Long.toString(ANSWER_MAX.toMillis()));
         settings.put("request.timeout.ms", Long.toString(ANSWER_MAX.toMillis()));
         return settings;
@@ -258,15 +284,18 @@ public final class LogWorkload implements Workload {
 
     @Override
     public List<Finding> judge(Truth truth) {
-        List<Read> there = read(topic);
-        List<Read> passedOn = read(next);
+        return check(sent, read(topic), read(next));
+    }
+
+    static List<Finding> check(Collection<Sent> sent, List<Read> there, List<Read> passedOn) {
+        long acknowledged =
+                sent.stream().filter(each -> each.offset().isPresent()).count();
         List<Sent> toPassOn = there.stream()
                 .map(each -> new Sent(each.producer(), each.number(), each.partition(), OptionalLong.empty()))
                 .toList();
         return List.of(
                 Finding.of("what was acknowledged is there, once and in order", () -> {
-                    Finding.require(
-                            count().operations() >= SENT_MIN, "only %d messages were sent", count().operations());
+                    Finding.require(acknowledged >= SENT_MIN, "only %d messages were sent", acknowledged);
                     content(LogChecker.problems(sent, there));
                 }),
                 Finding.of("each message was passed on once and in order", () -> {

@@ -2,6 +2,7 @@ package meridian.chaos.load;
 
 import java.nio.file.Path;
 import java.util.List;
+import meridian.chaos.load.Workload.Count;
 import meridian.protocol.CreateSpaceRequest;
 
 /** The clients of {@link KeyValueWorkload} in a Paxos space. No log tells what happened, so only their answers are judged. */
@@ -21,7 +22,6 @@ final class PaxosWorkload implements Workload {
                         .build());
         clients = new KeyValueWorkload(new Stage(
                 stage.endpoints().stream().map(each -> each.in(SPACE)).toList(),
-                stage.kafka(),
                 stage.everything(),
                 stage.name(),
                 stage.timeline(),

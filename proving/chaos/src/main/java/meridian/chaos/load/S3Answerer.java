@@ -30,14 +30,14 @@ import meridian.testkit.KeyValueModel.Ask;
 
 /** Keeps each value as an object whose bytes follow from it: small, large, or in parts. Other bytes read as a value that nobody wrote. */
 record S3Answerer(
-        Endpoint.S3 port, Optional<SSLSocketFactory> tls, Supplier<AccessKey> key, Map<String, Bytes> valuesByEtag)
+        Endpoint node, Optional<SSLSocketFactory> tls, Supplier<AccessKey> key, Map<String, Bytes> valuesByEtag)
         implements Answerer {
     static final ObjectName BUCKET = new ObjectName("chaos", "");
     private static final int PART = 5 << 20;
 
     S3Client client(Duration patience) {
         return new S3Client(
-                URI.create((tls.isPresent() ? "https://" : "http://") + port.address()), key.get(), tls, patience);
+                URI.create((tls.isPresent() ? "https://" : "http://") + node.port("files")), key.get(), tls, patience);
     }
 
     private static List<byte[]> parts(Bytes value) {

@@ -37,7 +37,6 @@ public final class SpacesWorkload implements Workload {
                             .toList();
                     Function<String, Stage> within = name -> new Stage(
                             endpoints,
-                            stage.kafka(),
                             stage.prefix(),
                             name,
                             stage.timeline(),

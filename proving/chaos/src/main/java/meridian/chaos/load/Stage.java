@@ -1,7 +1,6 @@
 package meridian.chaos.load;
 
 import java.util.List;
-import java.util.Map;
 import meridian.base.Bytes;
 import meridian.testkit.SeededRandomness;
 
@@ -9,18 +8,13 @@ import meridian.testkit.SeededRandomness;
  * What a workload has to do with.
  *
  * @param endpoints of all nodes
- * @param kafka what Kafka's clients have to be told
  * @param everything what all keys of the round begin with, whichever workload they are of
  * @param name what the workload's own keys begin with behind that
  * @param timeline is told of every answer
  */
 public record Stage(
-        List<Endpoint> endpoints,
-        Map<String, Object> kafka,
-        String everything,
-        String name,
-        Timeline timeline,
-        SeededRandomness randomness) {
+        List<Endpoint> endpoints, String everything, String name, Timeline timeline, SeededRandomness randomness) {
+
     public Stage {
         endpoints = List.copyOf(endpoints);
     }

@@ -34,6 +34,16 @@ public enum WorkloadKind {
         return meaning;
     }
 
+    /** What the nodes' configuration needs for it, in YAML. */
+    public String settings() {
+        return switch (this) {
+            case KV, TXN, LOCK, WATCH, LEASE, SPACES, LOG -> "{}";
+            case PAXOS -> "spaces: {paxos-tombstones: 2s}";
+            case FILES -> "files: {upkeep: 3s, garbage-grace: 0s}";
+            case CACHE -> "cache: {shards: 3, durable: ['durable/']}";
+        };
+    }
+
     public Workload.Maker maker() {
         return switch (this) {
             case KV -> KeyValueWorkload::new;

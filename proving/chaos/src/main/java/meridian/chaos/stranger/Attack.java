@@ -92,9 +92,9 @@ public enum Attack {
                     target.metrics(),
                     target.gateway(),
                     target.place().peer(),
-                    target.place().cache(),
+                    target.place().port("cache"),
                     target.s3(),
-                    target.place().kafka())) {
+                    target.place().port("kafka"))) {
                 hold(port, 300, "");
             }
         }

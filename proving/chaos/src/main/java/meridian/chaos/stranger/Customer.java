@@ -46,7 +46,7 @@ public final class Customer implements AutoCloseable {
         begin(Use.HEALTH, node.metrics(), Texts.get("/health"), HTTP_OK);
         begin(
                 Use.CACHE,
-                node.place().cache(),
+                node.place().port("cache"),
                 Texts.resp("AUTH", "root", token) + Texts.resp("SET", "customer", "v") + Texts.resp("QUIT"),
                 "+OK\r\n+OK");
         begin(Use.S3, node.s3(), put(node, token, "key-" + node.place().id()), HTTP_OK);

@@ -26,9 +26,9 @@ final class ProtocolAttacks {
 
     static void kafkaSizes(Target target) throws IOException {
         Attack.hold(target.kafkaLogins(), 1_120, int32(512 << 10));
-        Attack.hold(target.place().kafka(), 8, int32(16_000_000));
+        Attack.hold(target.place().port("kafka"), 8, int32(16_000_000));
         Attack.hold(target.kafkaLogins(), 8, kafkaLogin(target) + int32(16_000_000));
-        Attack.hold(target.place().kafka(), 2_100, int32(16_000));
+        Attack.hold(target.place().port("kafka"), 2_100, int32(16_000));
     }
 
     static void kafkaNames(Target target) throws IOException {
@@ -38,7 +38,7 @@ final class ProtocolAttacks {
                     ApiKeys.DESCRIBE_GROUPS,
                     new DescribeGroupsRequestData().setGroups(List.of(i + "x".repeat(15_000)))));
         }
-        Attack.hold(target.place().kafka(), 4, requests.toString());
+        Attack.hold(target.place().port("kafka"), 4, requests.toString());
         Attack.hold(target.kafkaLogins(), 4, kafkaLogin(target) + requests);
     }
 
@@ -72,7 +72,7 @@ final class ProtocolAttacks {
     }
 
     static void cache(Target target) throws IOException {
-        Address port = target.place().cache();
+        Address port = target.place().port("cache");
         for (String login : List.of("", Texts.resp("AUTH", Target.GUEST, target.guestToken()))) {
             Attack.hold(port, 40, login + "*2\r\n$3\r\nGET\r\n$16000000\r\n" + "x".repeat(4_000_000));
             Attack.hold(port, 20, login + "*" + "0".repeat(1_000_000));

@@ -22,10 +22,10 @@ public record Target(Place place, Address gateway, long pid, String guestToken) 
     }
 
     Address s3() {
-        return place.files().address();
+        return place.port("files");
     }
 
     Address kafkaLogins() {
-        return new Address(place.kafka().host(), place.kafka().port() + 1);
+        return new Address(place.port("kafka").host(), place.port("kafka").port() + 1);
     }
 }
