@@ -30,6 +30,7 @@
     <module>app/picocli</module>
     <module>core/command</module>
     <module>core/s3</module>
+    <module>core/cluster</module>
     <module>core/component</module>
     <module>core/node</module>
     <module>proving/cluster</module>
@@ -45,6 +46,7 @@
     <module>services/cache</module>
     <module>services/files</module>
     <module>services/log</module>
+    <module>examples/greeting</module>
     <module>app/main</module>
     <module>proving/chaos</module>
     <module>proving/bench</module>
@@ -171,6 +173,11 @@
       </dependency>
       <dependency>
         <groupId>io.meridian</groupId>
+        <artifactId>meridian-cluster</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
         <artifactId>meridian-component</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -271,7 +278,7 @@
       </dependency>
       <dependency>
         <groupId>io.meridian</groupId>
-        <artifactId>meridian-cluster</artifactId>
+        <artifactId>meridian-testcluster</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -41,7 +41,7 @@
       <dependencies>
         <dependency>
           <groupId>io.meridian</groupId>
-          <artifactId>meridian-cluster</artifactId>
+          <artifactId>meridian-testcluster</artifactId>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -7,7 +7,7 @@
     <version>1.0.0-rc1</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
-  <artifactId>meridian-cluster</artifactId>
+  <artifactId>meridian-testcluster</artifactId>
   <name>proving/cluster</name>
   <description>Real nodes in a test's process</description>
 

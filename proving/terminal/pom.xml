@@ -13,8 +13,16 @@
 
   <dependencies>
     <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.assertj</groupId>
+      <artifactId>assertj-core</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.meridian</groupId>
-      <artifactId>meridian-cluster</artifactId>
+      <artifactId>meridian-testcluster</artifactId>
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>

@@ -14,6 +14,10 @@
   <dependencies>
     <dependency>
       <groupId>io.meridian</groupId>
+      <artifactId>meridian-spaces</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
       <artifactId>meridian-base</artifactId>
     </dependency>
     <dependency>

@@ -151,7 +151,7 @@ final class Commands implements CommandContext {
         return List.of(
                 CommandEntry.of("list", () -> new MemberCommand.ListMembers(remote(), screen)),
                 CommandEntry.of("add", () -> new MemberCommand.Add(remote(), screen)),
-                CommandEntry.of("remove", () -> new MemberCommand.Remove(remote(), screen, components)),
+                CommandEntry.of("remove", () -> new MemberCommand.Remove(remote(), screen)),
                 CommandEntry.of("promote", () -> new MemberCommand.Promote(remote(), screen)));
     }
 

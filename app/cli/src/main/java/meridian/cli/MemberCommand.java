@@ -1,13 +1,16 @@
 package meridian.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberAddRequest;
 import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.MemberPromoteRequest;
 import io.etcd.jetcd.api.MemberRemoveRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
 import meridian.command.ClusterConnection;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
@@ -15,7 +18,7 @@ import meridian.command.Json;
 import meridian.command.OutputFormat;
 import meridian.command.Remote;
 import meridian.command.Screen;
-import meridian.component.Component;
+import meridian.node.MemberDrain;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,6 +26,8 @@ import picocli.CommandLine.Parameters;
 
 /** Who belongs to a cluster. */
 final class MemberCommand {
+    private static final Duration DRAIN_POLL = Duration.ofMillis(500);
+
     private MemberCommand() {}
 
     @Command(
@@ -125,8 +130,8 @@ final class MemberCommand {
             description = "Takes a node out of the cluster for good.",
             footer = {
                 "",
-                "First the other nodes take over what it holds, such as partitions of topics. That may take a while, and can",
-                "be left out for a node that is lost.",
+                "First the node is drained: the others take over its replicas. If the command is interrupted, the drain ends",
+                "half a minute later. --now skips it; the replicas are then restored after the removal.",
                 "",
                 "Examples:",
                 "  meridian member remove n3",
@@ -146,20 +151,42 @@ final class MemberCommand {
         private boolean now;
 
         private final Screen screen;
-        private final List<Component<?>> components;
 
-        Remove(Remote remote, Screen screen, List<Component<?>> components) {
+        Remove(Remote remote, Screen screen) {
             this.remote = remote;
             this.screen = screen;
-            this.components = components;
+        }
+
+        private void drain(ClusterConnection session) {
+            List<String> shown = List.of();
+            while (true) {
+                List<String> pending = session.run(
+                                MemberDrain.OPERATION, Json.object().put("node", node))
+                        .path("pending")
+                        .valueStream()
+                        .map(JsonNode::asText)
+                        .toList();
+                if (pending.isEmpty()) {
+                    return;
+                }
+                if (!pending.equals(shown)) {
+                    screen.remark("Draining " + node + ": " + String.join("; ", pending));
+                    shown = pending;
+                }
+                LockSupport.parkNanos(DRAIN_POLL.toNanos());
+                if (Thread.currentThread().isInterrupted()) {
+                    throw new Failure("Interrupted; " + node + " is still a member.");
+                }
+            }
         }
 
         @Override
         public Integer call() {
             return remote.with(session -> {
-                long id = find(session, node).getID();
-                if (!now) {
-                    components.forEach(each -> each.decommission(session, node, screen::remark));
+                Member member = find(session, node);
+                long id = member.getID();
+                if (!now && !member.getName().isEmpty()) {
+                    drain(session);
                 }
                 session.members()
                         .memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
@@ -217,7 +244,7 @@ final class MemberCommand {
                         + members.stream().map(Member::getName).toList() + "."));
     }
 
-    private static com.fasterxml.jackson.databind.JsonNode json(Member member) {
+    private static JsonNode json(Member member) {
         var json = Json.object()
                 .put("node", member.getName())
                 .put("id", Long.toHexString(member.getID()))

@@ -309,4 +309,9 @@ final class RemoteOptions implements Remote {
     private static @Nullable File file(@Nullable Path path) {
         return path == null ? null : path.toFile();
     }
+
+    @Override
+    public Optional<String> space() {
+        return Optional.ofNullable(space);
+    }
 }

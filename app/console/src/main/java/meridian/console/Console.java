@@ -7,10 +7,8 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import meridian.base.NodeId;
 import meridian.component.ConsolePage;
 import meridian.component.NodeContext;
-import meridian.component.NodePlace;
 import meridian.component.NodeReport;
 import meridian.component.Operations;
 import meridian.component.PageGuard;
@@ -27,7 +25,6 @@ import meridian.console.data.KeysPage;
 import meridian.console.data.SettingsPage;
 import meridian.console.history.History;
 import meridian.console.history.HistoryPage;
-import meridian.raft.Member;
 import meridian.server.HttpAnswer;
 import meridian.server.HttpPage;
 
@@ -63,9 +60,8 @@ final class Console implements RunningComponent {
                 new AccessPage(node.store().accounts(), report, node.ports().clock());
         PageGuard guard = new PageGuard(node);
         SessionPage session = new SessionPage(node, guard, List.copyOf(declared.values()));
-        NodeQuestions questions = NodeQuestions.open(
-                node.links(),
-                () -> members(node),
+        NodeQuestions questions = new NodeQuestions(
+                node.cluster(),
                 Map.of(
                         "facts",
                         _ -> facts.tell(),
@@ -79,9 +75,8 @@ final class Console implements RunningComponent {
                         _ -> access.tell(),
                         SessionPage.LOGOUT,
                         session::revoke));
-        ClusterWatch watch =
-                ClusterWatch.start(node.clusterName(), node.use(NodePlace.class).id(), folder, questions, node.ports());
-        node.operations().handle(Operations.Kind.INSPECT, () -> ClusterPage.inspection(watch.afresh(), declared));
+        ClusterWatch watch = ClusterWatch.start(node.clusterName(), node.cluster(), folder, questions, node.ports());
+        node.operations().handle(Operations.INSPECT, _ -> ClusterPage.inspection(watch.afresh(), declared));
         Map<String, HttpPage> pages = new HashMap<>();
         addSite(pages);
         addSession(pages, session, guard, questions);
@@ -97,10 +92,6 @@ final class Console implements RunningComponent {
 
         addKeys(pages, node, guard);
         return new Console(history, watch, pages);
-    }
-
-    private static List<NodeId> members(NodeContext node) {
-        return node.store().group().members().stream().map(Member::node).toList();
     }
 
     private static HttpAnswer places(ConsoleConfig config) {

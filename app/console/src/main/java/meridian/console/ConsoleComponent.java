@@ -33,7 +33,7 @@ public final class ConsoleComponent implements Component<ConsoleConfig> {
         if (config.enabled()) {
             return Console.start(config, node);
         }
-        node.operations().handle(Operations.Kind.INSPECT, () -> {
+        node.operations().handle(Operations.INSPECT, _ -> {
             throw new Failure(
                     "Nodes tell of each other only with console.enabled. Ask each: meridian status --config FILE");
         });

@@ -3,6 +3,7 @@ package meridian.main;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import meridian.base.Machine;
 import meridian.component.Component;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,9 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What a component declares is all that the rest of the project knows of it. */
 class DeclarationsTest {
     private static final Path ROOT = Path.of("..", "..");
-
-    /** In a string: the name alone, as a part of a path or of a metric's name, or as the section of a setting. */
-    private static final String USE = "\"(|[^\" ]*/|meridian[._]|org\\.apache\\.)%s(|[./_][^\" ]*)\"";
 
     /** These use the word for something else, or name a key that clients write. */
     private static final Map<String, Set<String>> EXCEPTIONS = Map.of(
@@ -42,8 +41,11 @@ class DeclarationsTest {
                 .toList();
     }
 
+    /** In a string: the name alone, as a part of a path or of a metric, or as the section of a setting. */
     private static boolean names(String source, String component) {
-        return Pattern.compile(USE.formatted(component)).matcher(source).find();
+        return Pattern.compile("\"(|[^\" ]*/|meridian[._]|org\\.apache\\.)%s(|[./_][^\" ]*)\"".formatted(component))
+                .matcher(source)
+                .find();
     }
 
     private static List<Path> sources(String folder) throws IOException {
@@ -94,7 +96,7 @@ class DeclarationsTest {
     }
 
     @Test
-    void a_component_with_a_port_has_a_page_a_chart_alerts_and_a_dashboard() {
+    void a_component_with_a_port_has_a_page_a_chart_alerts_a_dashboard_and_a_contract_test() {
         assertThat(services())
                 .filteredOn(component -> !component.ports().isEmpty())
                 .isNotEmpty()
@@ -104,6 +106,11 @@ class DeclarationsTest {
                     Path ops = folderOf(component).orElseThrow().resolve("src/main/ops");
                     assertThat(ops.resolve("rules.yaml")).exists();
                     assertThat(ops.resolve("dashboard.py")).exists();
+                    assertThat(folderOf(component).orElseThrow().resolve("src/test"))
+                            .isDirectoryRecursivelyContaining(
+                                    file -> file.toString().endsWith("ContractTest.java")
+                                            && new String(Machine.disk().read(file), StandardCharsets.UTF_8)
+                                                    .contains("extends ComponentContract"));
                 });
     }
 }

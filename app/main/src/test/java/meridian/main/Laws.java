@@ -47,16 +47,44 @@ final class Laws {
             Map.entry("paxos", List.of("base")),
             Map.entry("store", List.of("base", "server", "access", "raft", "paxos")),
             Map.entry("command", List.of("protocol", "base")),
-            Map.entry("component", List.of("base", "server", "access", "net", "store", "command")),
-            Map.entry("time", List.of("base", "server", "net", "command", "component")),
-            Map.entry("coordination", List.of("protocol", "base", "server", "access", "store", "command", "component")),
-            Map.entry("edge", List.of("base", "server", "store", "command", "component")),
+            Map.entry("component", List.of("base", "server", "access", "net", "store", "command", "cluster")),
+            Map.entry("cluster", List.of("base", "net", "raft", "store")),
+            Map.entry("time", List.of("base", "server", "net", "command", "cluster", "component")),
+            Map.entry(
+                    "coordination",
+                    List.of("protocol", "base", "server", "access", "store", "command", "cluster", "component")),
+            Map.entry("edge", List.of("base", "server", "store", "command", "cluster", "component")),
             Map.entry("s3", List.of("base", "server", "access", "command")),
             Map.entry(
                     "backup",
-                    List.of("base", "server", "net", "raft", "store", "command", "component", "s3", "spaces")),
-            Map.entry("log", List.of("s3", "base", "server", "access", "net", "raft", "store", "command", "component")),
-            Map.entry("cache", List.of("base", "server", "access", "net", "raft", "store", "command", "component")),
+                    List.of(
+                            "base",
+                            "server",
+                            "net",
+                            "raft",
+                            "store",
+                            "command",
+                            "cluster",
+                            "component",
+                            "s3",
+                            "spaces")),
+            Map.entry(
+                    "log",
+                    List.of(
+                            "spaces",
+                            "s3",
+                            "base",
+                            "server",
+                            "access",
+                            "net",
+                            "raft",
+                            "store",
+                            "command",
+                            "cluster",
+                            "component")),
+            Map.entry(
+                    "cache",
+                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
             Map.entry(
                     "spaces",
                     List.of(
@@ -69,6 +97,7 @@ final class Laws {
                             "paxos",
                             "store",
                             "command",
+                            "cluster",
                             "component")),
             Map.entry(
                     "files",
@@ -83,6 +112,7 @@ final class Laws {
                             "raft",
                             "store",
                             "command",
+                            "cluster",
                             "component")),
             Map.entry(
                     "etcd",
@@ -96,8 +126,10 @@ final class Laws {
                             "store",
                             "component",
                             "coordination")),
-            Map.entry("console", List.of("base", "server", "access", "net", "raft", "store", "command", "component")),
-            Map.entry("node", List.of("base", "server", "access", "net", "raft", "store", "component")),
+            Map.entry(
+                    "console",
+                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+            Map.entry("node", List.of("base", "server", "access", "net", "raft", "store", "cluster", "component")),
             Map.entry(
                     "main",
                     List.of(
@@ -127,6 +159,7 @@ final class Laws {
                             "store",
                             "command",
                             "component",
+                            "cluster",
                             "spaces",
                             "etcd",
                             "node")),

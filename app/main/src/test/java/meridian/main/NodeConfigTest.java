@@ -69,7 +69,7 @@ class NodeConfigTest {
                         Duration.ofSeconds(10),
                         0,
                         2L << 30));
-        assertThat(config.cluster()).isEqualTo(new NodeConfig.Cluster("meridian", List.of()));
+        assertThat(config.cluster()).isEqualTo(new NodeConfig.Cluster("meridian", List.of(), Duration.ofSeconds(10)));
         assertThat(config.peer().port()).isEqualTo(plain("127.0.0.1:2380"));
         assertThat(config.client()).isEqualTo(plain("127.0.0.1:2379"));
         assertThat(config.metrics()).isEqualTo(plain("127.0.0.1:2381"));
@@ -83,6 +83,7 @@ class NodeConfigTest {
                 node: {id: n2, region: eu, zone: a, data: /var/lib/meridian, stop-timeout: 20s, event-loops: 3, disk-reserve: 5GiB}
                 cluster:
                   name: orders
+                  dead-after: 17s
                   members:
                     - {id: n2, peer: "10.0.0.2:2380", client: "https://10.0.0.2:2379", metrics: "https://10.0.0.2:2381"}
                     - {id: n3, peer: "10.0.0.3:2380", client: "https://10.0.0.3:2379", metrics: "https://10.0.0.3:2381"}
@@ -258,7 +259,7 @@ class NodeConfigTest {
                                 Duration.ofSeconds(20),
                                 3,
                                 5L << 30),
-                        new NodeConfig.Cluster("orders", List.of(member(2), member(3))),
+                        new NodeConfig.Cluster("orders", List.of(member(2), member(3)), Duration.ofSeconds(17)),
                         new NodeConfig.Peer(
                                 new PortConfig(Address.parse("10.0.0.2:2380"), tls("a.pem", "b.pem", "/c.pem")),
                                 Optional.of(FOLDER.resolve("s.txt")),

@@ -50,6 +50,12 @@ public final class Bytes implements Comparable<Bytes> {
                 && Arrays.equals(array, 0, prefix.array.length, prefix.array, 0, prefix.array.length);
     }
 
+    public Bytes concat(Bytes suffix) {
+        byte[] both = Arrays.copyOf(array, array.length + suffix.array.length);
+        System.arraycopy(suffix.array, 0, both, array.length, suffix.array.length);
+        return wrap(both);
+    }
+
     /** The least byte string that is greater than this one. */
     public Bytes successor() {
         return new Bytes(Arrays.copyOf(array, array.length + 1));

@@ -26,6 +26,7 @@ import meridian.protocol.CoordinationGrpc;
 import meridian.protocol.OperationReport;
 import meridian.protocol.OperationRequest;
 import meridian.protocol.OperationsGrpc;
+import meridian.protocol.RunRequest;
 import meridian.protocol.SpacesGrpc;
 
 /** A connection to a cluster, as the services that are spoken on it. */
@@ -61,6 +62,15 @@ public record ClusterConnection(Channel channel, Duration timeout) {
 
     public JsonNode finishUpgrade() {
         return report(limited(OperationsGrpc.newBlockingStub(channel))::finishUpgrade);
+    }
+
+    /** Runs an operation that a component has registered on the nodes. */
+    public JsonNode run(String operation, JsonNode request) {
+        return report(_ -> limited(OperationsGrpc.newBlockingStub(channel))
+                .run(RunRequest.newBuilder()
+                        .setName(operation)
+                        .setJson(request.toString())
+                        .build()));
     }
 
     private static JsonNode report(Function<OperationRequest, OperationReport> call) {

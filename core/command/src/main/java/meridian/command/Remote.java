@@ -25,6 +25,9 @@ public interface Remote {
     /** Who is said to ask. */
     Optional<String> user();
 
+    /** The space that was named. */
+    Optional<String> space();
+
     /** The hosts of the nodes that somebody named; none for the cluster of this machine. */
     List<String> hosts();
 

@@ -3,9 +3,6 @@ package meridian.component;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import meridian.base.KeyRange;
-import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.server.Refusal;
@@ -58,18 +55,16 @@ public interface Component<C> {
         return List.of();
     }
 
-    /**
-     * Has others take over what a member holds, before it leaves the cluster. Returns when they have.
-     *
-     * @param progress is told how far it is
-     */
-    default void decommission(ClusterConnection cluster, String member, Consumer<String> progress) {}
-
     /** Creates the AOT caches of its child processes in the folder of a build. */
     default void trainAot(Path build) throws InterruptedException {}
 
-    /** Its keys that describe these very nodes. A cluster that is restored from a snapshot begins without them. */
-    default List<KeyRange> keysNotRestored() {
+    /** Prefixes of its {@link NodeContext#state} that describe these very nodes. A restored cluster begins without them. */
+    default List<String> stateNotRestored() {
+        return List.of();
+    }
+
+    /** Prefixes of its state that versions before feature level 4 kept below {@code meridian/NAME/}. */
+    default List<String> legacyState() {
         return List.of();
     }
 }

@@ -20,7 +20,7 @@ import meridian.net.Transport;
  * again or stops.
  */
 public final class DiskAlarm implements RunningComponent {
-    private static final Service SERVICE = new Service(41, "disk-alarm", Service.Lane.URGENT);
+    private static final Service SERVICE = Service.named("disk-alarm", Service.Lane.URGENT);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
     private static final Duration EXPIRY = INTERVAL.multipliedBy(3);
 

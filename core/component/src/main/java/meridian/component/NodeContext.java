@@ -10,6 +10,10 @@ import java.util.function.BiConsumer;
 import meridian.access.AuditTrail;
 import meridian.base.Clock;
 import meridian.base.Ports;
+import meridian.cluster.Cluster;
+import meridian.cluster.JobScheduler;
+import meridian.cluster.Jobs;
+import meridian.cluster.SystemState;
 import meridian.net.Transport;
 import meridian.server.EventLoops;
 import meridian.server.Listener;
@@ -19,6 +23,7 @@ import meridian.server.Sockets;
 import meridian.server.Watchdog;
 import meridian.store.GroupControl;
 import meridian.store.Store;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a node lends its components. A component that does something for others offers it here, and those that start after it
@@ -35,6 +40,9 @@ public final class NodeContext {
     private final Operations operations;
     private final Map<Class<?>, Object> offers;
     private final String component;
+    private final Jobs jobs;
+    private final List<String> legacyState;
+    private @Nullable SystemState state;
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     /**
@@ -48,6 +56,7 @@ public final class NodeContext {
             EventLoops loops,
             Transport links,
             Metrics metrics,
+            JobScheduler scheduler,
             BiConsumer<String, Throwable> fatal) {
         this.cluster = cluster;
         this.folder = folder;
@@ -59,9 +68,12 @@ public final class NodeContext {
         this.operations = new Operations();
         this.offers = new ConcurrentHashMap<>();
         this.component = "node";
+        this.legacyState = List.of();
+        this.jobs = new Jobs(component, scheduler, () -> store().group());
+        offers.put(JobScheduler.class, scheduler);
     }
 
-    private NodeContext(NodeContext node, String component) {
+    private NodeContext(NodeContext node, String component, List<String> legacyState) {
         this.cluster = node.cluster;
         this.folder = node.folder;
         this.ports = node.ports;
@@ -72,27 +84,55 @@ public final class NodeContext {
         this.operations = node.operations;
         this.offers = node.offers;
         this.component = component;
+        this.legacyState = legacyState;
+        this.jobs = new Jobs(component, node.use(JobScheduler.class), () -> store().group());
     }
 
     /** The context of one component of this node. */
-    public NodeContext of(String name) {
-        return new NodeContext(this, name);
+    public NodeContext of(String name, List<String> legacyNames) {
+        return new NodeContext(this, name, legacyNames);
     }
 
-    /** The component's own status, and what the node knows about its threads and ports. */
+    /** The members, and calls to them. */
+    public Cluster cluster() {
+        return use(Cluster.class);
+    }
+
+    public Jobs jobs() {
+        return jobs;
+    }
+
+    /** The component's own keys. */
+    public synchronized SystemState state() {
+        if (state == null) {
+            state = new SystemState(use(GroupControl.class), component, legacyState);
+        }
+        return state;
+    }
+
+    /** The component's own status, and what the node knows about its threads, jobs and ports. */
     public Optional<ComponentStatus> statusOf(RunningComponent running) {
         String stuck = watchdog().errors().get(component);
         if (stuck != null) {
             // The component is not asked: it might block.
             return Optional.of(new ComponentStatus(ComponentStatus.State.FAILED, stuck));
         }
-        Optional<ComponentStatus> own = running.status();
+        Optional<ComponentStatus> own = running.status().map(this::withJobErrors);
         return listeners.stream()
                 .flatMap(listener -> listener.bindError().stream())
                 .findFirst()
                 .map(error -> own.orElseGet(() -> new ComponentStatus(ComponentStatus.State.FAILED, error))
                         .failed(error))
                 .or(() -> own);
+    }
+
+    private ComponentStatus withJobErrors(ComponentStatus own) {
+        ComponentStatus status = own;
+        for (Map.Entry<String, String> error : jobs.errors().entrySet()) {
+            status = status.with(Problem.warning(
+                    "The job " + error.getKey() + " of " + component + " fails on " + links.self(), error.getValue()));
+        }
+        return status;
     }
 
     /** The name of the node's cluster. */

@@ -2,40 +2,47 @@ package meridian.component;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
+import meridian.command.Json;
 import meridian.server.Refusal;
 
 /** What operators can ask of a node on its port for clients. Whoever does one of these says so when it starts. */
 public final class Operations {
     private static final int AT_ONCE = 16;
 
-    private final Map<Kind, Callable<JsonNode>> handlers = new ConcurrentHashMap<>();
+    private final Map<String, Handler> handlers = new ConcurrentHashMap<>();
     private final Semaphore running = new Semaphore(AT_ONCE);
 
-    public enum Kind {
-        INSPECT,
-        BACK_UP,
-        FINISH_UPGRADE
+    public static final String INSPECT = "inspect";
+    public static final String BACK_UP = "back-up";
+    public static final String FINISH_UPGRADE = "finish-upgrade";
+
+    /** May block. The operator is told the message of what it throws. */
+    @FunctionalInterface
+    public interface Handler {
+        JsonNode handle(JsonNode request) throws InterruptedException, ExecutionException;
     }
 
-    /** @param handler may block; the message of what it throws is told to the operator */
-    public void handle(Kind kind, Callable<JsonNode> handler) {
-        handlers.put(kind, handler);
+    /** Only root can run it, through {@code ClusterConnection.run}. */
+    public void handle(String name, Handler handler) {
+        handlers.put(name, handler);
     }
 
     /** Completes with JSON. */
-    public CompletableFuture<String> run(Kind kind) {
-        Callable<JsonNode> handler = handlers.get(kind);
+    public CompletableFuture<String> run(String name, String json) {
+        Handler handler = handlers.get(name);
         if (handler == null || !running.tryAcquire()) {
-            return CompletableFuture.failedFuture(new Refusal("The node is starting, or busy: try again."));
+            return CompletableFuture.failedFuture(
+                    new Refusal(
+                            "The node is starting or busy, or does not run the component for this: try again, or another node."));
         }
         CompletableFuture<String> report = new CompletableFuture<>();
         Thread.startVirtualThread(() -> {
             try {
-                report.complete(handler.call().toString());
+                report.complete(handler.handle(Json.read(json)).toString());
             } catch (Exception e) {
                 report.completeExceptionally(e);
             } finally {

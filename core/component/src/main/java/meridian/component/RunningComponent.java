@@ -1,7 +1,10 @@
 package meridian.component;
 
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import meridian.base.NodeId;
 import meridian.server.HttpPage;
 
 /** A component while its node runs. */
@@ -23,6 +26,16 @@ public interface RunningComponent extends AutoCloseable {
     /** Empty if it has no state of its own. The node adds ports that are taken and threads that are stuck. */
     default Optional<ComponentStatus> status() {
         return Optional.empty();
+    }
+
+    /**
+     * What this node still has to do before a draining member can be removed, in a line each. It is polled on all nodes, and may
+     * block. The work itself begins when {@link meridian.cluster.Cluster} shows the member as draining.
+     *
+     * @throws meridian.server.Refusal if the member cannot be removed
+     */
+    default List<String> pendingHandover(NodeId member) throws InterruptedException, ExecutionException {
+        return List.of();
     }
 
     /** Answers on the operators' port, by method and path below {@code /api/NAME}, such as {@code GET /history}. */

@@ -34,6 +34,7 @@ public final class NettyTransport implements Transport {
     private final Peers peers;
     private final AtomicBoolean closed = new AtomicBoolean();
     private final AtomicInteger handshakes = new AtomicInteger();
+    private final List<Runnable> shapeListeners = new CopyOnWriteArrayList<>();
     private final Channel listener;
     private final Address address;
 
@@ -159,6 +160,16 @@ public final class NettyTransport implements Transport {
         if (before != null && before.cut() && !shape.cut()) {
             peers.find(to).ifPresent(link -> link.run(link.connector()::healed));
         }
+        shapeListeners.forEach(Runnable::run);
+    }
+
+    public boolean isShapingAllowed() {
+        return context.config().shapingAllowed();
+    }
+
+    /** For connections between nodes that do not use the transport. {@link #shape} returns after the listener, which may block. */
+    public void onShape(Runnable shapeListener) {
+        shapeListeners.add(shapeListener);
     }
 
     /** As promised by the port; returns when all has ended, so it must not be called on an event loop. */

@@ -8,7 +8,14 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Services {
     private final Map<Integer, Transport.Handler> handlers = new ConcurrentHashMap<>();
 
+    private final Map<Integer, String> names = new ConcurrentHashMap<>();
+
     void serve(Service service, Transport.Handler handler) {
+        String owner = names.putIfAbsent(service.number(), service.name());
+        if (owner != null && !owner.equals(service.name())) {
+            throw new IllegalStateException(
+                    "The services " + owner + " and " + service.name() + " have the same number");
+        }
         handlers.put(service.number(), handler);
     }
 

@@ -126,7 +126,12 @@ record ConfigSections(List<Component<?>> components, String text) {
                         "members",
                         ConfiguredMember::read,
                         "The nodes a new cluster starts with, this one included; the same on all of them. Empty: this node alone."
-                                + " Once the cluster has data, membership changes through `meridian member`, not here."));
+                                + " Once the cluster has data, membership changes through `meridian member`, not here."),
+                fields.value(
+                        "dead-after",
+                        Kinds.PERIOD,
+                        "10s",
+                        "A member is suspect when its connection is lost (see `net.silence-max`), and dead after this time. Requests to all nodes do not wait for a dead one."));
     }
 
     private record PeerPort(PortConfig port, Optional<Path> secretFile) {

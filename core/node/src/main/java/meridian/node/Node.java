@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -24,6 +25,11 @@ import meridian.base.Bytes;
 import meridian.base.DiskReserve;
 import meridian.base.NodeId;
 import meridian.base.Ports;
+import meridian.cluster.Cluster;
+import meridian.cluster.Job;
+import meridian.cluster.JobScheduler;
+import meridian.cluster.Site;
+import meridian.component.Component;
 import meridian.component.ComponentStatus;
 import meridian.component.DiskAlarm;
 import meridian.component.HealthCheck;
@@ -69,6 +75,7 @@ public final class Node implements AutoCloseable {
     /** One would keep the group waiting whenever a client's request takes long, also on a single processor. */
     private static final int EVENT_LOOPS_MIN = 2;
 
+    private static final Duration MIGRATION_INTERVAL = Duration.ofMinutes(1);
     private static final Duration WATCHDOG_INTERVAL = Duration.ofSeconds(1);
 
     private final NodeConfig config;
@@ -124,8 +131,15 @@ public final class Node implements AutoCloseable {
                 .delays()
                 .forEach((to, delay) -> transport.shape(new NodeId(to), LinkShape.delayed(delay, Duration.ZERO)));
         Metrics metrics = keep(new Metrics(ports.ticker()).withProcess());
-        NodeContext context =
-                new NodeContext(config.cluster().name(), config.node().data(), ports, loops, transport, metrics, fatal);
+        NodeContext context = new NodeContext(
+                config.cluster().name(),
+                config.node().data(),
+                ports,
+                loops,
+                transport,
+                metrics,
+                keep(new JobScheduler(metrics.registry(), ports.randomness())),
+                fatal);
         this.context = context;
         context.offer(NettyTransport.class, transport);
         context.offer(TransportSecurity.class, links.security());
@@ -157,6 +171,16 @@ public final class Node implements AutoCloseable {
         context.offer(StoreConfig.class, config.store().limits());
         context.offer(AccessConfig.class, config.access());
         context.offer(Store.class, store);
+        Site site = new Site(
+                config.node().id(), config.node().region(), config.node().zone());
+        Cluster cluster = keep(new Cluster(
+                site,
+                transport,
+                store.control(),
+                keep(context.jobs()),
+                context.ports(),
+                config.cluster().deadAfter()));
+        context.offer(Cluster.class, cluster);
         context.offer(
                 ResourceKinds.class,
                 ResourceKinds.of(config.components().stream().map(ConfiguredComponent::component)));
@@ -171,8 +195,9 @@ public final class Node implements AutoCloseable {
         context.offer(NodeReport.class, status);
         startComponents(false);
         file.ifPresent(path -> add("config", new ConfigReload(config, path, store.control(), running, ports.disk())));
-        context.operations().handle(Operations.Kind.FINISH_UPGRADE, () -> finishUpgrade(store));
+        context.operations().handle(Operations.FINISH_UPGRADE, _ -> finishUpgrade(store));
 
+        context.operations().handle(MemberDrain.OPERATION, new MemberDrain(cluster, store.control(), running)::poll);
         NodeMetrics.bind(metrics, uptime, certificate, config.openPorts().size());
         NodeMetrics.bindNode(metrics, config, ports.disk());
         NodeMetrics.bindComponents(metrics, this::statuses);
@@ -211,16 +236,33 @@ public final class Node implements AutoCloseable {
     private void startComponents(boolean beforeStore) throws InterruptedException {
         for (ConfiguredComponent<?> each : config.components()) {
             if (each.component().startsBeforeStore() == beforeStore) {
-                add(
-                        each.component().name(),
-                        each.start(contextOf(each.component().name())));
+                start(each);
             }
+        }
+    }
+
+    private void start(ConfiguredComponent<?> configured) throws InterruptedException {
+        Component<?> component = configured.component();
+        NodeContext own = context().of(component.name(), component.legacyState());
+        contexts.put(component.name(), own);
+        try {
+            add(component.name(), configured.start(own));
+        } finally {
+            keep(own.jobs());
+        }
+        if (!component.legacyState().isEmpty()) {
+            Job migration = own.jobs()
+                    .onLeader(
+                            "migrate-state",
+                            MIGRATION_INTERVAL,
+                            _ -> own.state().migrate());
+            own.use(GroupControl.class).onFeatureLevelChange(migration::trigger);
         }
     }
 
     /** The context that a component was given. */
     public NodeContext contextOf(String component) {
-        return contexts.computeIfAbsent(component, context()::of);
+        return contexts.computeIfAbsent(component, name -> context().of(name, List.of()));
     }
 
     private Map<String, ComponentStatus> statuses() {

@@ -115,7 +115,7 @@ public record NodeConfig(
             NodeId id, String region, String zone, Path data, Duration stopTimeout, int eventLoops, long diskReserve) {}
 
     /** @param members the nodes a new cluster starts with; empty for this node alone */
-    public record Cluster(String name, List<ConfiguredMember> members) {
+    public record Cluster(String name, List<ConfiguredMember> members, Duration deadAfter) {
         public Cluster {
             members = List.copyOf(members);
             requireDistinct(members, "id", ConfiguredMember::id);

@@ -1,5 +1,7 @@
 package meridian.server;
 
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.http.HttpMessage;
 import io.netty.handler.codec.http.HttpObjectAggregator;
 import io.netty.handler.codec.http.HttpServerCodec;
 import io.netty.handler.ssl.SslContext;
@@ -32,7 +34,7 @@ public final class HttpServer implements AutoCloseable {
                 .pipeline()
                 .addLast(new ReadTimeoutHandler(SILENCE_SECONDS_MAX, TimeUnit.SECONDS))
                 .addLast(new HttpServerCodec())
-                .addLast(new HttpObjectAggregator(REQUEST_BYTES_MAX))
+                .addLast(new BoundedAggregator())
                 .addLast(new HttpExchange(pages, client, onLoopback, streams)));
     }
 
@@ -52,6 +54,21 @@ public final class HttpServer implements AutoCloseable {
             Map<String, HttpPage> pages) {
         return new HttpServer(
                 Listener.bind(Sockets.on(loops), setting, address, tls, CONNECTIONS_MAX), Map.copyOf(pages));
+    }
+
+    /** Netty would discard an oversized body for as long as the client sends it. */
+    private static final class BoundedAggregator extends HttpObjectAggregator {
+        private static final int LINGER_SECONDS = 2;
+
+        BoundedAggregator() {
+            super(REQUEST_BYTES_MAX);
+        }
+
+        @Override
+        protected void handleOversizedMessage(ChannelHandlerContext context, HttpMessage oversized) throws Exception {
+            super.handleOversizedMessage(context, oversized);
+            context.executor().schedule(() -> context.close(), LINGER_SECONDS, TimeUnit.SECONDS);
+        }
     }
 
     public Address address() {

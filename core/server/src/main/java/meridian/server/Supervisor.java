@@ -45,6 +45,7 @@ public final class Supervisor implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Status status = new Status(State.STARTING, "");
     private volatile String lastLogLine = "";
+    private volatile boolean restarting;
     private int failures;
 
     /**
@@ -101,6 +102,11 @@ public final class Supervisor implements AutoCloseable {
         return status;
     }
 
+    /** Stops the process in order at the next poll, and starts it again. That is no failure. */
+    public void restart() {
+        restarting = true;
+    }
+
     private void run() {
         Backoff backoff = new Backoff(
                 settings.pollInterval.multipliedBy(2), settings.pollInterval.multipliedBy(30), ports.randomness());
@@ -108,6 +114,10 @@ public final class Supervisor implements AutoCloseable {
             Duration delay;
             do {
                 String error = runOnce();
+                while (restarting) {
+                    restarting = false;
+                    error = runOnce();
+                }
                 status = new Status(State.FAILED, error);
                 delay = backoff.pause(++failures);
                 LOG.warn("Process {} failed: {}; restarting in {} ms", settings.name, error, delay.toMillis());
@@ -183,6 +193,10 @@ public final class Supervisor implements AutoCloseable {
         status = new Status(State.READY, "");
         int silent = 0;
         for (long polls = 1; !process.waitFor(settings.pollInterval); polls++) {
+            if (restarting) {
+                status = new Status(State.STARTING, "");
+                return "it was restarted";
+            }
             silent = instance.poll() ? 0 : silent + 1;
             status = silent < UNRESPONSIVE_POLLS
                     ? new Status(State.READY, "")

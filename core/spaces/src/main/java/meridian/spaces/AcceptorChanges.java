@@ -9,15 +9,15 @@ import java.util.stream.Stream;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
+import meridian.cluster.Site;
 import meridian.paxos.AcceptorId;
 import meridian.paxos.Configuration;
-import meridian.raft.Member;
 import meridian.store.Reply;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces an acceptor that has lost its folder or left the cluster: joint epoch, migration, next epoch. The leader of the first
+ * Replaces an acceptor that has lost its folder, is draining or has left the cluster: joint epoch, migration, next epoch. The leader of the first
  * group does it, and the next one begins the migration again.
  */
 final class AcceptorChanges {
@@ -71,15 +71,14 @@ final class AcceptorChanges {
     /** Nothing for one that answers, or is merely down. */
     private Optional<AcceptorId> successor(AcceptorId acceptor, Space space, Survey survey) {
         Configuration now = space.paxos().orElseThrow();
-        List<Member> members = changes.first().members();
-        List<Site> sites = survey.catalogue().sitesOf(members);
+        List<Site> sites = changes.first().stayingSites(survey.catalogue());
         List<Site> staying = sites.stream()
                 .filter(site ->
                         now.acceptors().stream().anyMatch(each -> each.node().equals(site.node())))
                 .toList();
-        Placement placement = new Placement(space.home(), space.survival());
-        Stream<NodeId> candidates = members.stream()
-                        .anyMatch(each -> each.node().equals(acceptor.node()))
+        VoterPlacement placement = new VoterPlacement(space.home(), space.survival());
+        Stream<NodeId> candidates = changes.first().nodes().contains(acceptor.node())
+                        && !changes.first().draining().get().contains(acceptor.node())
                 ? Stream.of(acceptor.node()).filter(_ -> !survey.answers(number, acceptor))
                 : sites.stream().filter(site -> placement.fits(site, staying)).map(Site::node);
         return candidates

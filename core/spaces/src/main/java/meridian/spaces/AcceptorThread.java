@@ -25,7 +25,7 @@ import meridian.store.rocks.RocksRegisters;
 
 /** Runs an acceptor with group commit: the batches of all proposers that wait share one fsync. */
 final class AcceptorThread implements AutoCloseable {
-    static final Service SERVICE = new Service(71, "paxos", Service.Lane.BULK);
+    static final Service SERVICE = Service.named("paxos", Service.Lane.BULK);
 
     private static final int PAGE_KEYS = 128;
     private static final int QUEUED_BYTES_MAX = 32 << 20;

@@ -9,6 +9,7 @@ import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
+import meridian.cluster.Site;
 import meridian.raft.Member;
 
 /**

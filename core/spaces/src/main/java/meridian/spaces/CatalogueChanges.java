@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
+import meridian.cluster.Site;
 import meridian.paxos.AcceptorId;
 import meridian.paxos.Configuration;
 import meridian.protocol.CreateSpaceRequest;
@@ -37,7 +38,7 @@ record CatalogueChanges(FirstGroup first, SpacesConfig config) {
         String home = request.getHome().isEmpty()
                 ? catalogue.region(first.raft().self().node())
                 : request.getHome();
-        Placement placement = new Placement(home, Survival.parse(request.getSurvive()));
+        VoterPlacement placement = new VoterPlacement(home, Survival.parse(request.getSurvive()));
         List<NodeId> voters = voters(placement, survey);
         List<Member> founders = founders(voters);
         return new Space(
@@ -95,8 +96,9 @@ record CatalogueChanges(FirstGroup first, SpacesConfig config) {
         String home = sites.stream().anyMatch(each -> each.region().equals(old.home()))
                 ? old.home()
                 : sites.getFirst().region();
-        Survival survival = new Placement(home, old.survival()).lack(sites).isEmpty() ? old.survival() : Survival.NODE;
-        List<NodeId> voters = voters(new Placement(home, survival), survey);
+        Survival survival =
+                new VoterPlacement(home, old.survival()).lack(sites).isEmpty() ? old.survival() : Survival.NODE;
+        List<NodeId> voters = voters(new VoterPlacement(home, survival), survey);
         List<Member> founders = founders(voters);
         return new Space(
                 old.number(),
@@ -115,7 +117,7 @@ record CatalogueChanges(FirstGroup first, SpacesConfig config) {
         return new Configuration(
                 1,
                 voters.stream()
-                        .limit(Placement.DOMAINS)
+                        .limit(VoterPlacement.DOMAINS)
                         .flatMap(node ->
                                 founders.stream().filter(each -> each.node().equals(node)))
                         .map(each -> new AcceptorId(each.node(), each.incarnation(), 1))
@@ -161,10 +163,10 @@ record CatalogueChanges(FirstGroup first, SpacesConfig config) {
     }
 
     /** Those that answer, near the home. */
-    private List<NodeId> voters(Placement placement, Survey survey) {
+    private List<NodeId> voters(VoterPlacement placement, Survey survey) {
         List<Member> members = first.members();
         Map<String, Double> distances = survey.roundTripMillis(placement.home());
-        List<Site> sites = survey.catalogue().sitesOf(members).stream()
+        List<Site> sites = first.stayingSites(survey.catalogue()).stream()
                 .filter(site -> survey.heard().containsKey(site.node()))
                 .sorted(Comparator.<Site>comparingDouble(
                                 site -> distances.getOrDefault(site.region(), Double.MAX_VALUE))

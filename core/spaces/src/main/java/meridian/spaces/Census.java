@@ -4,55 +4,38 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import meridian.base.NodeId;
-import meridian.net.LinkStatus;
+import meridian.cluster.Cluster;
+import meridian.cluster.Rpc;
 import meridian.net.Service;
-import meridian.net.Transport;
-import meridian.raft.Member;
 
-/** Asks all nodes how they are. Those who want to know at the same time share one round. */
+/** Asks all nodes for the progress of their replicas. Concurrent callers share one round. */
 final class Census {
-    private static final Service SERVICE = new Service(70, "spaces-census", Service.Lane.URGENT);
-    private static final Duration PATIENCE = Duration.ofMillis(1500);
+    private static final Rpc.Spec<Boolean, NodeState> PROGRESS = new Rpc.Spec<>(
+            Service.named("spaces-progress", Service.Lane.URGENT),
+            Rpc.Codec.json(Boolean.class),
+            new Rpc.Codec<>(NodeState::encode, NodeState::decode));
+    private static final Duration TIMEOUT = Duration.ofMillis(1500);
 
-    private final Transport links;
-    private final FirstGroup first;
-    private final long backup;
-    private final Supplier<Map<Integer, NodeState.Progress>> groups;
+    private final Rpc<Boolean, NodeState> rpc;
     private CompletableFuture<Map<NodeId, NodeState>> round = CompletableFuture.completedFuture(Map.of());
 
-    Census(Transport links, FirstGroup first, Supplier<Map<Integer, NodeState.Progress>> groups, long backup) {
-        this.backup = backup;
-        this.links = links;
-        this.first = first;
-        this.groups = groups;
+    Census(Cluster cluster, Supplier<Map<Integer, NodeState.Progress>> groups, long backup) {
+        this.rpc = cluster.rpc(PROGRESS, _ -> new NodeState(groups.get(), roundTrips(cluster), backup));
     }
 
-    void start() {
-        links.serve(SERVICE, (_, _) -> CompletableFuture.completedFuture(own().encode()));
-    }
-
-    private NodeState own() {
+    private static Map<NodeId, Duration> roundTrips(Cluster cluster) {
         Map<NodeId, Duration> roundTrips = new HashMap<>();
-        links.links().stream()
-                .filter(LinkStatus::connected)
-                .forEach(link -> link.roundTrip().ifPresent(time -> roundTrips.put(link.peer(), time)));
-        return new NodeState(groups.get(), roundTrips, backup);
+        cluster.members().forEach(member -> member.roundTrip().ifPresent(time -> roundTrips.put(member.node(), time)));
+        roundTrips.remove(cluster.self().node());
+        return roundTrips;
     }
 
-    /** Without those that do not answer. */
+    /** Without the nodes that do not respond. */
     synchronized CompletableFuture<Map<NodeId, NodeState>> take() {
         if (round.isDone()) {
-            Map<NodeId, NodeState> heard = new ConcurrentHashMap<>(Map.of(links.self(), own()));
-            round = CompletableFuture.allOf(first.members().stream()
-                            .map(Member::node)
-                            .filter(node -> !node.equals(links.self()))
-                            .map(node -> links.call(node, SERVICE, new byte[0], PATIENCE)
-                                    .thenAccept(answer -> heard.put(node, NodeState.decode(answer))))
-                            .toArray(CompletableFuture<?>[]::new))
-                    .handle((_, _) -> heard);
+            round = rpc.callAll(true, TIMEOUT);
         }
         return round.copy();
     }

@@ -4,15 +4,19 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
 import meridian.access.AccessConfig;
 import meridian.base.NodeId;
+import meridian.cluster.Site;
 import meridian.raft.Member;
 import meridian.raft.RaftConfig;
 import meridian.store.GroupControl;
 import meridian.store.StoreConfig;
 
 /** The group that all nodes belong to, which has the default space and the catalogue. Further groups take after it. */
-record FirstGroup(GroupControl control, RaftConfig raft, StoreConfig store, AccessConfig access) {
+record FirstGroup(
+        GroupControl control, RaftConfig raft, StoreConfig store, AccessConfig access, Supplier<Set<NodeId>> draining) {
     Catalogue catalogue() {
         return Catalogue.decode(control.catalogue());
     }
@@ -23,6 +27,14 @@ record FirstGroup(GroupControl control, RaftConfig raft, StoreConfig store, Acce
 
     List<NodeId> nodes() {
         return members().stream().map(Member::node).distinct().toList();
+    }
+
+    /** Where the members are that may get replicas. */
+    List<Site> stayingSites(Catalogue catalogue) {
+        Set<NodeId> leaving = draining.get();
+        return catalogue.sitesOf(members()).stream()
+                .filter(site -> !leaving.contains(site.node()))
+                .toList();
     }
 
     /** Nodes that share a host keep the distance that their ports for the default space have. */

@@ -17,8 +17,9 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import meridian.cluster.Job;
+import meridian.cluster.Site;
 import meridian.component.NodeContext;
-import meridian.component.NodePlace;
 import meridian.paxos.Proposer;
 import meridian.server.Refusal;
 import meridian.store.GroupControl;
@@ -56,35 +57,20 @@ final class GroupHost implements AutoCloseable {
         this.first = first;
         this.config = config;
         this.node = node;
-        this.census = new Census(node.links(), first, this::progress, SpaceBackup.id(node));
+        this.census = new Census(node.cluster(), this::progress, SpaceBackup.id(node));
         this.changedAt = node.ports().ticker().nanos();
     }
 
     /** A space that is open. */
-    private final class Group {
-        private final String name;
-        private final int port;
-        private final OpenSpace space;
-        private CompletableFuture<?> step = DONE;
-        private long stepped = node.ports().ticker().nanos();
+    private record Group(String name, int port, OpenSpace space) {}
 
-        Group(String name, int port, OpenSpace space) {
-            this.name = name;
-            this.port = port;
-            this.space = space;
-        }
-
-        void tend(Catalogue catalogue) {
-            space.refresh(catalogue);
-            if (step.isDone() && node.ports().ticker().since(stepped).compareTo(STEP) >= 0) {
-                stepped = node.ports().ticker().nanos();
-                step = DONE.thenCompose(_ -> space.reconcile(catalogue)).whenComplete((_, failure) -> {
-                    if (failure != null && closing.getCount() > 0) {
-                        LOG.warn("space {} could not be tended; it is tried again", name, failure);
-                    }
-                });
-            }
-        }
+    private Job reconcile(Group group) {
+        return node.jobs()
+                .onLeader(
+                        "reconcile-" + group.name,
+                        STEP,
+                        group.space::controller,
+                        term -> group.space.reconcile(first.catalogue(), term).get());
     }
 
     /** Opens those that are on the disk before it returns: a node with damaged data does not start. */
@@ -100,8 +86,9 @@ final class GroupHost implements AutoCloseable {
                 }
             }
         }
-        served.put(0, new Group(Spaces.DEFAULT, 0, new RaftSpace(0, Optional.empty(), first, census)));
-        census.start();
+        Group group = new Group(Spaces.DEFAULT, 0, new RaftSpace(0, Optional.empty(), first, census));
+        served.put(0, group);
+        reconcile(group);
         first.control().onCatalogueChange(this::wake);
         watcher.start();
     }
@@ -153,8 +140,7 @@ final class GroupHost implements AutoCloseable {
     }
 
     private void watch() {
-        NodePlace place = node.use(NodePlace.class);
-        Site site = new Site(node.links().self(), place.region(), place.zone());
+        Site site = node.cluster().self();
         CompletableFuture<?> announcement = DONE;
         Set<Integer> deleted = new HashSet<>();
         try {
@@ -169,7 +155,7 @@ final class GroupHost implements AutoCloseable {
                     announcement = census.take()
                             .thenCompose(heard -> new CatalogueChanges(first, config).restore(restored.get(), heard));
                 }
-                Objects.requireNonNull(served.get(0)).tend(catalogue);
+                Objects.requireNonNull(served.get(0)).space.refresh(catalogue);
                 threads.values().removeIf(thread -> !thread.isAlive());
                 for (int number = 1; number <= catalogue.lastNumber(); number++) {
                     if (catalogue.isDeleted(number) && hasEnded(number) && deleted.add(number)) {
@@ -245,12 +231,12 @@ final class GroupHost implements AutoCloseable {
     private boolean serve(Space space, OpenSpace replica) throws InterruptedException {
         try (replica) {
             Group group = new Group(space.name(), first.ownPort(space), replica);
-            try {
+            try (Job _ = reconcile(group)) {
                 do {
                     if (replica.knowsUsers(space)) {
                         offer(space.number(), group);
                     }
-                    group.tend(first.catalogue());
+                    replica.refresh(first.catalogue());
                 } while (pause() && !replica.isRemoved() && !first.catalogue().isDeleted(space.number()));
                 return replica.isRemoved();
             } finally {

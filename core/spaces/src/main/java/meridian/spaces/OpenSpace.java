@@ -2,6 +2,7 @@ package meridian.spaces;
 
 import java.util.concurrent.CompletableFuture;
 import meridian.base.Disk;
+import meridian.raft.Replicator;
 import meridian.store.Store;
 
 /** A node's part in a space of either kind. */
@@ -16,8 +17,11 @@ interface OpenSpace extends AutoCloseable {
     /** Called several times a second. */
     void refresh(Catalogue catalogue);
 
+    /** The group whose leader reconciles it. */
+    Replicator.Status controller();
+
     /** One step towards what the catalogue says. Called about once a second, when the step before has ended. */
-    CompletableFuture<?> reconcile(Catalogue catalogue);
+    CompletableFuture<?> reconcile(Catalogue catalogue, long term);
 
     /** For a backup. Blocks. */
     void export(Disk.Appender out, Disk disk);

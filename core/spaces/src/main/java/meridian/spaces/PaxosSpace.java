@@ -18,7 +18,7 @@ import meridian.paxos.Configuration;
 import meridian.paxos.Content;
 import meridian.paxos.Proposer;
 import meridian.paxos.TombstoneSweep;
-import meridian.raft.Role;
+import meridian.raft.Replicator;
 import meridian.store.RegisterStore;
 import meridian.store.Registers;
 import meridian.store.Store;
@@ -173,8 +173,13 @@ final class PaxosSpace implements OpenSpace, Registers {
     }
 
     @Override
-    public CompletableFuture<?> reconcile(Catalogue catalogue) {
-        return first.control().store().group().role() == Role.LEADER ? changes.step(catalogue) : DONE;
+    public Replicator.Status controller() {
+        return first.control().store().group();
+    }
+
+    @Override
+    public CompletableFuture<?> reconcile(Catalogue catalogue, long term) {
+        return changes.step(catalogue);
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.base.Disk;
 import meridian.raft.Member;
+import meridian.raft.Replicator;
 import meridian.store.GroupControl;
 import meridian.store.Store;
 
@@ -51,8 +52,13 @@ final class RaftSpace implements OpenSpace {
     }
 
     @Override
-    public CompletableFuture<?> reconcile(Catalogue catalogue) {
-        return reconciler.step(catalogue);
+    public Replicator.Status controller() {
+        return store().group();
+    }
+
+    @Override
+    public CompletableFuture<?> reconcile(Catalogue catalogue, long term) {
+        return reconciler.step(catalogue, term);
     }
 
     @Override

@@ -2,15 +2,17 @@ package meridian.spaces;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.base.Address;
+import meridian.base.NodeId;
+import meridian.cluster.Site;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
-import meridian.raft.Role;
 import meridian.raft.UnstartedMember;
 import meridian.store.GroupControl;
 import meridian.store.Reply;
@@ -35,6 +37,7 @@ final class Reconciler {
     private final GroupControl group;
     private final FirstGroup first;
     private final Census census;
+    private long lastTerm;
     private int looksLeft = LOOKS_BEFORE_HAND_OVER;
 
     Reconciler(int number, GroupControl group, FirstGroup first, Census census) {
@@ -44,11 +47,11 @@ final class Reconciler {
         this.census = census;
     }
 
-    /** Called about once a second, when the step before has ended. */
-    CompletableFuture<?> step(Catalogue catalogue) {
-        if (group.store().group().role() != Role.LEADER) {
-            looksLeft = Math.max(LOOKS_BEFORE_HAND_OVER, looksLeft - 1);
-            return NOTHING;
+    /** Called on the group's leader about once a second, when the step before has ended. */
+    CompletableFuture<?> step(Catalogue catalogue, long term) {
+        if (term != lastTerm) {
+            lastTerm = term;
+            looksLeft = LOOKS_BEFORE_HAND_OVER;
         }
         if (number == 0) {
             return goHome(catalogue.home(), catalogue);
@@ -72,8 +75,10 @@ final class Reconciler {
                 return group.store().addMember(new UnstartedMember(node.peer(), true));
             }
         }
-        List<Member> staying =
-                members.started().stream().filter(each -> isNode(each.peer())).toList();
+        Set<NodeId> draining = first.draining().get();
+        List<Member> staying = members.started().stream()
+                .filter(each -> isNode(each.peer()) && !draining.contains(each.node()))
+                .toList();
         Optional<Address> gone = Stream.concat(
                         members.started().stream().map(Member::peer),
                         members.unstarted().stream().map(UnstartedMember::peer))
@@ -92,7 +97,7 @@ final class Reconciler {
     private CompletableFuture<?> promote(Space space, Catalogue catalogue, List<Member> staying) {
         List<Site> voting = catalogue.sitesOf(
                 staying.stream().filter(each -> !each.learner()).toList());
-        List<Site> wanted = new Placement(space.home(), space.survival())
+        List<Site> wanted = new VoterPlacement(space.home(), space.survival())
                 .voters(Stream.concat(voting.stream(), catalogue.sitesOf(staying).stream())
                         .distinct()
                         .toList());

@@ -5,17 +5,23 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import meridian.access.AccessConfig;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Site;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.PageGuard;
 import meridian.component.RunningComponent;
+import meridian.paxos.AcceptorId;
 import meridian.paxos.Proposer;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.SpaceStatus;
@@ -52,7 +58,8 @@ final class RunningSpaces implements Spaces, RunningComponent {
                 node.use(GroupControl.class),
                 node.use(RaftConfig.class),
                 node.use(StoreConfig.class),
-                node.use(AccessConfig.class));
+                node.use(AccessConfig.class),
+                () -> node.cluster().nodes(ClusterMember::draining));
         this.host = new GroupHost(first, config, node);
         this.changes = new CatalogueChanges(first, config);
         this.node = node;
@@ -211,15 +218,6 @@ final class RunningSpaces implements Spaces, RunningComponent {
     }
 
     @Override
-    public Map<NodeId, String> regions() {
-        Catalogue catalogue = first.catalogue();
-        return first.members().stream()
-                .map(Member::node)
-                .distinct()
-                .collect(Collectors.toMap(node -> node, catalogue::region));
-    }
-
-    @Override
     public boolean exists(String name) {
         return first.catalogue().space(name).isPresent();
     }
@@ -251,11 +249,40 @@ final class RunningSpaces implements Spaces, RunningComponent {
                     .filter(_ -> isRestoring());
         }
         List<String> leaderless = leaderless(catalogue);
-        String words = leaderless.isEmpty()
-                ? catalogue.spaces().stream().map(Space::name).collect(Collectors.joining(", "))
-                : "no leader or majority for " + String.join(", ", leaderless);
-        return Optional.of(new ComponentStatus(
-                leaderless.isEmpty() ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED, words));
+        if (!leaderless.isEmpty()) {
+            return Optional.of(new ComponentStatus(
+                    ComponentStatus.State.DEGRADED, "no leader or majority for " + String.join(", ", leaderless)));
+        }
+        Set<NodeId> alive = node.cluster().nodes(ClusterMember::isAlive);
+        String lacking = catalogue.spaces().stream()
+                .filter(space -> !voters(space).allMatch(alive::contains))
+                .map(Space::name)
+                .collect(Collectors.joining(", "));
+        return Optional.of(
+                lacking.isEmpty()
+                        ? new ComponentStatus(
+                                ComponentStatus.State.READY,
+                                catalogue.spaces().stream().map(Space::name).collect(Collectors.joining(", ")))
+                        : new ComponentStatus(ComponentStatus.State.DEGRADED, "a voter is missing in " + lacking));
+    }
+
+    private Stream<NodeId> voters(Space space) {
+        return space.paxos()
+                .map(paxos -> paxos.acceptors().stream().map(AcceptorId::node))
+                .orElseGet(() -> group(space).stream()
+                        .flatMap(group -> group.members().stream())
+                        .filter(member -> !member.learner())
+                        .map(Member::node));
+    }
+
+    @Override
+    public List<String> pendingHandover(NodeId member) throws InterruptedException, ExecutionException {
+        Catalogue catalogue = first.catalogue();
+        Handover handover = new Handover(member, first.nodes(), first.stayingSites(catalogue));
+        return survey().get().getSpacesList().stream()
+                .flatMap(status ->
+                        catalogue.space(status.getName()).flatMap(space -> handover.pending(space, status)).stream())
+                .toList();
     }
 
     @Override

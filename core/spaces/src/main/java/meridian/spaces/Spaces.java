@@ -1,9 +1,7 @@
 package meridian.spaces;
 
 import java.nio.file.Path;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import meridian.base.NodeId;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.SurveyResponse;
 import meridian.store.Reply;
@@ -16,9 +14,6 @@ public interface Spaces {
 
     /** What the names of components' own spaces begin with. Clients can neither make, use nor delete these. */
     String INTERNAL = "meridian-";
-
-    /** The members, each with its region. */
-    Map<NodeId, String> regions();
 
     /** Done when the catalogue has it. Nodes open it a moment later. What makes no sense is not applied, with the reason. */
     CompletableFuture<Reply<Boolean>> create(CreateSpaceRequest request);

@@ -1,8 +1,6 @@
 package meridian.spaces;
 
 import java.util.List;
-import java.util.function.Consumer;
-import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.Component;
@@ -44,10 +42,5 @@ public final class SpacesComponent implements Component<SpacesConfig> {
     @Override
     public List<CommandEntry> commands(CommandContext context) {
         return List.of(SpaceCommand.group(context));
-    }
-
-    @Override
-    public void decommission(ClusterConnection cluster, String member, Consumer<String> progress) {
-        SpaceCommand.requireDispensable(cluster, member);
     }
 }

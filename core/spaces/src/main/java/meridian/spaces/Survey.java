@@ -7,6 +7,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.base.NodeId;
+import meridian.cluster.Site;
 import meridian.paxos.AcceptorId;
 import meridian.paxos.Configuration;
 import meridian.paxos.Proposer;

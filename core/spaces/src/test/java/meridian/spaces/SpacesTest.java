@@ -10,12 +10,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.base.Outcome;
 import meridian.protocol.CreateSpaceRequest;
+import meridian.protocol.RegionStatus;
 import meridian.protocol.SpaceStatus;
 import meridian.store.Operation;
 import meridian.store.RangeQuery;
@@ -47,7 +49,11 @@ class SpacesTest {
 
     @BeforeAll
     void createSpaces() {
-        await(Set.of("eu", "us", "ap"), () -> Set.copyOf(spaces(EU).regions().values()));
+        await(
+                Set.of("eu", "us", "ap"),
+                () -> spaces(EU).survey().join().getRegionsList().stream()
+                        .map(RegionStatus::getName)
+                        .collect(Collectors.toSet()));
         done(() -> spaces(EU).create(request("orders").setHome("us").build()));
         done(() -> spaces(EU).create(request("carts").setKind("paxos").build()));
         awaitReplicated();

@@ -43,6 +43,11 @@ public final class GroupControl {
         onChange(() -> access().revision(), listener);
     }
 
+    /** @param listener is called on the thread that applies the log, and must not block */
+    public void onFeatureLevelChange(Runnable listener) {
+        onChange(this::featureLevel, listener);
+    }
+
     private void onChange(Supplier<Object> value, Runnable listener) {
         engine.machine.listen(new AppliedListener() {
             private Object known = value.get();

@@ -60,6 +60,22 @@ public record RangeQuery(
                 serializable);
     }
 
+    public RangeQuery over(KeyRange newRange) {
+        return new RangeQuery(
+                newRange,
+                revision,
+                limit,
+                sortTarget,
+                sortOrder,
+                keysOnly,
+                countOnly,
+                minMod,
+                maxMod,
+                minCreate,
+                maxCreate,
+                serializable);
+    }
+
     public RangeQuery at(long newRevision) {
         return new RangeQuery(
                 range,

@@ -80,6 +80,9 @@ public final class RegisterStore implements Store {
         if (refusal.isPresent()) {
             return refused(refusal.get());
         }
+        if (transaction.anyPut(Outbox.ALL::contains)) {
+            return lacks("outbox");
+        }
         RegisterTransaction change = RegisterTransaction.of(transaction);
         Optional<String> lack = change.lack();
         if (lack.isPresent()) {

@@ -14,6 +14,7 @@ import meridian.base.Bytes;
 import meridian.base.Clock;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
+import meridian.base.Outcome;
 import meridian.base.Ports;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
@@ -129,31 +130,58 @@ public final class ReplicatedStore implements Store {
                 : transactChecked(transaction, urgency);
     }
 
-    private CompletableFuture<Reply<TransactionResult>> transactChecked(Transaction transaction, Urgency urgency) {
-        Optional<StoreError> refusal = engine.check.refusal(transaction);
+    private CompletableFuture<Reply<TransactionResult>> transactChecked(Transaction requested, Urgency urgency) {
+        Optional<StoreError> refusal = engine.check.refusal(requested);
         if (refusal.isPresent()) {
             return refused(refusal.get());
         }
+        Optional<String> invalid = caller instanceof Caller.Node ? Optional.empty() : invalidPut(requested);
+        if (invalid.isPresent()) {
+            return CompletableFuture.completedFuture(Reply.notApplied(Outcome.Refusal.INVALID, invalid.get()));
+        }
+        Transaction transaction = caller instanceof Caller.Node ? requested : SystemKeys.hide(requested);
         return ReadOnly.is(transaction)
                 ? engine.reader.read(caller, transaction)
                 : submit(new StoreCommand.Transact(transaction), AnswerCodec.TRANSACTION, urgency);
     }
 
+    private Optional<String> invalidPut(Transaction transaction) {
+        return transaction.anyPut(SystemKeys.ALL::contains)
+                ? Optional.of("keys that begin with " + SystemKeys.START.length() + " bytes 0xff are reserved")
+                : engine.outboxRefusal.filter(_ -> transaction.anyPut(Outbox.ALL::contains));
+    }
+
+    @Override
+    public void closeOutbox(String reason) {
+        require(StoreAuthorizer::admin);
+        engine.outboxRefusal = Optional.of(reason);
+    }
+
+    private KeyRange visible(KeyRange range) {
+        return caller instanceof Caller.Node ? range : SystemKeys.hide(range);
+    }
+
+    private RangeQuery visible(RangeQuery query) {
+        KeyRange range = visible(query.range());
+        return range.equals(query.range()) ? query : query.over(range);
+    }
+
     @Override
     public CompletableFuture<Reply<Result.Read>> read(RangeQuery query) {
         Optional<StoreError> refusal = engine.check.refusal(query);
-        return refusal.isPresent() ? refused(refusal.get()) : engine.reader.read(caller, query);
+        return refusal.isPresent() ? refused(refusal.get()) : engine.reader.read(caller, visible(query));
     }
 
     @Override
     public CompletableFuture<Reply<Result.Read>> read(RangeQuery query, Duration lag) {
         Optional<StoreError> refusal = engine.check.refusal(query);
-        return refusal.isPresent() ? refused(refusal.get()) : engine.reader.read(caller, query, lag);
+        return refusal.isPresent() ? refused(refusal.get()) : engine.reader.read(caller, visible(query), lag);
     }
 
     @Override
     public CompletableFuture<Reply<List<KeyValue>>> scan(KeyRange range, int limit) {
-        return engine.reader.local(true, answer(authorizer -> authorizer.read(range), view -> view.scan(range, limit)));
+        return engine.reader.local(
+                true, answer(authorizer -> authorizer.read(range), view -> view.scan(visible(range), limit)));
     }
 
     @Override
@@ -221,11 +249,17 @@ public final class ReplicatedStore implements Store {
         if (caller instanceof Caller.Node) {
             return engine.hub.watch(query, listener);
         }
+        WatchQuery visible = new WatchQuery(
+                visible(query.range()),
+                query.startRevision(),
+                query.withPuts(),
+                query.withDeletes(),
+                query.withPrevious());
         Supplier<Optional<StoreError>> gate = () -> localAuthorizer().read(query.range());
         return gate.get()
                 .<Watcher>map(refusal ->
                         new RefusedWatcher(refusal, History.of(engine.machine).revision()))
-                .orElseGet(() -> new AuthorizedWatcher(engine.hub.watch(query, listener), gate));
+                .orElseGet(() -> new AuthorizedWatcher(engine.hub.watch(visible, listener), gate));
     }
 
     @Override

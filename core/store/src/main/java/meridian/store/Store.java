@@ -72,6 +72,9 @@ public interface Store extends AutoCloseable {
                 .thenApply(reply -> reply.map(Result.Read::keyValues));
     }
 
+    /** From now on this node refuses clients' messages for the {@link Outbox}, because nothing would send them. */
+    default void closeOutbox(String reason) {}
+
     /** For people who look around. */
     KeyBrowser browser();
 

@@ -1,5 +1,6 @@
 package meridian.store;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import meridian.access.AccessConfig;
@@ -29,6 +30,8 @@ final class StoreEngine implements AutoCloseable {
 
     /** See {@link GroupControl#afterAccessChanges}. */
     volatile Supplier<CompletableFuture<Boolean>> accessChanged = () -> CompletableFuture.completedFuture(true);
+
+    volatile Optional<String> outboxRefusal = Optional.empty();
 
     private final Threads threads;
     private final LeaseKeeper keeper;

@@ -1,6 +1,10 @@
 package meridian.store;
 
 import java.util.List;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import meridian.base.Bytes;
+import meridian.base.KeyRange;
 
 /** If all comparisons hold, the steps of {@code then} are done, else those of {@code otherwise}; all at one revision. */
 public record Transaction(List<Comparison> comparisons, List<Operation> then, List<Operation> otherwise) {
@@ -12,5 +16,66 @@ public record Transaction(List<Comparison> comparisons, List<Operation> then, Li
 
     public static Transaction of(Operation operation) {
         return new Transaction(List.of(), List.of(operation), List.of());
+    }
+
+    /** The same transaction on other keys. */
+    public Transaction map(UnaryOperator<Bytes> keys, UnaryOperator<KeyRange> ranges) {
+        UnaryOperator<Operation> steps = step -> switch (step) {
+            case Operation.Put put ->
+                new Operation.Put(
+                        keys.apply(put.key()),
+                        put.value(),
+                        put.lease(),
+                        put.withPrevious(),
+                        put.keepValue(),
+                        put.keepLease());
+            case Operation.Delete(KeyRange range, boolean withPrevious) ->
+                new Operation.Delete(ranges.apply(range), withPrevious);
+            case Operation.Read(RangeQuery query) -> new Operation.Read(query.over(ranges.apply(query.range())));
+            case Operation.Nested(Transaction nested) -> new Operation.Nested(nested.map(keys, ranges));
+        };
+        return new Transaction(
+                comparisons.stream()
+                        .map(each -> new Comparison(
+                                ranges.apply(each.range()),
+                                each.target(),
+                                each.relation(),
+                                each.number(),
+                                each.value()))
+                        .toList(),
+                then.stream().map(steps).toList(),
+                otherwise.stream().map(steps).toList());
+    }
+
+    /** Whether a branch, taken or not, writes such a key. */
+    boolean anyPut(Predicate<Bytes> test) {
+        return anyStep(step -> switch (step) {
+            case Operation.Put put -> test.test(put.key());
+            case Operation.Nested(Transaction nested) -> nested.anyPut(test);
+            case Operation.Delete _, Operation.Read _ -> false;
+        });
+    }
+
+    boolean anyRange(Predicate<KeyRange> test) {
+        for (Comparison comparison : comparisons) {
+            if (test.test(comparison.range())) {
+                return true;
+            }
+        }
+        return anyStep(step -> switch (step) {
+            case Operation.Put _ -> false;
+            case Operation.Delete delete -> test.test(delete.range());
+            case Operation.Read(RangeQuery query) -> test.test(query.range());
+            case Operation.Nested(Transaction nested) -> nested.anyRange(test);
+        });
+    }
+
+    private boolean anyStep(Predicate<Operation> test) {
+        for (int i = 0; i < then.size() + otherwise.size(); i++) {
+            if (test.test(i < then.size() ? then.get(i) : otherwise.get(i - then.size()))) {
+                return true;
+            }
+        }
+        return false;
     }
 }

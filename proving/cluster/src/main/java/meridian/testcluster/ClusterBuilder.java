@@ -75,20 +75,16 @@ public final class ClusterBuilder {
                     .put("id", id(node))
                     .put("region", regions.get(node))
                     .put("data", id(node));
-            assignPorts(file);
+            assignPorts(file, components);
             file = TestCluster.YAML.readerForUpdating(file).readValue(settings);
-            members.addObject()
-                    .put("id", id(node))
-                    .put("peer", file.at("/peer/listen").asText())
-                    .put("client", "http://" + file.at("/client/listen").asText(id(node) + ".invalid"))
-                    .put("metrics", "http://" + file.at("/metrics/listen").asText());
+            addMember(members, file);
             files.add(file);
         }
         files.forEach(file -> file.withObjectProperty("cluster").set("members", members));
         return files;
     }
 
-    private void assignPorts(ObjectNode file) {
+    static void assignPorts(ObjectNode file, List<Component<?>> components) {
         for (String section : List.of("peer", "metrics")) {
             file.withObjectProperty(section).put("listen", LOOPBACK + FreePorts.take(1));
         }
@@ -103,7 +99,16 @@ public final class ClusterBuilder {
         }
     }
 
-    private static String id(int node) {
+    static void addMember(ArrayNode members, ObjectNode file) {
+        String id = file.at("/node/id").asText();
+        members.addObject()
+                .put("id", id)
+                .put("peer", file.at("/peer/listen").asText())
+                .put("client", "http://" + file.at("/client/listen").asText(id + ".invalid"))
+                .put("metrics", "http://" + file.at("/metrics/listen").asText());
+    }
+
+    static String id(int node) {
         return "n" + (node + 1);
     }
 }

@@ -1,6 +1,7 @@
 package meridian.testcluster;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.dataformat.yaml.YAMLMapper;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,6 +17,7 @@ import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
@@ -31,6 +33,9 @@ import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.net.LinkShape;
 import meridian.net.NettyTransport;
+import meridian.raft.UnstartedMember;
+import meridian.store.Reply;
+import meridian.store.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -61,6 +66,7 @@ public final class TestCluster implements AutoCloseable {
     private final List<Component<?>> components;
     private final Runnable cleanup;
     private final List<Path> files;
+    private final Set<Integer> removed = ConcurrentHashMap.newKeySet();
     private final Map<Integer, TestNode> running = new ConcurrentHashMap<>();
     private final Map<Integer, Double> freeDiskShares = new ConcurrentHashMap<>();
     private final Queue<AssertionError> fatalErrors = new ConcurrentLinkedQueue<>();
@@ -69,10 +75,10 @@ public final class TestCluster implements AutoCloseable {
         this.home = home;
         this.components = List.copyOf(components);
         this.cleanup = cleanup;
-        this.files = Machine.disk().list(home.resolve(DATA)).stream()
+        this.files = new CopyOnWriteArrayList<>(Machine.disk().list(home.resolve(DATA)).stream()
                 .filter(file -> file.toString().endsWith(".yaml"))
                 .sorted()
-                .toList();
+                .toList());
     }
 
     /** Starts nodes of one region, and returns when all are ready. */
@@ -178,7 +184,7 @@ public final class TestCluster implements AutoCloseable {
         return new Ports(machine.clock(), machine.ticker(), machine.randomness(), disk);
     }
 
-    /** Drops all traffic of the node transport between this node and the others, in both directions. */
+    /** Drops all traffic between this node and the others, in both directions. */
     public void cut(int node) {
         shape(node, LinkShape.severed());
         awaitLeaderAmong(other -> other != node);
@@ -205,7 +211,7 @@ public final class TestCluster implements AutoCloseable {
     /** Waits until these nodes are ready, if they are a majority. Otherwise a test's next write would race the election. */
     private void awaitLeaderAmong(Predicate<Integer> chosen) {
         List<Integer> nodes = running.keySet().stream().filter(chosen).toList();
-        if (nodes.size() > files.size() / 2) {
+        if (nodes.size() > (files.size() - removed.size()) / 2) {
             nodes.forEach(node -> running(node).awaitReady());
         }
     }
@@ -227,11 +233,49 @@ public final class TestCluster implements AutoCloseable {
     /** Starts all stopped nodes, and returns when all are ready. */
     public void start() {
         inParallel(IntStream.range(0, files.size())
-                .filter(node -> !running.containsKey(node))
-                .mapToObj(node -> (Task)
-                        () -> running.put(node, TestNode.start(configFile(node), components, ports(node), this::fatal)))
+                .filter(node -> !running.containsKey(node) && !removed.contains(node))
+                .mapToObj(node -> (Task) () ->
+                        running.put(node, TestNode.start(configFile(node), components, ports(node), (what, cause) -> {
+                            if (!removed.contains(node)) {
+                                fatal(what, cause);
+                            }
+                        })))
                 .toList());
         awaitLeaderAmong(_ -> true);
+    }
+
+    /** Adds a voter with the settings of a running node, and returns its number when it is ready. */
+    public int add() {
+        int node = files.size();
+        int template = Collections.min(running.keySet());
+        try {
+            ObjectNode file = (ObjectNode) YAML.readTree(Machine.disk().read(configFile(template)));
+            file.withObjectProperty("node").put("id", ClusterBuilder.id(node)).put("data", ClusterBuilder.id(node));
+            ClusterBuilder.assignPorts(file, components);
+            ClusterBuilder.addMember(file.withArray("/cluster/members"), file);
+            files.add(home.resolve(DATA).resolve(ClusterBuilder.id(node) + ".yaml"));
+            Machine.disk().replace(configFile(node), YAML.writeValueAsBytes(file));
+            Reply<Store.Members> reply = node(template)
+                    .store()
+                    .addMember(new UnstartedMember(
+                            Address.parse(file.at("/peer/listen").asText()), false))
+                    .join();
+            if (!(reply instanceof Reply.Done<Store.Members>)) {
+                throw new AssertionError("Failed to add a member: " + reply);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        start();
+        return node;
+    }
+
+    /** @param removal takes the node out of the cluster; it is then stopped, and its configuration file is deleted */
+    public void remove(int node, Runnable removal) {
+        removed.add(node);
+        removal.run();
+        Machine.disk().delete(configFile(node));
+        stop(node);
     }
 
     public void restart(int node) {

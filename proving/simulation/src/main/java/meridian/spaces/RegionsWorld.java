@@ -16,6 +16,7 @@ import java.util.stream.IntStream;
 import meridian.access.AccessConfig;
 import meridian.base.Address;
 import meridian.base.NodeId;
+import meridian.cluster.Site;
 import meridian.raft.Member;
 import meridian.raft.RaftConfig;
 import meridian.store.GroupControl;
@@ -99,7 +100,7 @@ final class RegionsWorld implements AutoCloseable {
         RaftConfig raft = RaftConfig.of(folder, "simulated", members.get(nodes().indexOf(node)), members);
         return first.at(node)
                 .map(control -> new CatalogueChanges(
-                        new FirstGroup(control, raft, StoreConfig.DEFAULT, AccessConfig.DEFAULT), CONFIG));
+                        new FirstGroup(control, raft, StoreConfig.DEFAULT, AccessConfig.DEFAULT, Set::of), CONFIG));
     }
 
     /** Those that would answer the node's census. */

@@ -35,4 +35,9 @@ public final class BackupComponent implements Component<BackupConfig> {
     public List<CommandEntry> commands(CommandContext context) {
         return List.of(BackupCommand.group(context));
     }
+
+    @Override
+    public List<String> legacyState() {
+        return List.of(BackupSchedule.LINEAGE);
+    }
 }

@@ -1,39 +1,27 @@
 package meridian.backup;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
-import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import meridian.backup.BackupRepository.Backup;
 import meridian.base.Bytes;
 import meridian.base.Disk;
-import meridian.base.KeyRange;
+import meridian.cluster.Job;
 import meridian.command.Failure;
 import meridian.command.Json;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.NodePlace;
 import meridian.component.Operations;
-import meridian.component.PageProblem;
 import meridian.component.Problem;
 import meridian.component.Reloadable;
 import meridian.raft.Role;
 import meridian.spaces.SpaceBackup;
 import meridian.spaces.Spaces;
-import meridian.store.Comparison;
 import meridian.store.KeyValue;
-import meridian.store.Operation;
-import meridian.store.RangeQuery;
-import meridian.store.Transaction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -44,19 +32,20 @@ import org.slf4j.LoggerFactory;
 final class BackupSchedule implements Reloadable<BackupConfig> {
     private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
     private static final Duration LOOK = Duration.ofMinutes(1);
-    private static final int FIRST_LOOK_SECONDS = 15;
+    private static final Duration FIRST_LOOK = Duration.ofSeconds(15);
     private static final int RETRY_LOOKS = 5;
     private static final int FOLLOWER_LOOKS = 30;
-    private static final KeyRange LINEAGE = KeyRange.single(Bytes.utf8("meridian/backup/lineage"));
-    private static final int CLOSING_SECONDS = 2;
+    static final String LINEAGE = "lineage";
 
     private final NodeContext node;
     private final Disk disk;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("backup").daemon().factory());
+    private final Job job;
+    private final long startNanos;
+
     private volatile BackupConfig config;
     private volatile Instant lastGood = Instant.EPOCH;
     private volatile String trouble = "";
+    private volatile boolean reloaded;
     private int looksDue;
 
     private record Details(long lastGoodMillis) {}
@@ -65,7 +54,7 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
         this.config = config;
         this.node = node;
         this.disk = node.ports().disk();
-        node.operations().handle(Operations.Kind.BACK_UP, this::onRequest);
+        node.operations().handle(Operations.BACK_UP, _ -> Json.object().put("name", backUp().name()));
         node.metrics()
                 .observe(() -> this)
                 .gauge(
@@ -78,17 +67,16 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
                         each -> each.config.to().isPresent()
                                 ? each.config.every().toSeconds()
                                 : 0);
-        thread.scheduleWithFixedDelay(this::look, FIRST_LOOK_SECONDS, LOOK.toSeconds(), TimeUnit.SECONDS);
+        startNanos = node.ports().ticker().nanos();
+        job = node.jobs().every("schedule", FIRST_LOOK, this::look);
     }
 
     @Override
     public void reload(BackupConfig next) {
         if (!next.equals(config)) {
             config = next;
-            thread.execute(() -> {
-                looksDue = 0;
-                look();
-            });
+            reloaded = true;
+            job.trigger();
         }
     }
 
@@ -102,30 +90,30 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
         return repository;
     }
 
-    /** Drawn once, and a key, so that backups hold it. */
+    /** Drawn once, and in the system state, so that backups hold it. */
     private Bytes lineage() {
-        if (readLineage().isEmpty()) {
-            Comparison absent =
-                    new Comparison(LINEAGE, Comparison.Target.MOD_REVISION, Comparison.Relation.EQUAL, 0, Bytes.EMPTY);
-            Bytes drawn = Bytes.utf8(Long.toHexString(node.ports().randomness().nextLong()));
-            PageProblem.unless(node.store()
-                    .transact(new Transaction(
-                            List.of(absent), List.of(Operation.Put.of(LINEAGE.start(), drawn)), List.of())));
-        }
-        return readLineage().getFirst().value();
-    }
-
-    private List<KeyValue> readLineage() {
-        return PageProblem.unless(node.store().read(RangeQuery.of(LINEAGE)))
-                .value()
-                .keyValues();
+        Bytes key = Bytes.utf8(LINEAGE);
+        return node.state()
+                .transact(txn -> txn.get(key).map(KeyValue::value).orElseGet(() -> {
+                    Bytes drawn = Bytes.utf8(
+                            Long.toHexString(node.ports().randomness().nextLong()));
+                    txn.put(key, drawn);
+                    return drawn;
+                }));
     }
 
     private Instant now() {
         return Instant.ofEpochMilli(node.ports().clock().unixMillis());
     }
 
-    private void look() {
+    private synchronized void look() {
+        if (reloaded) {
+            reloaded = false;
+            looksDue = 0;
+        } else if (node.ports().ticker().since(startNanos).compareTo(FIRST_LOOK) < 0) {
+            return;
+        }
+        job.setInterval(LOOK);
         if (config.to().isEmpty()) {
             return;
         }
@@ -148,16 +136,7 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
         }
     }
 
-    private JsonNode onRequest() throws InterruptedException {
-        try {
-            return Json.object().put("name", thread.submit(this::backUp).get().name());
-        } catch (ExecutionException e) {
-            throw new Failure(
-                    String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()), e);
-        }
-    }
-
-    private Backup backUp() {
+    private synchronized Backup backUp() {
         BackupRepository repository = repository();
         Path scratch = node.folder().resolve("backup/scratch");
         Instant begin = now();
@@ -215,11 +194,6 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
 
     @Override
     public void close() {
-        thread.shutdownNow();
-        try {
-            thread.awaitTermination(CLOSING_SECONDS, TimeUnit.SECONDS);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
+        job.close();
     }
 }

@@ -4,7 +4,9 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import meridian.base.NodeId;
 import meridian.cache.command.RequiredPermission;
+import meridian.cache.durable.DurableKeys;
 import meridian.cache.spread.Spread;
 import meridian.cache.tool.CacheCommands;
 import meridian.command.CommandContext;
@@ -13,6 +15,7 @@ import meridian.component.Chart;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
 import meridian.component.ConsolePage;
+import meridian.component.Formats;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.NodePlace;
@@ -50,6 +53,11 @@ public final class CacheComponent implements Component<CacheConfig> {
     @Override
     public List<String> resourceKinds() {
         return RequiredPermission.KINDS;
+    }
+
+    @Override
+    public List<String> legacyState() {
+        return List.of(DurableKeys.VALUES, DurableKeys.EXPIRY_INDEX);
     }
 
     @Override
@@ -98,6 +106,8 @@ public final class CacheComponent implements Component<CacheConfig> {
                         config.layout(node.use(NodePlace.class)),
                         new Spread.Surroundings(
                                 node.store(),
+                                node.state(),
+                                node.cluster(),
                                 node.links(),
                                 node.ports(),
                                 node.folder().resolve(name()),
@@ -118,6 +128,12 @@ public final class CacheComponent implements Component<CacheConfig> {
         @Override
         public Optional<ComponentStatus> status() {
             return Optional.of(CacheStatus.of(server, memory));
+        }
+
+        @Override
+        public List<String> pendingHandover(NodeId member) {
+            long shards = server.spread().movableShards(member);
+            return shards == 0 ? List.of() : List.of(Formats.count(shards, "shard") + " left on " + member);
         }
 
         @Override

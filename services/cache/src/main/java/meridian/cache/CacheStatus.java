@@ -57,10 +57,11 @@ record CacheStatus(
         String role = shards.size() == 1
                 ? spread.owned() == 1 ? "owner" : "copy"
                 : "owns " + spread.owned() + " of " + shards.size() + " shards";
+        Spread.Health health = spread.health();
         return new ComponentStatus(
-                ComponentStatus.State.READY,
-                listen + ": " + role + ", " + keys + " keys, " + bytes / MEBIBYTE + " of " + memory / MEBIBYTE
-                        + " MiB");
+                health.state(),
+                listen + ": " + role + ", " + keys + " keys, " + bytes / MEBIBYTE + " of " + memory / MEBIBYTE + " MiB"
+                        + (health.reason().isEmpty() ? "" : "; " + health.reason()));
     }
 
     private static long sum(List<Cache> caches, ToLongFunction<Counts> count) {

@@ -3,8 +3,8 @@ package meridian.cache;
 import java.time.Duration;
 import meridian.base.NodeId;
 import meridian.base.Ticker;
+import meridian.cluster.ClusterMember;
 import meridian.component.NodeContext;
-import meridian.net.LinkStatus;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
 
@@ -31,10 +31,8 @@ final class LeaderHandover implements Runnable {
         Replicator.Status group = node.store().group();
         if (group.role() == Role.LEADER && ticker.since(lastNanos).compareTo(INTERVAL_MIN) >= 0) {
             lastNanos = ticker.nanos();
-            node.links().links().stream()
-                    .filter(LinkStatus::connected)
-                    .map(LinkStatus::peer)
-                    .filter(peer -> isVoter(group, peer))
+            node.cluster().nodes(ClusterMember::isAlive).stream()
+                    .filter(peer -> !peer.equals(group.self()) && isVoter(group, peer))
                     .findFirst()
                     .ifPresent(node.store()::transferLeadership);
         }

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import meridian.cache.tool.RespClient;
+import meridian.cluster.SystemState;
+import meridian.store.GroupControl;
 import meridian.testcluster.Http;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -94,7 +96,10 @@ class CachePromisesTest {
     }
 
     private static String stored(CacheNodes nodes) {
-        return nodes.commands().done("kv get meridian/cache/ --prefix");
+        return new SystemState(nodes.cluster().node(0).use(GroupControl.class), "cache", List.of())
+                .texts("")
+                .keySet()
+                .toString();
     }
 
     private static void transactionsWatch(RespClient one, RespClient other) {

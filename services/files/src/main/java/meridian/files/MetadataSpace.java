@@ -1,12 +1,15 @@
 package meridian.files;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import meridian.protocol.CreateSpaceRequest;
+import meridian.raft.Replicator;
 import meridian.s3.S3Error;
 import meridian.spaces.Spaces;
 import meridian.store.Store;
+import org.jspecify.annotations.Nullable;
 
 /** The space of the rows, which the first client makes. */
 final class MetadataSpace implements Spaces.Listener {
@@ -17,6 +20,7 @@ final class MetadataSpace implements Spaces.Listener {
     private final Spaces spaces;
     private final CompletableFuture<Store> first = new CompletableFuture<>();
     private volatile Optional<Store> store = Optional.empty();
+    private volatile @Nullable Store lastOpened;
 
     MetadataSpace(Spaces spaces) {
         this.spaces = spaces;
@@ -33,6 +37,11 @@ final class MetadataSpace implements Spaces.Listener {
     Store store() {
         return store.orElseThrow(
                 () -> S3Error.ServiceUnavailable.because("The space " + NAME + " is not open on this node yet."));
+    }
+
+    /** Once it has been opened. A replica that is closed is no leader. */
+    Replicator.Status group() {
+        return Objects.requireNonNull(lastOpened).group();
     }
 
     /** A cluster that has just started refuses spaces for a moment. */
@@ -57,6 +66,7 @@ final class MetadataSpace implements Spaces.Listener {
     public void opened(String name, Store opened, int port) {
         if (name.equals(NAME)) {
             store = Optional.of(opened);
+            lastOpened = opened;
             first.complete(opened);
         }
     }

@@ -1,10 +1,11 @@
 package meridian.files;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
@@ -12,7 +13,9 @@ import meridian.access.Access;
 import meridian.access.AuditEntry;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
+import meridian.cluster.ClusterMember;
 import meridian.component.ComponentStatus;
+import meridian.component.Formats;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
@@ -43,8 +46,9 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     private final FilesConfig config;
     private final NodeContext node;
     private final GroupControl first;
-    private final Spaces spaces;
+
     private final MetadataSpace metadata;
+    private final MetaStore meta;
     private final Volumes volumes;
     private final Upkeep upkeep;
     private final FilesPages pages;
@@ -67,20 +71,20 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                         "files.master-key", file, node.ports().disk(), RunningFiles::masterKey))
                 .orElse("");
         first = node.use(GroupControl.class);
-        spaces = node.use(Spaces.class);
+        Spaces spaces = node.use(Spaces.class);
         metadata = new MetadataSpace(spaces);
         volumes = new Volumes(
                 node.folder().resolve("files"),
                 node.ports().disk(),
                 node.diskAlarm().reserve());
-        MetaStore meta = new MetaStore(metadata::store);
+        meta = new MetaStore(metadata::store);
         ObjectStore objects = new ObjectStore(
                 meta,
                 new Blobs(volumes, node.links(), this::members),
                 new WriterEpochs(meta, node.links().self(), node.ports()),
                 node.ports());
         S3Access access = new S3Access(this, node.ports().clock(), key -> key.under(masterKey));
-        upkeep = new Upkeep(objects, volumes, node.links(), config.upkeep(), config.grace());
+        upkeep = new Upkeep(objects, volumes, node, config.upkeep(), config.grace());
         pages = new FilesPages(
                 objects,
                 access,
@@ -99,7 +103,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 : Optional.empty();
         metadata.whenOpened(() -> {
             volumes.watch(node.watchdog());
-            upkeep.start(node.store());
+            upkeep.start(metadata::group);
         });
         spaces.listen(metadata);
         if (config.startup() == Startup.ALWAYS) {
@@ -152,13 +156,13 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     /** After a start, or without its leader, the first group's state may be old: members and users could be missing. */
     private void requireCurrent() {
         if (first.store().age().filter(age -> age.toMinutes() < 1).isEmpty()) {
-            MetaStore.await(first.catchUp());
+            meta.await(first.catchUp());
         }
     }
 
-    private Map<NodeId, String> members() {
+    private List<ClusterMember> members() {
         requireCurrent();
-        return spaces.regions();
+        return node.cluster().members();
     }
 
     @Override
@@ -193,8 +197,8 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     @Override
     public Xml repair() {
         Xml result = new Xml("RepairResult");
-        for (NodeId member : new TreeSet<>(members().keySet())) {
-            Xml entry = result.child("Node").add("Name", member);
+        for (ClusterMember member : members()) {
+            Xml entry = result.child("Node").add("Name", member.node());
             try {
                 ChunkUpkeep.Report report = upkeep.repair(member).get();
                 entry.add("Restored", report.restored())
@@ -235,10 +239,30 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                     ComponentStatus.State.DEGRADED,
                     port + bad + " chunks are missing or damaged: see `meridian files repair`");
         }
-        return upkeep.trouble().isEmpty()
+        Set<NodeId> down = node.cluster().nodes(member -> !member.isAlive());
+        if (!down.isEmpty()) {
+            return new ComponentStatus(
+                    ComponentStatus.State.DEGRADED,
+                    port + "the replicas on "
+                            + Formats.list(down.stream().map(NodeId::name).toList()) + " are unavailable");
+        }
+        return upkeep.isRepaired() && !upkeep.hasUnreportedGaps()
                 ? new ComponentStatus(
                         ComponentStatus.State.READY, port + (upkeep.last().liveBytes() >> 20) + " MiB in chunks")
-                : new ComponentStatus(ComponentStatus.State.DEGRADED, port + upkeep.trouble());
+                : new ComponentStatus(ComponentStatus.State.SYNCING, port + "checking and copying its chunks");
+    }
+
+    @Override
+    public List<String> pendingHandover(NodeId member) {
+        NodeId self = node.links().self();
+        if (!isUsed() || self.equals(member)) {
+            return List.of();
+        }
+        if (!upkeep.isRepaired()) {
+            return List.of(self + " is copying chunks");
+        }
+        long missing = upkeep.last().missing();
+        return missing == 0 ? List.of() : List.of(self + " cannot get " + Formats.count(missing, "chunk"));
     }
 
     @Override
@@ -250,7 +274,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     public void close() {
         opener.interrupt();
         server.ifPresent(StreamingServer::close);
-        upkeep.close();
+
         volumes.close();
     }
 }

@@ -29,6 +29,8 @@ import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.base.Ports;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Site;
 import meridian.files.chunk.Blobs;
 import meridian.files.chunk.Volumes;
 import meridian.files.meta.Bucket;
@@ -170,7 +172,17 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
             MetaStore meta = new MetaStore(FilesFixture.this::observedStore);
             objects = new ObjectStore(
                     meta,
-                    new Blobs(volumes, this, () -> members),
+                    new Blobs(
+                            volumes,
+                            this,
+                            () -> members.entrySet().stream()
+                                    .map(each -> new ClusterMember(
+                                            new Site(each.getKey(), each.getValue(), Site.NO_ZONE),
+                                            ClusterMember.Liveness.ALIVE,
+                                            false,
+                                            Optional.of(Duration.ofMillis(
+                                                    each.getKey().equals(id) ? 0 : 1))))
+                                    .toList()),
                     new WriterEpochs(meta, id, Ports.ofMachine()),
                     Ports.ofMachine());
         }

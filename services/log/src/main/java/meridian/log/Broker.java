@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import kafka.network.SocketServer;
 import kafka.server.BrokerServer;
 import kafka.server.ControllerServer;
 import kafka.server.KafkaConfig;
@@ -79,7 +80,7 @@ final class Broker implements AutoCloseable {
     }
 
     /** As Kafka's own main class puts them together, which keeps them to itself. */
-    private Broker(Map<String, String> settings, ClientGuard guard) {
+    private Broker(Map<String, String> settings, ClientGuard guard, Optional<SimulatedLinks> links) {
         KafkaConfig config = new KafkaConfig(settings, false);
         KafkaYammerMetrics.INSTANCE.configure(config.originals());
         Tuple2<MetaPropertiesEnsemble, BootstrapMetadata> folder = KafkaRaftServer.initializeLogDirs(config, LOG, "");
@@ -94,6 +95,7 @@ final class Broker implements AutoCloseable {
                 new StandardFaultHandlerFactory(),
                 (listener, address, backlog, bufferBytes) -> {
                     protect(listener, guard);
+                    links.ifPresent(each -> shape(listener, each));
                     return ServerSocketFactory.INSTANCE.openServerSocket(listener, address, backlog, bufferBytes);
                 });
         this.broker = new BrokerServer(shared);
@@ -110,6 +112,13 @@ final class Broker implements AutoCloseable {
                     .flatMap(acceptor -> CollectionConverters.asJava(acceptor.processors()).stream())
                     .forEach(processor -> guard.install(processor.selector()));
         }
+    }
+
+    private void shape(String listener, SimulatedLinks links) {
+        SocketServer server = listener.equals(BrokerSettings.CONTROLLERS)
+                ? controller.orElseThrow().socketServer()
+                : broker.socketServer();
+        links.install(server.dataPlaneRequestChannel());
     }
 
     /** Makes an empty folder one of this broker; leaves another as it is. */
@@ -135,8 +144,8 @@ final class Broker implements AutoCloseable {
     }
 
     /** Returns when it serves, which may take until other brokers run too. */
-    static Broker start(Map<String, String> settings, ClientGuard guard) {
-        Broker started = new Broker(settings, guard);
+    static Broker start(Map<String, String> settings, ClientGuard guard, Optional<SimulatedLinks> links) {
+        Broker started = new Broker(settings, guard, links);
         started.controller.ifPresent(ControllerServer::startup);
         started.broker.startup();
         return started;

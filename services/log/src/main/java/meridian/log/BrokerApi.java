@@ -1,7 +1,6 @@
 package meridian.log;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -9,6 +8,8 @@ import meridian.access.AuditEntry;
 import meridian.base.Bytes;
 import meridian.log.PipeRpc.Method;
 import meridian.log.feed.FeedStore;
+import meridian.log.feed.FeedStore.Page;
+import meridian.log.feed.FeedStore.Query;
 import meridian.log.feed.Feeds;
 import meridian.server.TlsFiles;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,9 @@ final class BrokerApi {
     static final Method<Boolean, Broker.Load> LOAD = new Method<>("load", Boolean.class, Broker.Load.class);
     static final Method<Boolean, Boolean> STOP = new Method<>("stop", Boolean.class, Boolean.class);
 
+    static final Method<SimulatedLinks.Shapes, Boolean> SET_LINKS =
+            new Method<>("set-links", SimulatedLinks.Shapes.class, Boolean.class);
+
     /** The users and roles, encoded by {@code AccessCodec}. */
     static final Method<Bytes, Boolean> SET_ACCESS = new Method<>("set-access", Bytes.class, Boolean.class);
 
@@ -30,8 +34,8 @@ final class BrokerApi {
     static final Method<AuditEntry, Boolean> AUDIT = new Method<>("audit", AuditEntry.class, Boolean.class);
     static final Method<FeedStore.Query, FeedStore.Page> READ =
             new Method<>("read", FeedStore.Query.class, FeedStore.Page.class);
-    static final Method<FeedStore.Change[], Boolean> DELETE =
-            new Method<>("delete", FeedStore.Change[].class, Boolean.class);
+    static final Method<FeedStore.Deletion, Boolean> DELETE =
+            new Method<>("delete", FeedStore.Deletion.class, Boolean.class);
 
     /** Returns the caller, encoded by {@code AccessCodec}; empty if the login failed. */
     static final Method<Login, Bytes> LOGIN = new Method<>("login", Login.class, Bytes.class);
@@ -51,8 +55,8 @@ final class BrokerApi {
         }
 
         @Override
-        public void delete(List<Change> keys) throws InterruptedException, ExecutionException {
-            node.call(DELETE, keys.toArray(Change[]::new)).get();
+        public void delete(Deletion deletion) throws InterruptedException, ExecutionException {
+            node.call(DELETE, deletion).get();
         }
     }
 
@@ -67,6 +71,7 @@ final class BrokerApi {
             Map<String, String> settings,
             Map<String, Object> client,
             long diskReserve,
+            boolean shapingAllowed,
             @Nullable Tls clientTls,
             @Nullable Tls nodeTls) {}
 

@@ -40,6 +40,7 @@ public final class BrokerMain implements BrokerContext {
 
     private final PipeRpc node;
     private final ClientGuard guard = new ClientGuard(this);
+    private final SimulatedLinks links = new SimulatedLinks();
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Semaphore auditSlots = new Semaphore(AUDIT_ENTRIES_PER_ROUND);
 
@@ -58,6 +59,7 @@ public final class BrokerMain implements BrokerContext {
         node.perform(BrokerApi.FORMAT, this::format);
         node.perform(BrokerApi.START, this::start);
         node.perform(BrokerApi.HEARTBEAT, this::heartbeat);
+        node.perform(BrokerApi.SET_LINKS, links::set);
         node.perform(BrokerApi.SET_ACCESS, this::setAccess);
         node.perform(
                 BrokerApi.SET_FEEDS,
@@ -90,7 +92,8 @@ public final class BrokerMain implements BrokerContext {
         BrokerContext.CURRENT.set(this);
         Path folder = Path.of(Objects.requireNonNull(launch.settings().get("log.dirs")));
         reserve = new DiskReserve(Machine.disk(), folder, launch.diskReserve());
-        Broker started = Broker.start(launch.settings(), guard);
+        Broker started =
+                Broker.start(launch.settings(), guard, Optional.of(links).filter(_ -> launch.shapingAllowed()));
         broker = started;
         feeds = new Feeds(new BrokerApi.RemoteFeedStore(node), launch.client());
         Thread.ofPlatform().daemon().name("broker-watch").start(() -> watch(started, launch));

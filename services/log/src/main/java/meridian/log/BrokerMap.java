@@ -2,6 +2,7 @@ package meridian.log;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -23,6 +24,7 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
     /** Enough to lose two. Each more would only have to be asked, too. */
     static final int CONTROLLERS_MAX = 5;
 
+    private static final int CONTROLLERS_MIN = 3;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
@@ -85,6 +87,9 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
                     brokers.values().stream().filter(Entry::controller).count() < CONTROLLERS_MAX;
             return with(node, new Entry(id, directory, address, !founded, controller, false));
         }
+        if (succeedsController(node)) {
+            return with(node, new Entry(own.id, own.directory, own.address, false, true, own.started));
+        }
         if (!own.address().equals(address)) {
             return with(node, own.at(address));
         }
@@ -92,6 +97,16 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
         return !founded && (brokers.keySet().containsAll(voters) || (majority && !patient))
                 ? new BrokerMap(id, true, brokers)
                 : this;
+    }
+
+    /** When controllers have left and fewer than three remain, the oldest other broker becomes one, by a restart. */
+    boolean succeedsController(String node) {
+        return brokers.values().stream().filter(Entry::controller).count() < CONTROLLERS_MIN
+                && brokers.values().stream()
+                        .filter(entry -> !entry.controller)
+                        .min(Comparator.comparingInt(Entry::id))
+                        .filter(entry -> entry.equals(brokers.get(node)))
+                        .isPresent();
     }
 
     BrokerMap change(String node, UnaryOperator<Entry> change) {

@@ -16,9 +16,7 @@ import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.base.SerialTask;
 import meridian.component.NodeContext;
-import meridian.log.feed.FeedStore;
 import meridian.log.feed.Feeds;
-import meridian.log.feed.LocalFeedStore;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -51,17 +49,19 @@ final class BrokerProcess implements AutoCloseable {
     private final SerialTask accessUpdates = SerialTask.of(this::sendAccess, Thread::startVirtualThread);
     private final Object accessLock = new Object();
     private long sentAccessRevision;
+    private SimulatedLinks.Shapes sentLinks = SimulatedLinks.Shapes.NONE;
     private CompletableFuture<?> lastHeartbeat = CompletableFuture.completedFuture("");
     private volatile Broker.Load lastLoad = Broker.Load.UNKNOWN;
 
-    BrokerProcess(Process process, NodeContext node) {
+    BrokerProcess(Process process, NodeContext node, FeedRegistry feeds) {
         this.node = node;
         this.broker = new PipeRpc(process.getOutputStream());
-        FeedStore store = new LocalFeedStore(node.store());
+
         broker.handle(BrokerApi.LOGIN, this::login);
         broker.perform(BrokerApi.AUDIT, node.audit()::record);
-        broker.handle(BrokerApi.READ, store::read);
-        broker.perform(BrokerApi.DELETE, keys -> store.delete(List.of(keys)));
+        broker.handle(BrokerApi.READ, query -> feeds.storeOf(query.space()).read(query));
+        broker.perform(
+                BrokerApi.DELETE, deletion -> feeds.storeOf(deletion.space()).delete(deletion));
         Thread.ofPlatform().name("kafka-pipe").daemon().start(() -> broker.serve(process.getInputStream()));
     }
 
@@ -157,6 +157,16 @@ final class BrokerProcess implements AutoCloseable {
 
     void setFeeds(Feeds.Wanted feeds) throws InterruptedException, ExecutionException {
         broker.call(BrokerApi.SET_FEEDS, feeds).get();
+    }
+
+    /** Returns when they are in force, or the process has not responded in time. */
+    synchronized void setLinks(SimulatedLinks.Shapes shapes) {
+        if (!shapes.equals(sentLinks)) {
+            sentLinks = broker.call(BrokerApi.SET_LINKS, shapes)
+                    .orTimeout(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .handle((_, failure) -> failure == null ? shapes : sentLinks)
+                    .join();
+        }
     }
 
     private Bytes login(BrokerApi.Login login) throws InterruptedException, ExecutionException {

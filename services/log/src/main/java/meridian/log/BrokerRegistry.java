@@ -1,53 +1,37 @@
 package meridian.log;
 
-import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import meridian.base.Bytes;
-import meridian.base.KeyRange;
-import meridian.store.Comparison;
-import meridian.store.KeyValue;
-import meridian.store.Operation;
-import meridian.store.RangeQuery;
-import meridian.store.Reply;
-import meridian.store.Result;
-import meridian.store.Store;
-import meridian.store.Transaction;
+import meridian.cluster.SystemState;
 
-/** Reads and changes the {@link BrokerMap} in the store. */
-record BrokerRegistry(Store store) {
-    /** All that the store holds for Kafka. As soon as there is anything, it is used. */
-    static final KeyRange ALL = KeyRange.prefix(Bytes.utf8("meridian/kafka/"));
+/** Reads and changes the {@link BrokerMap} in the system state. */
+record BrokerRegistry(SystemState state) {
+    static final String BROKERS = "brokers";
 
-    static final String BROKERS = "meridian/kafka/brokers";
-    private static final KeyRange KEY = KeyRange.single(Bytes.utf8(BROKERS));
+    private static final Bytes KEY = Bytes.utf8(BROKERS);
 
-    /** Makes one change on what is there; nothing if the store cannot do it now, or somebody else was quicker. */
-    Optional<BrokerMap> change(Optional<BrokerMap> ifNone, UnaryOperator<BrokerMap> change) {
-        if (!(store.read(RangeQuery.of(KEY)).join()
-                instanceof Reply.Done<Result.Read>(Result.Read read, Reply.Header _))) {
-            return Optional.empty();
-        }
-        Optional<KeyValue> found = read.keyValues().stream().findFirst();
-        Optional<BrokerMap> before =
-                found.map(each -> BrokerMap.parse(each.value().toUtf8())).or(() -> ifNone);
-        Optional<BrokerMap> after = before.map(change);
-        if (after.isEmpty() || (found.isPresent() && after.equals(before))) {
+    /** As far as this node has applied it. Empty until Kafka is used. */
+    Optional<BrokerMap> read() {
+        return state.get(KEY).map(row -> BrokerMap.parse(row.value().toUtf8()));
+    }
+
+    /** @param initial is changed if there is none yet */
+    BrokerMap change(Supplier<BrokerMap> initial, UnaryOperator<BrokerMap> change) {
+        return state.transact(txn -> {
+            Optional<BrokerMap> before =
+                    txn.get(KEY).map(row -> BrokerMap.parse(row.value().toUtf8()));
+            BrokerMap after = change.apply(before.orElseGet(initial));
+            if (!before.equals(Optional.of(after))) {
+                txn.put(KEY, Bytes.utf8(after.toJson()));
+            }
             return after;
-        }
-        Comparison unchanged = new Comparison(
-                KEY,
-                Comparison.Target.MOD_REVISION,
-                Comparison.Relation.EQUAL,
-                found.map(KeyValue::modRevision).orElse(0L),
-                Bytes.EMPTY);
-        Operation put = Operation.Put.of(KEY.start(), Bytes.utf8(after.get().toJson()));
-        return store.transact(new Transaction(List.of(unchanged), List.of(put), List.of()))
-                                        .join()
-                                instanceof
-                                Reply.Done<Store.TransactionResult>(Store.TransactionResult result, Reply.Header _)
-                        && result.succeeded()
-                ? after
-                : Optional.empty();
+        });
+    }
+
+    BrokerMap change(UnaryOperator<BrokerMap> change) {
+        state.catchUp();
+        return change(() -> read().orElseThrow(), change);
     }
 }

@@ -79,14 +79,14 @@ final class BrokerSettings {
 
     /**
      * @param host under which other nodes reach this one
-     * @param region where the node stands
+     * @param rack see {@link Rack}
      */
     static Map<String, String> of(
             LogConfig config,
             BrokerMap brokers,
             String node,
             String host,
-            String region,
+            String rack,
             Security security,
             Path folder) {
         BrokerMap.Entry self = brokers.of(node);
@@ -117,14 +117,14 @@ final class BrokerSettings {
             settings.put(metadata + "topic.min.isr", synchronous);
             // After this time Kafka would end the process.
             settings.put(metadata + "initialization.retry.max.timeout.ms", Long.toString(Long.MAX_VALUE));
-            client(forBrokers(config, host).toString(), security)
+            client(self.id(), forBrokers(config, host).toString(), security)
                     .forEach((name, value) -> settings.put(metadata + "common.client." + name, value.toString()));
         });
         settings.putAll(config.settings());
 
         settings.put("process.roles", self.controller() ? "broker,controller" : "broker");
         settings.put("node.id", Integer.toString(self.id()));
-        settings.put("broker.rack", region);
+        settings.put("broker.rack", rack);
         settings.put("log.dirs", folder.toString());
         settings.put("controller.quorum.bootstrap.servers", brokers.controllers());
         settings.put("controller.quorum.auto.join.enable", Boolean.toString(self.controller()));
@@ -198,8 +198,10 @@ final class BrokerSettings {
     }
 
     /** For a client within the node, which may do everything. */
-    static Map<String, Object> client(String address, Security security) {
-        Map<String, Object> settings = new HashMap<>(Map.of("bootstrap.servers", address));
+    static Map<String, Object> client(int broker, String address, Security security) {
+        // SimulatedLinks reads the id. JMX would need a different one for each client.
+        Map<String, Object> settings = new HashMap<>(
+                Map.of("bootstrap.servers", address, "client.id", "meridian-" + broker, "metric.reporters", ""));
         switch (security.transport) {
             case TransportSecurity.Tls _ -> {
                 settings.put("security.protocol", "SSL");

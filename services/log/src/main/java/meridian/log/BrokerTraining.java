@@ -81,8 +81,9 @@ public final class BrokerTraining {
                 "n1",
                 brokers.toJson(),
                 BrokerSettings.of(config, brokers, "n1", address.host(), "local", security, Path.of(arguments[0])),
-                BrokerSettings.client(internal, security),
+                BrokerSettings.client(1, internal, security),
                 0,
+                false,
                 null,
                 null);
         BrokerMain broker = new BrokerMain(new PipeRpc(OutputStream.nullOutputStream()));

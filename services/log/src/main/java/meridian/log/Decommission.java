@@ -1,5 +1,6 @@
 package meridian.log;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -8,112 +9,126 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import meridian.base.Bytes;
-import meridian.base.KeyRange;
-import meridian.raft.Member;
-import meridian.raft.Role;
-import meridian.store.Comparison;
-import meridian.store.KeyValue;
-import meridian.store.Operation;
-import meridian.store.RangeQuery;
-import meridian.store.Reply;
-import meridian.store.Result;
-import meridian.store.Store;
-import meridian.store.Transaction;
+import java.util.stream.Stream;
+import meridian.base.NodeId;
+import meridian.base.Ticker;
+import meridian.cluster.Cluster;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Site;
+import meridian.component.Formats;
+import meridian.component.NodeContext;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.QuorumInfo;
 import org.apache.kafka.clients.admin.TopicDescription;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Moves replicas away from brokers whose nodes are to leave the cluster, and has Kafka forget those that left. The node that
- * leads the store does it.
- */
+/** Moves replicas away from the brokers of draining and removed members, and unregisters the removed ones. */
 final class Decommission {
-    /** Followed by the name of a node that somebody wants to remove. The value tells how many replicas it still has. */
-    static final String LEAVING = "meridian/kafka/leaving/";
-
     private static final Logger LOG = LoggerFactory.getLogger(Decommission.class);
 
-    /** A member that is replaced is missing for a moment only. */
-    private static final int LOOKS_MIN = 6;
+    /** A member that is replaced by its next incarnation is missing for a moment, and keeps its broker. */
+    private static final Duration REPLACEMENT_MAX = Duration.ofSeconds(30);
 
-    /** More at a time would only take the network from who works. */
+    /** More at a time would take the network from clients. */
     private static final int MOVES_MAX = 20;
 
-    private final Store store;
+    private final Cluster cluster;
+    private final Ticker ticker;
     private final BrokerRegistry registry;
     private final Map<String, Object> connection;
-    private final Map<String, Integer> missing = new HashMap<>();
+    private final Map<String, Long> missingSince = new HashMap<>();
+    private final Set<String> drained = ConcurrentHashMap.newKeySet();
 
     /** @param connection settings for a client that may do everything */
-    Decommission(Store store, Map<String, Object> connection) {
-        this.store = store;
-        this.registry = new BrokerRegistry(store);
+    Decommission(NodeContext node, Map<String, Object> connection) {
+        this.cluster = node.cluster();
+        this.ticker = node.ports().ticker();
+        this.registry = new BrokerRegistry(node.state());
         this.connection = connection;
     }
 
-    /** Goes on with what there is to do. Called every few seconds by one thread. */
-    void look() throws InterruptedException {
-        if (store.status().group().role() != Role.LEADER) {
-            missing.clear();
-            return;
-        }
-        Set<String> members = store.status().members().started().stream()
-                .map(Member::node)
-                .map(node -> node.name())
-                .collect(Collectors.toSet());
-        Set<String> leaving = leaving();
-        BrokerMap brokers = registry.change(Optional.empty(), map -> map).orElse(BrokerMap.begin(""));
-        missing.keySet().retainAll(brokers.brokers().keySet());
-        missing.keySet().removeAll(members);
+    /** One step of the leader's job. */
+    void run() throws InterruptedException, ExecutionException {
+        Set<String> members = names(_ -> true);
+        Set<String> draining = names(ClusterMember::draining);
+        BrokerMap brokers = registry.read().orElseThrow();
+        drained.removeIf(node -> members.contains(node) && !draining.contains(node));
+        missingSince
+                .keySet()
+                .removeIf(node -> members.contains(node) || !brokers.brokers().containsKey(node));
         for (String node : brokers.brokers().keySet()) {
-            boolean gone = !members.contains(node) && missing.merge(node, 1, Integer::sum) >= LOOKS_MIN;
-            if (gone || leaving.contains(node)) {
+            boolean gone = !members.contains(node)
+                    && (drained.contains(node)
+                            || ticker.since(missingSince.computeIfAbsent(node, _ -> ticker.nanos()))
+                                            .compareTo(REPLACEMENT_MAX)
+                                    > 0);
+            if (gone || draining.contains(node)) {
                 empty(brokers, node, gone);
             }
         }
     }
 
-    private Set<String> leaving() {
-        return store.read(RangeQuery.of(KeyRange.prefix(Bytes.utf8(LEAVING))).asSerializable())
-                                .join()
-                        instanceof Reply.Done<Result.Read>(Result.Read read, Reply.Header _)
-                ? read.keyValues().stream()
-                        .map(KeyValue::key)
-                        .map(key -> key.toUtf8().substring(LEAVING.length()))
-                        .collect(Collectors.toSet())
-                : Set.of();
+    /** The controllers of former members still count for Kafka's quorum, so they are removed before the next one leaves. */
+    List<String> pending(BrokerMap brokers, String node) throws InterruptedException, ExecutionException {
+        if (!names(_ -> true).containsAll(brokers.brokers().keySet())) {
+            return List.of("unregistering the broker of a former member");
+        }
+        try (AdminLease lease = new AdminLease(Admin.create(connection))) {
+            Admin admin = lease.admin();
+            int left = replicasOn(admin, brokers.of(node).id()).size();
+            if (left > 0) {
+                return List.of(Formats.count(left, "replica") + " left on " + node);
+            }
+            drained.add(node);
+            return List.of();
+        }
     }
 
-    private void empty(BrokerMap brokers, String node, boolean gone) throws InterruptedException {
+    private Set<String> names(Predicate<ClusterMember> wanted) {
+        return cluster.nodes(wanted).stream().map(NodeId::name).collect(Collectors.toSet());
+    }
+
+    private void empty(BrokerMap brokers, String node, boolean gone) throws InterruptedException, ExecutionException {
         int id = brokers.of(node).id();
-        try (Admin admin = Admin.create(connection)) {
+        try (AdminLease lease = new AdminLease(Admin.create(connection))) {
+            Admin admin = lease.admin();
             Map<TopicPartition, TopicPartitionInfo> there = replicasOn(admin, id);
-            // What only a broker had that is gone cannot be moved.
-            long left = there.values().stream()
-                    .filter(each -> !gone || each.replicas().size() > 1)
-                    .count();
-            tell(node, left);
-            if (left > 0) {
-                move(admin, id, there.keySet());
+            // A partition whose only replica is gone cannot be moved.
+            if (there.values().stream()
+                    .anyMatch(each -> !gone || each.replicas().size() > 1)) {
+                move(admin, brokers, id, there.keySet());
             } else if (gone) {
                 forget(admin, id);
-                registry.change(Optional.empty(), map -> map.without(node));
-                LOG.info("Kafka has forgotten broker {}, whose node {} has left", id, node);
+                registry.change(map -> map.without(node));
+                drained.remove(node);
+                LOG.info("Unregistered Kafka broker {} of the former member {}", id, node);
             }
-        } catch (ExecutionException | KafkaException e) {
-            LOG.info("broker {} of {} is not free yet: {}", id, node, e.getMessage());
         }
+    }
+
+    /** The registered brokers of the members that stay. */
+    private Map<Integer, Site> targets(Admin admin, BrokerMap brokers) throws InterruptedException, ExecutionException {
+        Set<Integer> registered =
+                admin.describeCluster().nodes().get().stream().map(Node::id).collect(Collectors.toSet());
+        Map<Integer, Site> sites = new HashMap<>();
+        for (ClusterMember member : cluster.members()) {
+            BrokerMap.Entry entry = brokers.brokers().get(member.node().name());
+            if (entry != null && !member.draining() && registered.contains(entry.id())) {
+                sites.put(entry.id(), member.site());
+            }
+        }
+        return sites;
     }
 
     private static Map<TopicPartition, TopicPartitionInfo> replicasOn(Admin admin, int broker)
@@ -136,23 +151,17 @@ final class Decommission {
         return admin.describeTopics(names).allTopicNames().get().values();
     }
 
-    /** For whoever waits for it. */
-    private void tell(String node, long left) {
-        KeyRange key = KeyRange.single(Bytes.utf8(LEAVING + node));
-        Comparison there = new Comparison(key, Comparison.Target.VERSION, Comparison.Relation.GREATER, 0, Bytes.EMPTY);
-        Operation put = new Operation.Put(key.start(), Bytes.utf8(Long.toString(left)), 0, false, false, true);
-        store.transact(new Transaction(List.of(there), List.of(put), List.of())).join();
-    }
-
-    private void move(Admin admin, int leaving, Set<TopicPartition> there)
+    private void move(Admin admin, BrokerMap brokers, int leaving, Set<TopicPartition> there)
             throws InterruptedException, ExecutionException {
         Set<TopicPartition> moving =
                 admin.listPartitionReassignments().reassignments().get().keySet();
-        Map<Integer, String> regions = new HashMap<>();
-        for (Node broker : admin.describeCluster().nodes().get()) {
-            if (broker.id() != leaving) {
-                regions.put(broker.id(), Optional.ofNullable(broker.rack()).orElse(""));
-            }
+        Map<Integer, Site> targets = targets(admin, brokers);
+        boolean allRegistered = names(member -> member.isAlive() && !member.draining()).stream()
+                .flatMap(node -> Stream.ofNullable(brokers.brokers().get(node)))
+                .allMatch(entry -> targets.containsKey(entry.id()));
+        if (!allRegistered) {
+            // Without a broker that is still starting, partitions would lose a replica for good.
+            return;
         }
         Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
         for (TopicDescription topic : topics(admin)) {
@@ -164,7 +173,7 @@ final class Decommission {
         Map<TopicPartition, Optional<NewPartitionReassignment>> next = new HashMap<>();
         List<TopicPartition> waiting = new ArrayList<>(there);
         waiting.removeAll(new HashSet<>(moving));
-        Map<TopicPartition, List<Integer>> planned = new Placement(regions, replicas).without(leaving);
+        Map<TopicPartition, List<Integer>> planned = new ReassignmentPlan(targets, replicas).without(leaving);
         waiting.stream()
                 .filter(planned::containsKey)
                 .limit(Math.max(0, MOVES_MAX - moving.size()))
@@ -182,6 +191,12 @@ final class Decommission {
                 admin.removeRaftVoter(broker, voter.replicaDirectoryId()).all().get();
             }
         }
-        admin.unregisterBroker(broker).all().get();
+        try {
+            admin.unregisterBroker(broker).all().get();
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof BrokerIdNotRegisteredException)) {
+                throw e;
+            }
+        }
     }
 }

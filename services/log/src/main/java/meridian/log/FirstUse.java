@@ -71,6 +71,11 @@ final class FirstUse implements AutoCloseable {
         }
     }
 
+    /** Whether another process has one of the ports. */
+    boolean isBlocked() {
+        return ports.stream().anyMatch(port -> port.bindError().isPresent());
+    }
+
     @Override
     public void close() {
         ports.forEach(Listener::close);

@@ -8,8 +8,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import meridian.raft.Role;
-import meridian.store.Store;
+import meridian.log.feed.Feeds;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
@@ -17,49 +16,20 @@ import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.clients.admin.ListOffsetsResult.ListOffsetsResultInfo;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** How much the consumer groups have still to read. The node that leads the store asks for all of them. */
 final class GroupLags {
-    private static final Logger LOG = LoggerFactory.getLogger(GroupLags.class);
 
     /** Each is a line of metrics. */
     private static final int GROUPS_MAX = 1_000;
 
-    private final Store store;
-    private final Map<String, Object> connection;
-    private volatile Map<String, Double> latest = Map.of();
+    private GroupLags() {}
 
-    /** @param connection settings for a client that may do everything */
-    GroupLags(Store store, Map<String, Object> connection) {
-        this.store = store;
-        this.connection = connection;
-    }
-
-    /** By group, as of the last look; none where another node leads. */
-    Map<String, Double> latest() {
-        return latest;
-    }
-
-    void look() throws InterruptedException {
-        if (store.status().group().role() != Role.LEADER) {
-            latest = Map.of();
-            return;
-        }
-        try (Admin admin = Admin.create(connection)) {
-            latest = lags(admin);
-        } catch (ExecutionException | KafkaException e) {
-            LOG.debug("nobody says how far the groups are", e);
-            latest = Map.of();
-        }
-    }
-
-    private static Map<String, Double> lags(Admin admin) throws InterruptedException, ExecutionException {
+    static Map<String, Double> of(Admin admin) throws InterruptedException, ExecutionException {
         List<String> groups = admin.listGroups(ListGroupsOptions.forConsumerGroups()).all().get().stream()
                 .map(GroupListing::groupId)
+                .filter(group -> !Feeds.isFeedGroup(group))
                 .sorted()
                 .limit(GROUPS_MAX)
                 .toList();

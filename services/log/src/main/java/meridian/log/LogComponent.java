@@ -3,10 +3,6 @@ package meridian.log;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Consumer;
-import meridian.base.Bytes;
-import meridian.base.KeyRange;
-import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.Chart;
@@ -18,7 +14,6 @@ import meridian.component.NodeContext;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
-import meridian.log.command.LeavingBroker;
 import meridian.log.command.LogCommands;
 import meridian.log.security.RoleAuthorizer;
 import meridian.server.config.Fields;
@@ -43,17 +38,6 @@ public final class LogComponent implements Component<LogConfig> {
     @Override
     public List<CommandEntry> commands(CommandContext context) {
         return LogCommands.all(context);
-    }
-
-    @Override
-    public void decommission(ClusterConnection cluster, String member, Consumer<String> progress) {
-        boolean hasBroker = LeavingBroker.read(cluster, BrokerRegistry.BROKERS)
-                .map(BrokerMap::parse)
-                .filter(brokers -> brokers.brokers().containsKey(member))
-                .isPresent();
-        if (hasBroker) {
-            LeavingBroker.await(cluster, Decommission.LEAVING + member, member, progress);
-        }
     }
 
     @Override
@@ -84,12 +68,11 @@ public final class LogComponent implements Component<LogConfig> {
 
     @Override
     public RunningComponent start(LogConfig config, NodeContext node) {
-        if (config.startup() == Startup.NEVER) {
-            return RunningComponent.disabled("");
+        if (config.startup() != Startup.NEVER && isInstalled()) {
+            return LogService.start(config, node);
         }
-        return isInstalled()
-                ? LogService.start(config, node)
-                : RunningComponent.disabled("not part of this installation");
+        FeedRegistry.closeOutboxes(node);
+        return RunningComponent.disabled(config.startup() == Startup.NEVER ? "" : "not part of this installation");
     }
 
     @Override
@@ -110,8 +93,12 @@ public final class LogComponent implements Component<LogConfig> {
     }
 
     @Override
-    public List<KeyRange> keysNotRestored() {
-        return List.of(
-                KeyRange.single(Bytes.utf8(BrokerRegistry.BROKERS)), KeyRange.prefix(Bytes.utf8(Decommission.LEAVING)));
+    public List<String> stateNotRestored() {
+        return List.of(BrokerRegistry.BROKERS);
+    }
+
+    @Override
+    public List<String> legacyState() {
+        return List.of(BrokerRegistry.BROKERS, FeedRegistry.CHANGES);
     }
 }

@@ -21,6 +21,7 @@ import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.component.PageGuard;
 import meridian.component.PageProblem;
+import meridian.log.feed.Feeds;
 import meridian.server.HttpAnswer;
 import meridian.server.HttpPage;
 import meridian.server.HttpQuestion;
@@ -224,6 +225,7 @@ final class LogPages implements AutoCloseable {
     private HttpAnswer groups(Caller caller) {
         Admin kafka = admin();
         List<GroupListing> groups = get(kafka.listGroups().all()).stream()
+                .filter(group -> !Feeds.isFeedGroup(group.groupId()))
                 .filter(group -> mayRead(caller, "group", group.groupId()))
                 .sorted(Comparator.comparing(GroupListing::groupId))
                 .limit(GROUPS_MAX)

@@ -14,16 +14,19 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import meridian.base.Address;
+import meridian.base.NodeId;
+import meridian.cluster.SystemState;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.NodePlace;
 import meridian.component.PageGuard;
+import meridian.component.Problem;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
-import meridian.log.feed.Feeds;
-import meridian.log.feed.LocalFeedStore;
 import meridian.log.security.ReloadedTls;
+import meridian.net.NettyTransport;
 import meridian.net.TransportSecurity;
 import meridian.raft.Member;
 import meridian.server.HttpPage;
@@ -31,7 +34,6 @@ import meridian.server.Refusal;
 import meridian.server.Supervisor;
 import meridian.server.TlsFiles;
 import meridian.store.GroupControl;
-import meridian.store.KeyRangeWatcher;
 import meridian.store.state.FeatureLevel;
 import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
@@ -44,10 +46,6 @@ final class LogService implements RunningComponent, Supervisor.Program {
     private static final String FORMATTED = "meta.properties";
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    /** Kafka has thousands of figures to go through. */
-    private static final int ROUNDS_BETWEEN_LOADS = 5;
-
-    private static final int ROUNDS_BETWEEN_LAGS = 15;
 
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -60,15 +58,16 @@ final class LogService implements RunningComponent, Supervisor.Program {
     private final CountDownLatch used = new CountDownLatch(1);
     private final CountDownLatch closed = new CountDownLatch(1);
     private final LogPages pages;
-    private @Nullable KeyRangeWatcher watcher;
-    private volatile @Nullable FirstUse door;
+    private final FirstUse door;
+    private final FeedRegistry feeds;
+    private final Runnable unwatch;
+    private final NettyTransport links;
     private @Nullable Supervisor supervisor;
-    private @Nullable BrokerMap agreed;
+    private volatile @Nullable BrokerMap agreed;
 
     private volatile @Nullable BrokerProcess launched;
-    private volatile @Nullable BrokerProcess broker;
-    private volatile Broker.Load load = Broker.Load.UNKNOWN;
-    private volatile Supplier<Map<String, Double>> lags = Map::of;
+    private volatile @Nullable RunningBroker broker;
+    private volatile String rack = "";
 
     private LogService(LogConfig config, NodeContext node) {
         this.config = config;
@@ -76,13 +75,37 @@ final class LogService implements RunningComponent, Supervisor.Program {
         this.place = node.use(NodePlace.class);
         this.transport = node.use(TransportSecurity.class);
         this.folder = node.folder().resolve("kafka");
-        this.registry = new BrokerRegistry(node.store());
-        this.pages = new LogPages(node.store(), new PageGuard(node), this::connection);
+        this.registry = new BrokerRegistry(node.state());
+        this.links = node.use(NettyTransport.class);
+        this.door = new FirstUse(node, config.port(), used::countDown);
+        this.feeds = new FeedRegistry(node, used::countDown);
+        this.unwatch = node.state().watch("", () -> stateChanged(node.state()));
+        this.pages =
+                new LogPages(node.store(), new PageGuard(node), () -> running().map(RunningBroker::client));
     }
 
-    /** How the node reaches its own broker, while that runs. */
-    private Optional<Map<String, Object>> connection() {
-        return broker != null ? Optional.of(BrokerSettings.client(address(), security())) : Optional.empty();
+    private Optional<RunningBroker> running() {
+        return Optional.ofNullable(broker).filter(RunningBroker::isOpen);
+    }
+
+    private void stateChanged(SystemState state) {
+        Optional<BrokerMap> brokers = registry.read();
+        if (brokers.isPresent() || !state.texts(FeedRegistry.CHANGES).isEmpty()) {
+            used.countDown();
+        }
+        updateLinks();
+        if (running().isPresent()
+                && brokers.filter(map -> map.succeedsController(place.id())).isPresent()) {
+            LOG.info("Restarting the Kafka broker as a controller");
+            Objects.requireNonNull(supervisor, "it has started the broker").restart();
+        }
+    }
+
+    private void updateLinks() {
+        BrokerProcess process = launched;
+        if (process != null && links.isShapingAllowed()) {
+            registry.read().ifPresent(brokers -> process.setLinks(SimulatedLinks.Shapes.of(links.links(), brokers)));
+        }
     }
 
     /** Release 1.0.0-rc1 has that feature level, and no SCRAM. A new cluster has a lower one for a moment. */
@@ -95,16 +118,13 @@ final class LogService implements RunningComponent, Supervisor.Program {
         LogService service = new LogService(config, node);
         if (config.startup() == Startup.ALWAYS) {
             service.used.countDown();
-        } else {
-            service.door = new FirstUse(node, config.port(), service.used::countDown);
         }
-        service.watcher = KeyRangeWatcher.follow(node.store(), BrokerRegistry.ALL, found -> {
-            if (!found.isEmpty()) {
-                service.used.countDown();
-            }
-        });
+        service.links.onShape(service::updateLinks);
         node.access().onChange(() -> Optional.ofNullable(service.launched).ifPresent(BrokerProcess::accessChanged));
-        LogMetrics.bind(node.metrics(), () -> service.load, service::groupLags);
+        LogMetrics.bind(
+                node.metrics(),
+                () -> service.running().map(RunningBroker::recentLoad).orElse(Broker.Load.UNKNOWN),
+                service::groupLags);
         service.supervisor = Supervisor.start(
                 new Supervisor.Settings("kafka", BrokerProcess.memoryBytesMax(config.memory()), POLL_INTERVAL),
                 service,
@@ -114,7 +134,7 @@ final class LogService implements RunningComponent, Supervisor.Program {
 
     /** Metrics need no login, so with access control they do not name groups unless the operator allows it. */
     private Map<String, Double> groupLags() {
-        Map<String, Double> all = lags.get();
+        Map<String, Double> all = running().map(RunningBroker::lags).orElse(Map.of());
         return all.isEmpty()
                         || config.publicGroupNames()
                         || !node.access().state().enabled()
@@ -125,19 +145,12 @@ final class LogService implements RunningComponent, Supervisor.Program {
     @Override
     public List<String> command() throws InterruptedException {
         used.await();
-        if (watcher != null) {
-            watcher.close();
-        }
+        feeds.close();
         agreed = settle();
-        return BrokerProcess.command(config.memory());
-    }
-
-    /** The broker needs the port. */
-    private void closeDoor() {
-        FirstUse open = door;
-        if (open != null) {
-            open.close();
+        while (door.isBlocked()) {
+            pause(POLL_INTERVAL);
         }
+        return BrokerProcess.command(config.memory());
     }
 
     /** Agrees with the other nodes on who the brokers are. */
@@ -146,15 +159,26 @@ final class LogService implements RunningComponent, Supervisor.Program {
         while (true) {
             boolean patient = node.ports().ticker().since(begin).compareTo(PATIENCE) < 0;
             String directory = uuid();
-            Optional<BrokerMap> begun = Optional.of(BrokerMap.begin(uuid()));
-            Optional<BrokerMap> now =
-                    registry.change(begun, map -> map.next(place.id(), address(), directory, voters(), patient));
-            if (now.isPresent()
-                    && now.get().founded()
-                    && now.get().equals(now.get().next(place.id(), address(), directory, voters(), patient))) {
+            UnaryOperator<BrokerMap> next = map -> map.next(place.id(), address(), directory, voters(), patient);
+            Optional<BrokerMap> now = attempt(() -> registry.change(() -> BrokerMap.begin(uuid()), next));
+            boolean sitesKnown = !patient
+                    || node.cluster()
+                            .nodes(member -> member.site().region().isEmpty())
+                            .isEmpty();
+            if (now.filter(map -> map.founded() && map.equals(next.apply(map))).isPresent() && sitesKnown) {
                 return now.get();
             }
             pause(PAUSE);
+        }
+    }
+
+    /** A node may start long before the cluster has a leader, which is no failure of the broker. */
+    private static Optional<BrokerMap> attempt(Supplier<BrokerMap> change) {
+        try {
+            return Optional.of(change.get());
+        } catch (SystemState.Unavailable e) {
+            LOG.debug("Failed to update the brokers; retrying", e);
+            return Optional.empty();
         }
     }
 
@@ -192,15 +216,17 @@ final class LogService implements RunningComponent, Supervisor.Program {
                 transport instanceof TransportSecurity.Tls(var files) ? Optional.of(files) : Optional.empty();
         // For the node's own Kafka clients.
         ReloadedTls.install(node.ports().disk(), config.port().tls(), nodeTls);
+        rack = Rack.of(node.cluster().self(), node.cluster().members());
         BrokerApi.Launch launch = new BrokerApi.Launch(
                 place.id(),
                 brokers.toJson(),
-                BrokerSettings.of(config, brokers, place.id(), place.host(), place.region(), security(), folder),
-                BrokerSettings.client(address(), security()),
+                BrokerSettings.of(config, brokers, place.id(), place.host(), rack, security(), folder),
+                BrokerSettings.client(brokers.of(place.id()).id(), address(), security()),
                 node.diskAlarm().reserve().bytes(),
+                links.isShapingAllowed(),
                 BrokerApi.Tls.of(config.port().tls()),
                 BrokerApi.Tls.of(nodeTls));
-        BrokerProcess started = new BrokerProcess(process, node);
+        BrokerProcess started = new BrokerProcess(process, node, feeds);
         launched = started;
         if (!isFormatted(brokers)) {
             node.ports().disk().makeFolders(folder);
@@ -208,17 +234,21 @@ final class LogService implements RunningComponent, Supervisor.Program {
         }
         // Before it votes for the first time: a founder that lost its folder afterwards must not found again.
         while (!brokers.of(place.id()).started()
-                && registry.change(Optional.empty(), map -> map.change(place.id(), BrokerMap.Entry::withStarted))
+                && attempt(() -> registry.change(map -> map.change(place.id(), BrokerMap.Entry::withStarted)))
                         .isEmpty()) {
             pause(PAUSE);
         }
-        closeDoor();
+        // The broker needs the ports.
+        door.close();
+        updateLinks();
         started.start(launch);
         LOG.info(
                 "Kafka broker {} started on {}",
                 brokers.of(place.id()).id(),
                 config.port().listen());
-        return new RunningBroker(started, launch.client());
+        RunningBroker running = new RunningBroker(started, node, launch.client(), feeds);
+        broker = running;
+        return running;
     }
 
     private boolean isFormatted(BrokerMap brokers) {
@@ -230,76 +260,6 @@ final class LogService implements RunningComponent, Supervisor.Program {
             throw new Refusal(folder + " holds the log of another cluster: move it away, or delete it");
         }
         return true;
-    }
-
-    /** A broker that serves, and the jobs that the node runs beside it. */
-    private final class RunningBroker implements Supervisor.Instance {
-        private final BrokerProcess process;
-        private final Decommission decommission;
-        private final GroupLags groups;
-        private final Thread jobs =
-                Thread.ofPlatform().name("kafka-jobs").daemon().unstarted(this::runJobs);
-
-        private Feeds.Wanted feeds = Feeds.Wanted.NONE;
-
-        RunningBroker(BrokerProcess process, Map<String, Object> client) {
-            this.process = process;
-            this.decommission = new Decommission(node.store(), client);
-            this.groups = new GroupLags(node.store(), client);
-            lags = groups::latest;
-            broker = process;
-            jobs.start();
-        }
-
-        /** On a thread of their own: they wait for the broker, and the supervisor must not. */
-        private void runJobs() {
-            try {
-                for (long round = 0; true; round++) {
-                    pause(POLL_INTERVAL);
-                    try {
-                        runJobs(round);
-                    } catch (RuntimeException | ExecutionException e) {
-                        LOG.warn("A periodic Kafka job failed; retrying in 1 s", e);
-                    }
-                }
-            } catch (InterruptedException _) {
-                // The broker has ended.
-            }
-        }
-
-        private void runJobs(long round) throws InterruptedException, ExecutionException {
-            Feeds.Wanted wanted = new LocalFeedStore(node.store()).wanted(feeds);
-            if (!wanted.equals(feeds)) {
-                process.setFeeds(wanted);
-                feeds = wanted;
-            }
-            if (round % ROUNDS_BETWEEN_LOADS == 0) {
-                decommission.look();
-                load = process.load();
-            }
-            if (round % ROUNDS_BETWEEN_LAGS == 0) {
-                groups.look();
-            }
-        }
-
-        @Override
-        public boolean poll() {
-            return process.poll();
-        }
-
-        @Override
-        public void close() {
-            broker = null;
-            jobs.interrupt();
-            process.close();
-            try {
-                jobs.join(POLL_INTERVAL);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-            load = Broker.Load.UNKNOWN;
-            lags = Map::of;
-        }
     }
 
     /** @param state the values of release 1.0.0-rc1, whose commands read it */
@@ -314,11 +274,12 @@ final class LogService implements RunningComponent, Supervisor.Program {
 
     @Override
     public Optional<ComponentStatus> status() {
-        BrokerProcess running = broker;
         Supervisor.Status process =
                 Objects.requireNonNull(supervisor, "set by start").status();
-        Broker.Load now =
-                running == null || process.state() == Supervisor.State.FAILED ? Broker.Load.UNKNOWN : running.load();
+        Broker.Load now = running()
+                .filter(_ -> process.state() != Supervisor.State.FAILED)
+                .map(RunningBroker::currentLoad)
+                .orElse(Broker.Load.UNKNOWN);
         ComponentStatus status = summarize(process, now);
         String state =
                 switch (status.state()) {
@@ -347,10 +308,33 @@ final class LogService implements RunningComponent, Supervisor.Program {
                     ? new ComponentStatus(ComponentStatus.State.IDLE, listen + ": waiting for its first client")
                     : new ComponentStatus(ComponentStatus.State.STARTING, listen + ": starting the broker");
         }
-        return new ComponentStatus(
-                now.underReplicated() == 0 ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
+        // Kafka needs some seconds to notice a broker that is gone.
+        Set<NodeId> down = node.cluster().nodes(member -> !member.isAlive());
+        ComponentStatus status = new ComponentStatus(
+                now.underReplicated() == 0 && down.isEmpty()
+                        ? ComponentStatus.State.READY
+                        : ComponentStatus.State.DEGRADED,
                 listen + ": leads " + now.leaders() + " of " + now.partitions() + " partitions, "
-                        + now.underReplicated() + " lack a replica");
+                        + now.underReplicated() + " lack a replica" + (down.isEmpty() ? "" : "; unreachable: " + down));
+        return rack.equals(Rack.of(node.cluster().self(), node.cluster().members()))
+                ? status
+                : status.with(
+                        Problem.warning(
+                                "The Kafka rack of " + place.id() + " is out of date",
+                                "The number of regions has changed. Restart the node, so that new topics are spread over regions and zones."));
+    }
+
+    @Override
+    public List<String> pendingHandover(NodeId member) throws InterruptedException, ExecutionException {
+        Optional<BrokerMap> brokers =
+                registry.read().filter(map -> map.brokers().containsKey(member.name()));
+        Optional<RunningBroker> running = running();
+        if (brokers.isEmpty() || (running.isEmpty() && member.name().equals(place.id()))) {
+            return List.of();
+        }
+        return running.isEmpty()
+                ? List.of("the broker of " + place.id() + " does not run yet")
+                : running.get().decommission().pending(brokers.get(), member.name());
     }
 
     @Override
@@ -363,9 +347,8 @@ final class LogService implements RunningComponent, Supervisor.Program {
         closed.countDown();
         pages.close();
         Objects.requireNonNull(supervisor, "set by start").close();
-        if (watcher != null) {
-            watcher.close();
-        }
-        closeDoor();
+        feeds.close();
+        unwatch.run();
+        door.close();
     }
 }

@@ -74,4 +74,17 @@ class BrokerMapTest {
         assertThat(BrokerMap.parse(map.toJson())).isEqualTo(map);
         assertThatThrownBy(() -> BrokerMap.parse("nonsense")).isInstanceOf(IllegalArgumentException.class);
     }
+
+    @Test
+    void a_broker_becomes_a_controller_when_too_few_remain() {
+        BrokerMap many = empty;
+        for (int i = 1; i <= BrokerMap.CONTROLLERS_MAX + 1; i++) {
+            many = join(many, "n" + i);
+        }
+        assertThat(many.without("n1").without("n2").succeedsController("n6")).isFalse();
+        assertThat(join(many.without("n1").without("n2").without("n3"), "n6")
+                        .of("n6")
+                        .controller())
+                .isTrue();
+    }
 }

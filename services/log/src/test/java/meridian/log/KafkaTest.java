@@ -257,6 +257,26 @@ class KafkaTest {
     }
 
     @Test
+    void a_space_sends_messages_and_changes_too() throws Exception {
+        commands.done("space create shop --survive none");
+        commands.done("topic create receipts");
+        commands.pipe("", "kv", "txn", "--space", "shop", "--then", "send receipts anna 17");
+        assertThat(commands.done("topic watch receipts --from-beginning --count 1"))
+                .contains("17");
+
+        commands.done("changes create prices --from-keys price/ --space shop");
+        commands.done("kv put price/apples 9");
+        commands.done("kv put price/pears 4 --space shop");
+        commands.until("topic list", "prices");
+        assertThat(commands.done("topic watch prices --from-beginning --count 1 --output json"))
+                .contains("price/pears");
+        assertThat(commands.done("changes list")).containsPattern("prices +price/ +shop");
+        assertThat(ask("groups").toString()).doesNotContain("meridian-outbox", "meridian-changes");
+        assertThat(commands.fails("changes create prices --from-keys p --space nowhere"))
+                .contains("no Raft space nowhere");
+    }
+
+    @Test
     void changes_of_keys_become_messages() {
         commands.done("kv put stock/apples 1");
         commands.done("topic create stock --set cleanup.policy=compact");

@@ -3,11 +3,16 @@ package meridian.cli.restore;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.stream.Stream;
 import meridian.base.Disk;
+import meridian.base.KeyRange;
 import meridian.base.Machine;
+import meridian.cluster.Cluster;
+import meridian.cluster.SystemState;
 import meridian.node.DataFolder;
 import meridian.node.NodeConfig;
 import meridian.spaces.SpaceBackup;
+import meridian.store.SystemKeys;
 import meridian.store.state.StoreMachine;
 
 /** Makes data folders of a new cluster from a snapshot of an old one. No node may run meanwhile. */
@@ -71,8 +76,11 @@ public final class Restoration {
                 StoreMachine machine =
                         StoreMachine.open(data.store(), node.store().storage(), disk)) {
             new SnapshotFile(disk, archive).into(machine, marker(node).resolve(EXTRACTED));
-            machine.beginAnew(node.componentTypes().stream()
-                    .flatMap(component -> component.keysNotRestored().stream())
+            machine.beginAnew(Stream.concat(
+                            Stream.of(KeyRange.prefix(SystemKeys.key(Cluster.STATE + "/"))),
+                            node.componentTypes().stream()
+                                    .flatMap(component -> component.stateNotRestored().stream()
+                                            .flatMap(name -> SystemState.locations(component.name(), name))))
                     .toList());
             spaces.forEach(file -> SpaceBackup.place(file, node.node().data(), disk));
         }

@@ -23,7 +23,7 @@ public record ClusterView(String cluster, String seenFrom, long at, List<NodeVie
 
     /** What this node says, which knows the group best: it is here. */
     NodeView self() {
-        return node(seenFrom).orElseGet(() -> NodeView.neverSeen(seenFrom));
+        return node(seenFrom).orElseGet(() -> NodeView.neverSeen(seenFrom, ""));
     }
 
     /** The node that leads, if anybody does. */

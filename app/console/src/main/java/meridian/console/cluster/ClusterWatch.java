@@ -6,11 +6,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import meridian.base.Ports;
+import meridian.cluster.Cluster;
+import meridian.cluster.ClusterMember;
 import meridian.console.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +35,7 @@ public final class ClusterWatch implements AutoCloseable {
     private static final int EVENTS_MAX = 300;
 
     private final NodeQuestions questions;
+    private final Cluster cluster;
     private final Ports ports;
     private final ClusterMemory memory;
     private final ReentrantLock lock = new ReentrantLock();
@@ -45,19 +46,20 @@ public final class ClusterWatch implements AutoCloseable {
     private ClusterView view;
     private long watchedAt;
 
-    private ClusterWatch(String cluster, String self, Path folder, NodeQuestions questions, Ports ports) {
+    private ClusterWatch(String name, Cluster cluster, Path folder, NodeQuestions questions, Ports ports) {
+        this.cluster = cluster;
         this.questions = questions;
         this.ports = ports;
         this.memory = new ClusterMemory(ports.disk(), folder);
-        this.view = memory.read(cluster, self);
+        this.view = memory.read(name, cluster.self().node().name());
         this.started = ports.ticker().nanos();
         this.watchedAt = started - WATCHED.toNanos();
         this.thread = Thread.ofVirtual().name("console-watch").unstarted(this::run);
     }
 
     /** @param questions about {@code facts} */
-    public static ClusterWatch start(String cluster, String self, Path folder, NodeQuestions questions, Ports ports) {
-        ClusterWatch watch = new ClusterWatch(cluster, self, folder, questions, ports);
+    public static ClusterWatch start(String name, Cluster cluster, Path folder, NodeQuestions questions, Ports ports) {
+        ClusterWatch watch = new ClusterWatch(name, cluster, folder, questions, ports);
         watch.thread.start();
         return watch;
     }
@@ -74,12 +76,7 @@ public final class ClusterWatch implements AutoCloseable {
     public ClusterView afresh() throws InterruptedException {
         ClusterView last = latest();
         return look(
-                new ClusterView(
-                        last.cluster(),
-                        last.seenFrom(),
-                        0,
-                        last.nodes().stream().map(NodeView::forgotten).toList(),
-                        List.of()),
+                new ClusterView(last.cluster(), last.seenFrom(), 0, List.of(), List.of()),
                 questions.ask("facts", Json.object(), PATIENCE_OF_COMMANDS));
     }
 
@@ -153,18 +150,14 @@ public final class ClusterWatch implements AutoCloseable {
 
     private ClusterView look(ClusterView before, Map<String, JsonNode> answers) {
         long now = ports.clock().unixMillis();
-        JsonNode self = answers.getOrDefault(before.seenFrom(), before.self().facts());
-        Set<String> members = new TreeSet<>(Set.of(before.seenFrom()));
-        self.path("members").forEach(member -> members.add(member.path("id").asText()));
         boolean isEarly = ports.ticker().since(started).compareTo(START) < 0;
         List<NodeView> nodes = new ArrayList<>();
-        for (String id : members) {
-            NodeView known = before.node(id).orElseGet(() -> NodeView.neverSeen(id));
+        for (ClusterMember member : cluster.members()) {
+            String id = member.node().name();
+            NodeView known = before.node(id)
+                    .orElseGet(() -> NodeView.neverSeen(id, member.site().region()));
             JsonNode answer = answers.get(id);
-            nodes.add(
-                    answer != null
-                            ? known.answers(answer, now)
-                            : known.isSilent(id.equals(before.seenFrom()) || isConnected(self, id), isEarly, now));
+            nodes.add(answer != null ? known.answers(answer, now) : known.isSilent(member.isAlive(), isEarly, now));
         }
         ClusterView after = new ClusterView(before.cluster(), before.seenFrom(), now, nodes, before.events());
         List<Event> events = new ArrayList<>(before.events());
@@ -175,13 +168,6 @@ public final class ClusterWatch implements AutoCloseable {
                 now,
                 nodes,
                 events.subList(Math.max(0, events.size() - EVENTS_MAX), events.size()));
-    }
-
-    private static boolean isConnected(JsonNode self, String id) {
-        return self.path("links")
-                .valueStream()
-                .anyMatch(link -> link.path("peer").asText().equals(id)
-                        && link.path("connected").asBoolean());
     }
 
     private void publish(ClusterView after) {

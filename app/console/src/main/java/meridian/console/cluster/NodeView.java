@@ -28,13 +28,8 @@ public record NodeView(String id, State state, long since, long heardAt, JsonNod
         UNKNOWN
     }
 
-    static NodeView neverSeen(String id) {
-        return new NodeView(id, State.UNKNOWN, 0, 0, Json.object());
-    }
-
-    /** Without all that may have changed. */
-    NodeView forgotten() {
-        return new NodeView(id, State.UNKNOWN, 0, 0, Json.object().put("region", text("region")));
+    static NodeView neverSeen(String id, String region) {
+        return new NodeView(id, State.UNKNOWN, 0, 0, Json.object().put("region", region));
     }
 
     NodeView answers(JsonNode answer, long now) {

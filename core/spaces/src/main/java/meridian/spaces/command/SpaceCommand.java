@@ -1,7 +1,6 @@
 package meridian.spaces.command;
 
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,7 +14,6 @@ import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.ExitCode;
-import meridian.command.Failure;
 import meridian.command.OutputFormat;
 import meridian.command.Remote;
 import meridian.command.Screen;
@@ -73,27 +71,6 @@ public abstract class SpaceCommand implements Callable<Integer> {
 
     private static SurveyResponse survey(ClusterConnection cluster) {
         return cluster.spaces().survey(SurveyRequest.getDefaultInstance());
-    }
-
-    /** Spaces replace a member after it has left, which takes a majority of those that stay. */
-    public static void requireDispensable(ClusterConnection cluster, String member) {
-        try {
-            survey(cluster).getSpacesList().stream()
-                    .skip(1)
-                    .filter(space -> space.getSpareVoters() < 1
-                            && space.getReplicasList().stream()
-                                    .anyMatch(each ->
-                                            each.getNode().equals(member) && each.getVoter() && each.getReady()))
-                    .findFirst()
-                    .ifPresent(space -> {
-                        throw new Failure("Space " + space.getName() + " would have no majority without " + member
-                                + ". Wait until `./meridian space list` says that it can lose a node, or delete it.");
-                    });
-        } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() != Status.Code.UNIMPLEMENTED) {
-                throw e;
-            }
-        }
     }
 
     /** The last one, also if it is not as wanted after a while. */

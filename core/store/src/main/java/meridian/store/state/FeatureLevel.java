@@ -19,10 +19,13 @@ public final class FeatureLevel {
     public static final int NAMED_RESOURCES = 2;
 
     /** The catalogue. The groups of spaces are only founded from here on, so their commands need no level. */
-    static final int SPACES = 3;
+    public static final int SPACES = 3;
+
+    /** Components keep their state in {@link meridian.store.SystemKeys}, and members can be drained. */
+    public static final int SYSTEM_STATE = 4;
 
     /** What this version knows. */
-    public static final int NEWEST = SPACES;
+    public static final int NEWEST = SYSTEM_STATE;
 
     private FeatureLevel() {}
 

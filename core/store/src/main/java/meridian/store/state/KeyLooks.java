@@ -13,6 +13,7 @@ import meridian.store.KeyBrowser.History;
 import meridian.store.KeyBrowser.Listing;
 import meridian.store.KeyBrowser.Look;
 import meridian.store.KeyBrowser.Past;
+import meridian.store.SystemKeys;
 import meridian.store.rocks.KeyCursor;
 import meridian.store.rocks.Stored;
 import meridian.store.rocks.Version;
@@ -26,7 +27,7 @@ record KeyLooks(Stored stored) {
     private static final int HISTORY_BYTES_MAX = 1 << 20;
 
     Listing list(Look look) {
-        KeyRange all = KeyRange.prefix(look.prefix());
+        KeyRange all = SystemKeys.hide(KeyRange.prefix(look.prefix()));
         List<Entry> keys = new ArrayList<>();
         List<Bytes> folders = new ArrayList<>();
         Optional<Bytes> next = Optional.of(look.after().orElse(all.start()));
@@ -89,6 +90,9 @@ record KeyLooks(Stored stored) {
 
     /** @param compacted what ended before is forgotten */
     History history(Bytes key, int limit, long compacted) {
+        if (SystemKeys.ALL.contains(key)) {
+            return new History(List.of(), true);
+        }
         List<Past> versions = new ArrayList<>();
         int bytes = HISTORY_BYTES_MAX;
         Optional<Version> latest = stored.latest(key);

@@ -18,6 +18,7 @@ import meridian.store.Reply;
 import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.StoreError;
+import meridian.store.SystemKeys;
 import meridian.store.Transaction;
 import meridian.store.WatchEvent;
 import meridian.store.Watcher;
@@ -121,6 +122,11 @@ public final class View implements AutoCloseable {
         }
         if (!past && query.countOnly() && query.range().equals(KeyRange.ALL)) {
             return done(new Result.Read(List.of(), state.keys(), false));
+        }
+        if (!past && query.countOnly() && query.range().equals(SystemKeys.OF_CLIENTS)) {
+            try (KeyCursor system = stored.latest(SystemKeys.ALL)) {
+                return done(new Result.Read(List.of(), state.keys() - RangeReader.count(system), false));
+            }
         }
         return readRange(query, past);
     }
@@ -248,12 +254,14 @@ public final class View implements AutoCloseable {
         return done(new Watcher.Batch(events, looked));
     }
 
-    /** All that are kept, in order: also what is older than the compacted revision, if it is the newest of its key. */
+    /** All of clients that are kept, in order: also what is older than the compacted revision, if it is the newest of its key. */
     void forEachChange(BiConsumer<WatchEvent.Kind, KeyValue> consumer) {
         try (Scan scan = stored.sweep(ColumnFamily.CHANGES)) {
             for (; scan.isValid(); scan.next()) {
                 Rows.Change change = Rows.change(scan.key(), scan.value());
-                consumer.accept(change.kind(), change.keyValue());
+                if (!SystemKeys.ALL.contains(change.keyValue().key())) {
+                    consumer.accept(change.kind(), change.keyValue());
+                }
             }
         }
     }

@@ -20,21 +20,24 @@ public record OperationsService(Operations operations) {
                         OperationsGrpc.getInspectMethod(), new Unary<>((context, _) -> inspect(context), interceptor)))
                 .addMethod(ServedMethod.of(
                         OperationsGrpc.getBackUpMethod(),
-                        Unary.forAdmins((_, _) -> run(Operations.Kind.BACK_UP), interceptor)))
+                        Unary.forAdmins((_, _) -> run(Operations.BACK_UP, "{}"), interceptor)))
                 .addMethod(ServedMethod.of(
                         OperationsGrpc.getFinishUpgradeMethod(),
-                        Unary.forAdmins((_, _) -> run(Operations.Kind.FINISH_UPGRADE), interceptor)))
+                        Unary.forAdmins((_, _) -> run(Operations.FINISH_UPGRADE, "{}"), interceptor)))
+                .addMethod(ServedMethod.of(
+                        OperationsGrpc.getRunMethod(),
+                        Unary.forAdmins((_, request) -> run(request.getName(), request.getJson()), interceptor)))
                 .build();
     }
 
     private CompletableFuture<OperationReport> inspect(CallContext context) {
         // Throws for who has not logged in.
         context.store().group();
-        return run(Operations.Kind.INSPECT);
+        return run(Operations.INSPECT, "{}");
     }
 
-    private CompletableFuture<OperationReport> run(Operations.Kind kind) {
-        return operations.run(kind).handle((json, failure) -> {
+    private CompletableFuture<OperationReport> run(String name, String request) {
+        return operations.run(name, request).handle((json, failure) -> {
             if (failure != null) {
                 throw EtcdErrors.because(Status.FAILED_PRECONDITION.withDescription(failure.getMessage()));
             }

@@ -24,8 +24,8 @@ import meridian.cache.engine.CommandTable;
 import meridian.cache.engine.ExternalKeys;
 import meridian.cache.engine.Slot;
 import meridian.cache.engine.Words;
+import meridian.cluster.SystemState;
 import meridian.store.Reply;
-import meridian.store.Store;
 
 /**
  * Runs commands about durable keys by optimistic concurrency control: reads their rows from the store, runs the command on these,
@@ -33,6 +33,10 @@ import meridian.store.Store;
  * the cache's thread.
  */
 public final class DurableKeys implements ExternalKeys {
+    // Prefixes in the system state.
+    public static final String VALUES = "keys/";
+    public static final String EXPIRY_INDEX = "ends/";
+
     private static final int ATTEMPTS_MAX = 20;
     private static final long WAITING_BYTES_MAX = 32 << 20;
     private static final int REQUEST_OVERHEAD = 2048;
@@ -54,7 +58,7 @@ public final class DurableKeys implements ExternalKeys {
     /** @param prefixes what durable keys begin with, or their hash tags */
     public DurableKeys(
             List<String> prefixes,
-            Store store,
+            SystemState state,
             CommandTable commands,
             AccessRules rules,
             Ports ports,
@@ -64,7 +68,7 @@ public final class DurableKeys implements ExternalKeys {
         this.prefixes = prefixes.stream()
                 .map(each -> each.getBytes(StandardCharsets.UTF_8))
                 .toList();
-        this.rows = new Rows(store);
+        this.rows = new Rows(state);
         this.sandbox = new Sandbox(commands, rules, ports);
         this.clock = ports.clock();
         this.loop = loop;

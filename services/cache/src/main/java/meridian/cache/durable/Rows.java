@@ -10,6 +10,7 @@ import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.cache.data.Keyspace;
+import meridian.cluster.SystemState;
 import meridian.store.Comparison;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
@@ -20,12 +21,12 @@ import meridian.store.Store;
 import meridian.store.Transaction;
 
 /** Reads and writes {@link Row}s. Each that expires has a second key in an index by time, which is there exactly as long as it has that end. */
-record Rows(Store store) {
+record Rows(SystemState state) {
     /** Each takes up to three of the 128 steps that a transaction may have. */
     static final int AT_ONCE = 40;
 
-    private static final Bytes VALUES = Bytes.utf8("meridian/cache/keys/");
-    private static final Bytes ENDS = Bytes.utf8("meridian/cache/ends/");
+    private static final Bytes VALUES = Bytes.utf8(DurableKeys.VALUES);
+    private static final Bytes ENDS = Bytes.utf8(DurableKeys.EXPIRY_INDEX);
 
     private static Bytes valueKey(Bytes name) {
         return Bytes.wrap(new ByteWriter(VALUES.length() + name.length())
@@ -47,7 +48,7 @@ record Rows(Store store) {
         List<Operation> reads = names.stream()
                 .<Operation>map(name -> new Operation.Read(RangeQuery.of(KeyRange.single(valueKey(name)))))
                 .toList();
-        return store.transact(new Transaction(List.of(), reads, List.of()))
+        return state.submit(new Transaction(List.of(), reads, List.of()))
                 .thenApply(reply -> reply.map(found -> IntStream.range(0, names.size())
                         .mapToObj(i ->
                                 row(names.get(i), (Result.Read) found.results().get(i)))
@@ -74,7 +75,7 @@ record Rows(Store store) {
                 replace(before.get(i), after.get(i), steps);
             }
         }
-        return store.transact(new Transaction(unchanged, steps, List.of()))
+        return state.submit(new Transaction(unchanged, steps, List.of()))
                 .thenApply(reply -> reply.map(Store.TransactionResult::succeeded));
     }
 
@@ -100,17 +101,20 @@ record Rows(Store store) {
     CompletableFuture<Boolean> removeExpired(long now) {
         RangeQuery over =
                 RangeQuery.of(new KeyRange(ENDS, indexKey(now, Bytes.EMPTY))).withLimit(AT_ONCE);
-        return store.read(over.asSerializable()).thenCompose(reply -> {
-            if (!(reply instanceof Reply.Done<Result.Read> done)
-                    || done.value().keyValues().isEmpty()) {
-                return CompletableFuture.completedFuture(false);
-            }
-            List<Operation> removals =
-                    done.value().keyValues().stream().map(Rows::removal).toList();
-            return store.transact(new Transaction(List.of(), removals, List.of()))
-                    .thenApply(removed ->
-                            removed instanceof Reply.Done<?> && done.value().more());
-        });
+        return state.submit(Transaction.of(new Operation.Read(over.asSerializable())))
+                .thenApply(reply ->
+                        reply.map(found -> (Result.Read) found.results().getFirst()))
+                .thenCompose(reply -> {
+                    if (!(reply instanceof Reply.Done<Result.Read> done)
+                            || done.value().keyValues().isEmpty()) {
+                        return CompletableFuture.completedFuture(false);
+                    }
+                    List<Operation> removals =
+                            done.value().keyValues().stream().map(Rows::removal).toList();
+                    return state.submit(new Transaction(List.of(), removals, List.of()))
+                            .thenApply(removed -> removed instanceof Reply.Done<?>
+                                    && done.value().more());
+                });
     }
 
     private static Operation removal(KeyValue index) {

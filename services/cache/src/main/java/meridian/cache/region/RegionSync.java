@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RegionSync {
     /** A message begins with the number of its shard. */
-    public static final Service SERVICE = new Service(54, "cache-region", Service.Lane.BULK);
+    public static final Service SERVICE = Service.named("cache-region", Service.Lane.BULK);
 
     private static final Duration PATIENCE = Duration.ofSeconds(3);
     private static final int PIECE = 1 << 20;

@@ -19,18 +19,18 @@ import meridian.net.Transport;
  * cache's thread.
  */
 final class Broadcast {
-    private static final Service SERVICE = new Service(55, "cache-publish", Service.Lane.BULK);
+    private static final Service SERVICE = Service.named("cache-publish", Service.Lane.BULK);
     private static final Duration PATIENCE = Duration.ofSeconds(3);
     private static final long UNCONFIRMED_MAX = 2 << 20;
     private static final int OVERHEAD = 1024;
 
     private final Transport links;
     private final EventLoop loop;
-    private final Placement placement;
+    private final ShardController placement;
     private final LocalShard first;
     private final Map<NodeId, Long> unconfirmed = new HashMap<>();
 
-    Broadcast(Transport links, EventLoop loop, Placement placement, LocalShard first) {
+    Broadcast(Transport links, EventLoop loop, ShardController placement, LocalShard first) {
         this.links = links;
         this.loop = loop;
         this.placement = placement;

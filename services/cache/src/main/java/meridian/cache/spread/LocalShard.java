@@ -109,6 +109,14 @@ final class LocalShard {
         }
     }
 
+    /** Whether this node, as primary or replica, has nothing left to copy. */
+    boolean isInSync() {
+        return now.successor().isEmpty()
+                && (isMine()
+                        ? copies.copies() >= now.copies().size()
+                        : !now.isOn(self.name()) || follower.holding().whole());
+    }
+
     byte[] receive(NodeId sender, ByteReader deltas) {
         return sync.filter(_ -> isOwn())
                 .map(each -> each.receive(sender, deltas))

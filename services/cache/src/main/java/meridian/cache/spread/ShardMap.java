@@ -13,6 +13,10 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
+import meridian.base.NodeId;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Placement;
+import meridian.cluster.Site;
 
 /**
  * Which node owns which shard, and which ones have copies. The node that leads the store decides it; a newer one replaces an older
@@ -86,11 +90,12 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
      * @param copies how many nodes are to have each shard besides its owner
      * @param next the version of what comes
      */
-    ShardMap next(Map<String, Report> alive, Set<String> silent, int copies, long next) {
-        Plan plan = new Plan(alive, silent, copies, next);
+    ShardMap next(Map<String, Report> alive, Set<String> silent, List<ClusterMember> members, int copies, long next) {
+        Plan plan = new Plan(alive, silent, members, copies, next);
         plan.give();
         plan.copy();
         plan.balance();
+        plan.trim();
         NavigableMap<String, String> known = new TreeMap<>(places);
         known.keySet()
                 .retainAll(
@@ -102,11 +107,13 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
     private final class Plan {
         private final Map<String, Report> alive;
         private final Set<String> silent;
+        private final List<ClusterMember> members;
         private final int copies;
         private final long term;
         private final List<Shard> after = new ArrayList<>(shards);
 
-        Plan(Map<String, Report> alive, Set<String> silent, int copies, long term) {
+        Plan(Map<String, Report> alive, Set<String> silent, List<ClusterMember> members, int copies, long term) {
+            this.members = members;
             this.alive = alive;
             this.silent = silent;
             this.copies = copies;
@@ -166,43 +173,94 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
             }
         }
 
-        /** As many as there have to be. A new one before an old one goes. */
+        /** Adds replicas. A new one comes before an old one goes. */
         void copy() {
+            after.replaceAll(shard ->
+                    shard.copiedTo(Stream.concat(shard.copies().stream().filter(this::mayServe), wanted(shard).stream())
+                            .distinct()
+                            .toList()));
+        }
+
+        /** Drops surplus replicas once all have everything, but not while a shard moves: it may be the next target. */
+        void trim() {
+            if (after.stream().anyMatch(shard -> !shard.successor().isEmpty())) {
+                return;
+            }
             for (int i = 0; i < after.size(); i++) {
-                int shard = i;
+                int index = i;
                 Shard now = after.get(i);
-                List<String> have = new ArrayList<>(
-                        now.copies().stream().filter(this::mayServe).toList());
-                while (have.size() < copies) {
-                    Optional<String> more = leastHolding(
-                            alive.keySet().stream().filter(node -> !node.equals(now.owner()) && !have.contains(node)));
-                    if (more.isEmpty()) {
-                        break;
-                    }
-                    have.add(more.get());
+                if (now.copies().stream().allMatch(node -> isWhole(node, index))) {
+                    after.set(
+                            i,
+                            now.copiedTo(now.copies().stream()
+                                    .filter(wanted(now)::contains)
+                                    .toList()));
                 }
-                if (have.size() > copies
-                        && now.successor().isEmpty()
-                        && have.stream().allMatch(node -> isWhole(node, shard))) {
-                    have.removeFirst();
-                }
-                after.set(i, now.copiedTo(List.copyOf(have)));
             }
         }
 
-        private Optional<String> leastHolding(Stream<String> nodes) {
-            return nodes.min(Comparator.comparingLong(this::held).thenComparing(Comparator.naturalOrder()));
+        /** Where its replicas belong. A draining primary needs one more, which succeeds it. */
+        private List<String> wanted(Shard shard) {
+            List<Site> primary = shard.ownerIfAny().filter(this::stays).map(this::site).stream()
+                    .toList();
+            List<Site> candidates = Stream.concat(
+                            shard.copies().reversed().stream().filter(this::mayServe),
+                            alive.keySet().stream()
+                                    .sorted(Comparator.comparingLong(this::held)
+                                            .thenComparing(Comparator.naturalOrder())))
+                    .distinct()
+                    .filter(node -> stays(node) && !node.equals(shard.owner()))
+                    .map(this::site)
+                    .toList();
+            return Placement.spread(primary, candidates, Math.min(copies, candidates.size()) + 1).stream()
+                    .skip(primary.size())
+                    .map(site -> site.node().name())
+                    .toList();
+        }
+
+        private boolean stays(String node) {
+            return member(node).filter(ClusterMember::draining).isEmpty();
+        }
+
+        private Site site(String node) {
+            return member(node).map(ClusterMember::site).orElseGet(() -> Site.unknown(new NodeId(node)));
+        }
+
+        private Optional<ClusterMember> member(String node) {
+            return members.stream()
+                    .filter(member -> member.node().name().equals(node))
+                    .findFirst();
+        }
+
+        /** Returns whether a draining node is still a primary. */
+        private boolean evacuate() {
+            for (int i = 0; i < after.size(); i++) {
+                int index = i;
+                Shard now = after.get(i);
+                if (!stays(now.owner())) {
+                    now.copies().stream()
+                            .filter(node -> stays(node) && isWhole(node, index))
+                            .min(Comparator.comparingLong(this::owned))
+                            .ifPresent(node -> after.set(index, now.movingTo(node)));
+                }
+            }
+            return after.stream().anyMatch(shard -> !stays(shard.owner()));
         }
 
         /** One shard at a time from who owns most to who owns least. */
         void balance() {
             if (alive.isEmpty()
                     || after.stream()
-                            .anyMatch(shard -> !shard.successor().isEmpty() || !alive.containsKey(shard.owner()))) {
+                            .anyMatch(shard -> !shard.successor().isEmpty() || !alive.containsKey(shard.owner()))
+                    || evacuate()) {
                 return;
             }
             Comparator<String> load = Comparator.comparingLong(this::owned);
-            String least = alive.keySet().stream().sorted().min(load).orElseThrow();
+            String least = alive.keySet().stream()
+                    .filter(this::stays)
+                    .sorted()
+                    .min(load)
+                    .orElseThrow();
             String most = alive.keySet().stream().sorted().max(load).orElseThrow();
             if (owned(most) - owned(least) < 2) {
                 return;
@@ -211,8 +269,9 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
                     .boxed()
                     .filter(shard -> after.get(shard).owner().equals(most))
                     .toList();
-            Optional<Integer> ready =
-                    movable.stream().filter(shard -> isWhole(least, shard)).findFirst();
+            Optional<Integer> ready = movable.stream()
+                    .filter(shard -> after.get(shard).isOn(least) && isWhole(least, shard))
+                    .findFirst();
             if (ready.isPresent()) {
                 after.set(ready.get(), after.get(ready.get()).movingTo(least));
             } else if (movable.stream()

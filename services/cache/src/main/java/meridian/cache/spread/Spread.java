@@ -23,8 +23,12 @@ import meridian.cache.engine.CommandTable;
 import meridian.cache.engine.Revocation;
 import meridian.cache.engine.Slot;
 import meridian.cache.engine.Topology;
+import meridian.cache.engine.Topology.Part;
 import meridian.cache.region.RegionSync;
 import meridian.cache.region.Regions;
+import meridian.cluster.Cluster;
+import meridian.cluster.SystemState;
+import meridian.component.ComponentStatus;
 import meridian.net.Transport;
 import meridian.store.Store;
 import org.jspecify.annotations.Nullable;
@@ -33,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 public final class Spread {
     private final Around around;
     private final List<Cache> caches;
-    private final @Nullable Cluster cluster;
+    private final @Nullable Shards cluster;
     private final CompletableFuture<Void> firstUse = new CompletableFuture<>();
 
     /**
@@ -51,15 +55,15 @@ public final class Spread {
         CLUSTER
     }
 
-    private record Cluster(
+    private record Shards(
             Mode mode,
-            Placement placement,
+            ShardController placement,
             Relay relay,
             List<LocalShard> shards,
             List<SnapshotFile> snapshots,
             Optional<DurableKeys> durable) {}
 
-    private Spread(Around around, List<Cache> caches, @Nullable Cluster cluster) {
+    private Spread(Around around, List<Cache> caches, @Nullable Shards cluster) {
         this.around = around;
         this.caches = caches;
         this.cluster = cluster;
@@ -81,6 +85,8 @@ public final class Spread {
      */
     public record Surroundings(
             Store store,
+            SystemState state,
+            Cluster cluster,
             Transport links,
             Ports ports,
             Path folder,
@@ -132,13 +138,13 @@ public final class Spread {
             shards.add(new LocalShard(i, caches.get(i), layout, node.links(), node.loop(), relay));
         }
         List<SnapshotFile> snapshots = restore(shards, layout.warmStart(), node);
-        Placement placement = new Placement(node, layout, shards);
+        ShardController placement = new ShardController(node, layout, shards);
         Broadcast broadcast = new Broadcast(node.links(), node.loop(), placement, shards.getFirst());
         Optional<DurableKeys> durable = Optional.of(layout.durable())
                 .filter(prefixes -> !prefixes.isEmpty())
                 .map(prefixes -> new DurableKeys(
                         prefixes,
-                        node.store(),
+                        node.state(),
                         around.commands(),
                         around.rules(),
                         node.ports(),
@@ -161,7 +167,7 @@ public final class Spread {
                 node.loop(),
                 shards.stream().map(LocalShard::follower).toList());
         Spread spread =
-                new Spread(around, caches, new Cluster(layout.mode(), placement, relay, shards, snapshots, durable));
+                new Spread(around, caches, new Shards(layout.mode(), placement, relay, shards, snapshots, durable));
         placement.start(spread::use);
         if (layout.startsAtOnce() || caches.size() > 1) {
             spread.use();
@@ -214,7 +220,7 @@ public final class Spread {
     }
 
     /** What clients are told of the map. */
-    private record Known(Placement placement, String self, int shard) implements Topology {
+    private record Known(ShardController placement, String self, int shard) implements Topology {
         @Override
         public int shards() {
             return placement.map().shards().size();
@@ -258,6 +264,21 @@ public final class Spread {
             long memory = cluster.placement.map().mostOnOneNode();
             caches.forEach(cache -> cache.settings().share(memory));
         }
+    }
+
+    /** For any thread. */
+    public Health health() {
+        return cluster == null ? Health.READY : cluster.placement.health();
+    }
+
+    /** How many shards have their primary or a replica on a node, and could be elsewhere. For any thread. */
+    public long movableShards(NodeId node) {
+        return cluster == null ? 0 : cluster.placement.movableShards(node);
+    }
+
+    /** @param reason empty if it is ready */
+    public record Health(ComponentStatus.State state, String reason) {
+        static final Health READY = new Health(ComponentStatus.State.READY, "");
     }
 
     /** The node that owns a shard, if anybody serves it now. */

@@ -9,13 +9,18 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
+import meridian.base.NodeId;
 import meridian.cache.spread.ShardMap.Holding;
 import meridian.cache.spread.ShardMap.Report;
 import meridian.cache.spread.ShardMap.Shard;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Site;
 import meridian.testkit.SeededRandomness;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +36,7 @@ class ShardMapTest {
     /** What each node has of each shard. */
     private final Map<String, List<Holding>> held = new TreeMap<>();
 
+    private List<ClusterMember> members = List.of();
     private ShardMap map = ShardMap.empty(SHARDS);
 
     ShardMapTest() {
@@ -70,7 +76,7 @@ class ShardMapTest {
 
     private void step(Set<String> alive, Set<String> silent) {
         ShardMap before = map;
-        map = map.next(reports(alive), silent, COPIES, map.version() + 1);
+        map = map.next(reports(alive), silent, members, COPIES, map.version() + 1);
         for (int i = 0; i < SHARDS; i++) {
             Shard old = before.shards().get(i);
             Shard now = map.shards().get(i);
@@ -118,7 +124,8 @@ class ShardMapTest {
         assertThat(owned.getLast() - owned.getFirst()).isLessThan(2);
         assertThat(map.shards())
                 .allSatisfy(shard -> assertThat(shard.copies()).hasSize(Math.min(COPIES, alive.size() - 1)));
-        assertThat(map.next(reports(alive), Set.of(), COPIES, Long.MAX_VALUE)).isSameAs(map);
+        assertThat(map.next(reports(alive), Set.of(), members, COPIES, Long.MAX_VALUE))
+                .isSameAs(map);
     }
 
     @Test
@@ -153,5 +160,39 @@ class ShardMapTest {
         ByteWriter out = new ByteWriter(16);
         map.write(out);
         assertThat(ShardMap.read(new ByteReader(out.toArray()))).isEqualTo(map);
+    }
+
+    /** n1 and n2 share a zone, and so do n3 and n4. */
+    private void settle(String draining) {
+        members = IntStream.range(0, 4)
+                .mapToObj(i -> new ClusterMember(
+                        new Site(new NodeId(NODES.get(i)), "eu", "zone" + i / 2),
+                        ClusterMember.Liveness.ALIVE,
+                        NODES.get(i).equals(draining),
+                        Optional.empty()))
+                .toList();
+        SeededRandomness random = new SeededRandomness(1);
+        for (int i = 0; i < 200; i++) {
+            work(Set.copyOf(NODES.subList(0, 4)), random);
+            step(Set.copyOf(NODES.subList(0, 4)), Set.of());
+        }
+    }
+
+    @Test
+    void a_replica_is_in_another_zone_than_its_primary() {
+        settle("");
+        assertThat(map.shards())
+                .allSatisfy(shard -> assertThat(shard.copies())
+                        .singleElement()
+                        .matches(copy -> NODES.indexOf(copy) / 2 != NODES.indexOf(shard.owner()) / 2));
+    }
+
+    @Test
+    void a_draining_node_hands_all_shards_over() {
+        settle("");
+        settle("n2");
+        assertThat(map.shards())
+                .noneMatch(shard -> shard.isOn("n2"))
+                .allMatch(shard -> shard.copies().size() == COPIES);
     }
 }

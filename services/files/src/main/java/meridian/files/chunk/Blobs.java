@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -19,20 +18,22 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.NodeId;
-import meridian.net.LinkStatus;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Rpc;
+import meridian.cluster.Site;
 import meridian.net.Service;
 import meridian.net.Transport;
 
 /** Writes blobs to three nodes and waits for two; reads them from the nearest that has them. Its methods block. */
 public final class Blobs {
-    private static final Service WRITE = new Service(80, "chunk-write", Service.Lane.BULK);
-    private static final Service READ = new Service(81, "chunk-read", Service.Lane.BULK);
+    private static final Service WRITE = Service.named("chunk-write", Service.Lane.BULK);
+    private static final Service READ = Service.named("chunk-read", Service.Lane.BULK);
     private static final Duration WRITE_PATIENCE = Duration.ofSeconds(20);
     private static final Duration READ_PATIENCE = Duration.ofSeconds(5);
 
@@ -48,16 +49,17 @@ public final class Blobs {
 
     private final Volumes local;
     private final Transport links;
-    private final Supplier<Map<NodeId, String>> regions;
+    private final Supplier<List<ClusterMember>> members;
     private final Semaphore unacknowledged = new Semaphore(UNACKNOWLEDGED_MAX, true);
     private final Map<NodeId, Semaphore> behind = new ConcurrentHashMap<>();
 
+    private final Set<NodeId> lagging = ConcurrentHashMap.newKeySet();
     private final Set<NodeId> stalled = ConcurrentHashMap.newKeySet();
 
-    public Blobs(Volumes local, Transport links, Supplier<Map<NodeId, String>> regions) {
+    public Blobs(Volumes local, Transport links, Supplier<List<ClusterMember>> members) {
         this.local = local;
         this.links = links;
-        this.regions = regions;
+        this.members = members;
         links.serve(WRITE, (_, record) -> local.append(record).thenApply(_ -> new byte[0]));
         links.serve(READ, (_, request) -> {
             ByteReader in = new ByteReader(request);
@@ -66,27 +68,37 @@ public final class Blobs {
     }
 
     public ChunkPlacement placement(String home) {
-        return new ChunkPlacement(regions.get(), home);
+        return placement(home, 1);
     }
 
-    /** With other nodes for those that are missing or have left. */
+    /** @param seed orders the nodes that are alive in the same way on all of them */
+    private ChunkPlacement placement(String home, long seed) {
+        return new ChunkPlacement(
+                members.get().stream()
+                        .filter(member -> !member.draining())
+                        .sorted(Comparator.comparing((ClusterMember member) -> !member.isAlive())
+                                .thenComparingLong(
+                                        member -> seed * member.node().name().hashCode()))
+                        .map(ClusterMember::site)
+                        .toList(),
+                home);
+    }
+
+    /** With other nodes for those that are missing, are draining or have left. */
     public Blob place(Blob blob, String home) {
-        ChunkPlacement placement = placement(home);
-        Map<NodeId, Duration> reached = distances();
-        List<NodeId> candidates = placement.regions().keySet().stream()
-                .sorted(Comparator.<NodeId, Boolean>comparing(node -> !reached.containsKey(node))
-                        .thenComparingLong(
-                                node -> (blob.id().attempt() | 1) * node.name().hashCode()))
-                .toList();
-        return new Blob(blob.id(), blob.size(), placement.fill(blob.nodes(), candidates));
+        return new Blob(
+                blob.id(),
+                blob.size(),
+                placement(home, blob.id().attempt() | 1).fill(blob.nodes()).stream()
+                        .map(Site::node)
+                        .toList());
     }
 
     private Map<NodeId, Duration> distances() {
-        Map<NodeId, Duration> reached = new HashMap<>(Map.of(links.self(), Duration.ZERO));
-        links.links().stream()
-                .filter(LinkStatus::connected)
-                .forEach(link -> reached.put(link.peer(), link.roundTrip().orElse(READ_PATIENCE)));
-        return reached;
+        return members.get().stream()
+                .filter(ClusterMember::isAlive)
+                .collect(Collectors.toMap(
+                        ClusterMember::node, member -> member.roundTrip().orElse(READ_PATIENCE)));
     }
 
     /**
@@ -114,7 +126,7 @@ public final class Blobs {
             }
         }
         window.forEach(Blobs::await);
-        if (!regions.get().keySet().containsAll(nodes)) {
+        if (!members.get().stream().map(ClusterMember::node).toList().containsAll(nodes)) {
             throw Volumes.failure("a node has left the cluster during the upload");
         }
         return new Blob(id, size, nodes);
@@ -122,18 +134,15 @@ public final class Blobs {
 
     private CompletableFuture<?> replicate(byte[] record, List<NodeId> nodes) {
         unacknowledged.acquireUninterruptibly();
-        CompletableFuture<Boolean> majority =
-                new CompletableFuture<Boolean>().orTimeout(WRITE_PATIENCE.toSeconds(), TimeUnit.SECONDS);
-        AtomicInteger needed = new AtomicInteger(nodes.size() / 2 + 1);
-        AtomicInteger spare = new AtomicInteger(nodes.size() - needed.get());
-        nodes.forEach(node -> send(node, record).whenComplete((_, failure) -> {
-            if (failure == null && needed.decrementAndGet() == 0) {
-                majority.complete(true);
-            } else if (failure != null && spare.decrementAndGet() < 0) {
-                majority.completeExceptionally(failure);
-            }
-        }));
-        return majority.whenComplete((_, _) -> unacknowledged.release());
+        return Rpc.majority(nodes.stream()
+                        .map(node -> send(node, record).whenComplete((_, failure) -> {
+                            if (failure != null) {
+                                lagging.add(node);
+                            }
+                        }))
+                        .toList())
+                .orTimeout(WRITE_PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .whenComplete((_, _) -> unacknowledged.release());
     }
 
     private CompletableFuture<?> send(NodeId node, byte[] record) {
@@ -151,6 +160,11 @@ public final class Blobs {
         }
         stalled.add(node);
         return CompletableFuture.failedFuture(Volumes.failure(node + " does not keep up"));
+    }
+
+    /** The nodes that have missed a chunk from this one. The caller removes those that it has told. */
+    public Set<NodeId> lagging() {
+        return lagging;
     }
 
     /** The bytes of a range, chunk by chunk, as they are asked for. */

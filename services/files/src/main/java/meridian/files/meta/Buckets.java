@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.regex.Pattern;
+import meridian.cluster.Table;
 import meridian.s3.S3Error;
 
 /** Makes, finds and deletes buckets. */
@@ -23,7 +24,7 @@ public record Buckets(MetaStore meta) {
         return find(name).orElseThrow(Buckets::absent);
     }
 
-    static Bucket get(MetaStore.Txn txn, String name) {
+    static Bucket get(Table.Txn txn, String name) {
         return txn.get(Tables.bucket(name)).map(Bucket::of).orElseThrow(Buckets::absent);
     }
 

@@ -14,6 +14,7 @@ import java.util.function.Function;
 import meridian.base.Bytes;
 import meridian.base.Ports;
 import meridian.base.Timestamp;
+import meridian.cluster.Table;
 import meridian.files.chunk.Blob;
 import meridian.files.chunk.BlobId;
 import meridian.files.chunk.Blobs;
@@ -89,8 +90,7 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Port
     }
 
     /** @param commit what else is done in the transaction that gives the part its row */
-    <T> T writePart(
-            ObjectName name, Uid body, int number, Payload payload, BiFunction<MetaStore.Txn, BodyPart, T> commit)
+    <T> T writePart(ObjectName name, Uid body, int number, Payload payload, BiFunction<Table.Txn, BodyPart, T> commit)
             throws IOException {
         String home = buckets().get(name.bucket()).home();
         long epoch = epochs.enter();
@@ -113,7 +113,7 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Port
         }
     }
 
-    ObjectVersion publish(MetaStore.Txn txn, ObjectName name, ObjectVersion draft, Precondition condition, Origin how) {
+    ObjectVersion publish(Table.Txn txn, ObjectName name, ObjectVersion draft, Precondition condition, Origin how) {
         VersionStack stack = new VersionStack(meta, txn, name);
         condition.check(stack.newest());
         return announce(txn, stack.bucket, "ObjectCreated:" + how, name, stack.push(draft, now(), how == Origin.Copy));
@@ -123,8 +123,7 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Port
         return Timestamp.of(ports.clock().unixMillis(), 0).bits();
     }
 
-    private ObjectVersion announce(
-            MetaStore.Txn txn, Bucket bucket, String kind, ObjectName name, ObjectVersion version) {
+    private ObjectVersion announce(Table.Txn txn, Bucket bucket, String kind, ObjectName name, ObjectVersion version) {
         if (bucket.setting(ObjectEvent.SETTING).isPresent()) {
             txn.put(
                     Tables.event(newId()),

@@ -6,6 +6,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.function.Function;
 import meridian.base.KeyRange;
+import meridian.cluster.Table;
 import meridian.files.chunk.Uid;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
@@ -29,7 +30,7 @@ public record Uploads(ObjectStore objects) {
         return objects.meta().get(Tables.upload(name, id)).map(Upload::of).orElseThrow(Uploads::absent);
     }
 
-    private static void requireOpen(MetaStore.Txn txn, Upload upload) {
+    private static void requireOpen(Table.Txn txn, Upload upload) {
         if (txn.get(upload.key()).isEmpty()) {
             throw absent();
         }

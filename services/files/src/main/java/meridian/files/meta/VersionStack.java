@@ -4,6 +4,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
+import meridian.cluster.Table;
 import meridian.files.chunk.Uid;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
@@ -15,11 +16,11 @@ final class VersionStack {
 
     final Bucket bucket;
     private final MetaStore meta;
-    private final MetaStore.Txn txn;
+    private final Table.Txn txn;
     private final ObjectName name;
     private final Optional<ObjectVersion> newest;
 
-    VersionStack(MetaStore meta, MetaStore.Txn txn, ObjectName name) {
+    VersionStack(MetaStore meta, Table.Txn txn, ObjectName name) {
         this.meta = meta;
         this.txn = txn;
         this.name = name;

@@ -41,7 +41,7 @@ record BucketApi(ObjectStore objects, S3Access access) {
         ObjectHeaders.refuseUnimplemented(request.headers());
         String document = request.document();
         String asked = document.isBlank() ? "" : Xml.parse(document).text("LocationConstraint");
-        boolean isRegion = objects.blobs().placement("").regions().containsValue(asked);
+        boolean isRegion = objects.blobs().placement("").hasRegion(asked);
         // Clients send the region of AWS that they are set to.
         S3Error.InvalidLocationConstraint.unless(
                 isRegion || asked.matches("|everywhere|[a-z]{2}-[a-z]+-\\d"), "No node is in that region.");

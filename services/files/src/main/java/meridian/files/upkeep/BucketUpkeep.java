@@ -9,7 +9,6 @@ import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.Listings;
-import meridian.files.meta.MetaStore;
 import meridian.files.meta.ObjectEvent;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.ObjectVersion;
@@ -123,7 +122,7 @@ public record BucketUpkeep(ObjectStore objects) {
                             .flatMap(this::messages)
                             .map(message -> outbox.transact(Transaction.of(message)))
                             .toList()
-                            .forEach(MetaStore::await);
+                            .forEach(objects.meta()::await);
                     objects.meta().update(txn -> rows.forEach(row -> txn.delete(row.key())));
                 });
     }

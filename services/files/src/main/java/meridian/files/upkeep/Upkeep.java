@@ -4,134 +4,191 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import meridian.base.ByteReader;
-import meridian.base.ByteWriter;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.base.NodeId;
+import meridian.cluster.Cluster;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Job;
+import meridian.cluster.Rpc;
+import meridian.cluster.Site;
+import meridian.component.NodeContext;
 import meridian.files.chunk.Volumes;
 import meridian.files.meta.ObjectStore;
-import meridian.net.Service;
-import meridian.net.Transport;
-import meridian.s3.S3Error;
-import meridian.store.Store;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import meridian.raft.Replicator;
+import org.jspecify.annotations.Nullable;
 
-/** Runs the upkeep: when the node starts, at intervals, and when an operator asks. */
-public final class Upkeep implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Upkeep.class);
-    private static final Service REPAIR = new Service(82, "files-repair", Service.Lane.URGENT);
-    private static final Duration REPAIR_MAX = Duration.ofHours(12);
+/** The background jobs of files. Repair runs at the start, at intervals, when the members change, and on request. */
+public final class Upkeep {
+    private static final Rpc.Spec<Boolean, ChunkUpkeep.Report> REPAIR =
+            Rpc.Spec.of("files-repair", Boolean.class, ChunkUpkeep.Report.class);
+    private static final Rpc.Spec<Boolean, Long> MISSED = Rpc.Spec.of("files-missed-chunk", Boolean.class, Long.class);
+    private static final Duration REPAIR_TIMEOUT = Duration.ofHours(12);
+    private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final Duration NOTIFY_INTERVAL = Duration.ofMillis(250);
 
-    private static final Duration AFTER_FAILURE = Duration.ofSeconds(10);
-
-    /** Between two passes lies at least so many times as long as the first took. */
+    /** The pause after a pass is at least so many times as long as the pass. */
     private static final int REST = 9;
 
     private final ObjectStore objects;
-    private final Transport links;
+    private final NodeContext node;
+    private final Cluster cluster;
     private final Duration interval;
     private final ChunkUpkeep chunks;
     private final BucketUpkeep buckets;
-    private final ScheduledExecutorService passes = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("files-upkeep").factory());
-    private final ScheduledExecutorService events = Executors.newSingleThreadScheduledExecutor(
-            Thread.ofPlatform().name("files-events").factory());
-    private final AtomicBoolean started = new AtomicBoolean();
+    private final Rpc<Boolean, ChunkUpkeep.Report> repair;
+    private final Rpc<Boolean, Long> missed;
+    private final Queue<CompletableFuture<ChunkUpkeep.Report>> scrubs = new ConcurrentLinkedQueue<>();
+    private final AtomicLong gaps = new AtomicLong();
+
+    private volatile @Nullable Job repairJob;
+    private volatile @Nullable Job lifecycleJob;
+    private volatile long restsUntilNanos;
+    private volatile Optional<Epoch> repaired = Optional.empty();
     private volatile ChunkUpkeep.Report last = ChunkUpkeep.Report.NONE;
-    private volatile String trouble = "";
 
-    public Upkeep(ObjectStore objects, Volumes volumes, Transport links, Duration interval, Duration grace) {
+    /** While it stays the same, this node gets each new chunk that it should have. */
+    private record Epoch(List<Site> staying, long gaps) {}
+
+    public Upkeep(ObjectStore objects, Volumes volumes, NodeContext node, Duration interval, Duration grace) {
         this.objects = objects;
-        this.links = links;
+        this.node = node;
+        this.cluster = node.cluster();
         this.interval = interval;
-        this.chunks = new ChunkUpkeep(objects, volumes, links.self(), grace);
+        this.chunks = new ChunkUpkeep(objects, volumes, cluster.self().node(), grace);
         this.buckets = new BucketUpkeep(objects);
-        links.serve(REPAIR, (_, _) -> repairHere());
+        this.repair = cluster.rpc(REPAIR, _ -> scrub());
+        this.missed = cluster.rpc(MISSED, _ -> gaps.incrementAndGet());
+        cluster.onChange(this::memberChanged);
     }
 
-    /** @param outbox where messages for topics go */
-    public void start(Store outbox) {
-        if (!passes.isShutdown() && !started.getAndSet(true)) {
-            passes.execute(this::passAndRest);
-            events.scheduleWithFixedDelay(() -> notifyTopics(outbox), 0, 250, TimeUnit.MILLISECONDS);
-        }
+    /** @param metadata the group of the metadata's space */
+    public void start(Supplier<Replicator.Status> metadata) {
+        restsUntilNanos = node.ports().ticker().nanos();
+        node.jobs().every("missed-chunks", Duration.ofSeconds(1), this::reportMissedChunks);
+        repairJob = node.jobs().every("repair", interval, this::repairPass);
+        lifecycleJob = node.jobs().onLeader("lifecycle", interval, metadata, _ -> {
+            long begin = node.ports().ticker().nanos();
+            expireAndCount();
+            rest(lifecycleJob, interval, begin);
+        });
+        node.jobs().onLeader("notifications", NOTIFY_INTERVAL, metadata, _ -> buckets.notifyTopics(node.store()));
     }
 
-    private void notifyTopics(Store outbox) {
-        try {
-            if (objects.meta().leads()) {
-                buckets.notifyTopics(outbox);
+    /** An overloaded node misses chunks all the time, so that does not shorten its pause after a pass. */
+    private void reportMissedChunks() throws InterruptedException {
+        Set<NodeId> lagging = objects.blobs().lagging();
+        for (NodeId member : lagging.isEmpty() ? Set.<NodeId>of() : cluster.nodes(ClusterMember::isAlive)) {
+            try {
+                if (lagging.remove(member)) {
+                    missed.call(member, true, RETRY).get();
+                }
+            } catch (ExecutionException _) {
+                lagging.add(member);
             }
-        } catch (RuntimeException e) {
-            LOG.debug("notifications wait", e);
+        }
+        Job job = repairJob;
+        if (job != null
+                && repaired.isPresent()
+                && !isRepaired()
+                && node.ports().ticker().nanos() - restsUntilNanos > 0) {
+            restsUntilNanos = node.ports().ticker().nanos() + REPAIR_TIMEOUT.toNanos();
+            job.trigger();
         }
     }
 
-    private void passAndRest() {
-        long begin = objects.ports().ticker().nanos();
-        Duration rest = AFTER_FAILURE;
+    private void memberChanged(Optional<ClusterMember> before, Optional<ClusterMember> after) {
+        // A member that was only unreachable may have accepted uploads meanwhile.
+        if (after.filter(ClusterMember::isAlive).isPresent()
+                && before.filter(member -> !member.isAlive() && member.liveness() != ClusterMember.Liveness.STOPPED)
+                        .isPresent()) {
+            gaps.incrementAndGet();
+        }
+        Job job = repairJob;
+        if (job != null && !isRepaired()) {
+            job.trigger();
+        }
+    }
+
+    private Epoch epoch() {
+        return new Epoch(
+                cluster.members().stream()
+                        .filter(member -> !member.draining())
+                        .map(ClusterMember::site)
+                        .toList(),
+                gaps.get());
+    }
+
+    /** Whether a whole pass has run since the start and the last change of members. */
+    public boolean isRepaired() {
+        return repaired.equals(Optional.of(epoch()));
+    }
+
+    /** Whether a member has missed a chunk from this node, and does not know it yet. */
+    public boolean hasUnreportedGaps() {
+        return !Collections.disjoint(objects.blobs().lagging(), cluster.nodes(_ -> true));
+    }
+
+    private void repairPass() {
+        long begin = node.ports().ticker().nanos();
+        List<CompletableFuture<ChunkUpkeep.Report>> waiting =
+                Stream.generate(scrubs::poll).takeWhile(Objects::nonNull).toList();
+        Epoch epoch = epoch();
         try {
-            pass(false);
-            rest = Collections.max(
-                    List.of(interval, objects.ports().ticker().since(begin).multipliedBy(REST)));
-        } catch (S3Error.Raised e) {
-            LOG.debug("the upkeep of files waits for their metadata", e);
+            if (!waiting.isEmpty() && cluster.members().getFirst().site().equals(cluster.self())) {
+                expireAndCount();
+            }
+            last = chunks.run(!waiting.isEmpty());
+            repaired = Optional.of(epoch);
+            waiting.forEach(each -> each.complete(last));
         } catch (RuntimeException e) {
-            trouble = String.valueOf(e.getMessage());
-            LOG.warn("the upkeep of files failed, and is tried again: {}", e.toString());
+            waiting.forEach(each -> each.completeExceptionally(e));
+            throw e;
         }
-        passes.schedule(this::passAndRest, rest.toMillis(), TimeUnit.MILLISECONDS);
+        restsUntilNanos = node.ports().ticker().nanos()
+                + node.ports().ticker().since(begin).multipliedBy(REST).toNanos();
+        rest(
+                repairJob,
+                last.missing() > 0 || !isRepaired() ? Collections.min(List.of(RETRY, interval)) : interval,
+                begin);
     }
 
-    private ChunkUpkeep.Report pass(boolean scrubAll) {
-
-        if (objects.meta().leads()) {
-            buckets.expireAndCount(Instant.ofEpochMilli(objects.ports().clock().unixMillis()));
-        }
-        last = chunks.run(scrubAll);
-        trouble = "";
-        return last;
+    private void expireAndCount() {
+        buckets.expireAndCount(Instant.ofEpochMilli(node.ports().clock().unixMillis()));
     }
 
-    private CompletableFuture<byte[]> repairHere() {
-        return CompletableFuture.supplyAsync(() -> pass(true), passes)
-                .thenApply(report -> new ByteWriter(1 << 5)
-                        .varint(report.restored())
-                        .varint(report.missing())
-                        .varint(report.collected())
-                        .varint(report.liveBytes())
-                        .toArray());
+    private void rest(@Nullable Job job, Duration atLeast, long beginNanos) {
+        if (job != null) {
+            job.setInterval(Collections.max(
+                    List.of(atLeast, node.ports().ticker().since(beginNanos).multipliedBy(REST))));
+        }
+    }
+
+    private ChunkUpkeep.Report scrub() {
+        Job job = repairJob;
+        if (job == null) {
+            throw new IllegalStateException("The metadata's space is not open on this node yet.");
+        }
+        CompletableFuture<ChunkUpkeep.Report> report = new CompletableFuture<>();
+        scrubs.add(report);
+        job.trigger();
+        return report.join();
     }
 
     /** A pass that checks every byte. */
-    public CompletableFuture<ChunkUpkeep.Report> repair(NodeId node) {
-        boolean connected = links.links().stream().anyMatch(link -> link.peer().equals(node) && link.connected());
-        return (node.equals(links.self())
-                        ? repairHere()
-                        : links.call(node, REPAIR, new byte[0], connected ? REPAIR_MAX : AFTER_FAILURE))
-                .thenApply(ByteReader::new)
-                .thenApply(in -> new ChunkUpkeep.Report(in.varint(), in.varint(), in.varint(), in.varint()));
+    public CompletableFuture<ChunkUpkeep.Report> repair(ClusterMember member) {
+        return repair.call(member.node(), true, member.isAlive() ? REPAIR_TIMEOUT : RETRY);
     }
 
     public ChunkUpkeep.Report last() {
         return last;
-    }
-
-    /** Why the last pass failed; empty if it did not. */
-    public String trouble() {
-        return trouble;
-    }
-
-    @Override
-    public void close() {
-        passes.shutdownNow();
-        events.shutdownNow();
-        passes.close();
-        events.close();
     }
 }

@@ -1,25 +1,27 @@
 package meridian.log.command;
 
-import io.etcd.jetcd.api.DeleteRangeRequest;
-import io.etcd.jetcd.api.KeyValue;
-import io.etcd.jetcd.api.PutRequest;
-import io.etcd.jetcd.api.RangeRequest;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
+import meridian.command.Json;
 import meridian.command.Remote;
 import meridian.command.Screen;
-import meridian.command.Text;
-import meridian.log.feed.Feeds;
+import meridian.spaces.Spaces;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Manages the topics that get each change of some keys. */
-abstract class ChangesCommand implements Callable<Integer> {
+public abstract class ChangesCommand implements Callable<Integer> {
+    // Operations of the nodes.
+    public static final String CREATE = "create-change-feed";
+    public static final String DELETE = "delete-change-feed";
+    public static final String LIST = "list-change-feeds";
+
     @Mixin
     final Remote remote;
 
@@ -28,6 +30,10 @@ abstract class ChangesCommand implements Callable<Integer> {
     private ChangesCommand(Remote remote, Screen screen) {
         this.remote = remote;
         this.screen = screen;
+    }
+
+    final ObjectNode request(String topic) {
+        return Json.object().put("topic", topic).put("space", remote.space().orElse(Spaces.DEFAULT));
     }
 
     @Command(
@@ -39,7 +45,8 @@ abstract class ChangesCommand implements Callable<Integer> {
                 "deleted. Make the topic first if it is to have settings of its own.",
                 "",
                 "Examples:",
-                "  meridian changes create orders-changes --from-keys orders/"
+                "  meridian changes create orders-changes --from-keys orders/",
+                "  meridian changes create stock --from-keys stock/ --space shop"
             })
     static final class Create extends ChangesCommand {
         @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
@@ -54,11 +61,7 @@ abstract class ChangesCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            remote.with(session -> session.keys()
-                    .put(PutRequest.newBuilder()
-                            .setKey(Text.bytes(Feeds.CHANGES + topic))
-                            .setValue(Text.bytes(prefix))
-                            .build()));
+            remote.with(session -> session.run(CREATE, request(topic).put("prefix", prefix)));
             screen.remark(topic + " gets each change of the keys that begin with " + prefix + ".");
             return ExitCode.OK;
         }
@@ -75,17 +78,13 @@ abstract class ChangesCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            List<List<String>> rows = new ArrayList<>(List.of(List.of("TOPIC", "KEYS")));
-            for (KeyValue each : remote.with(session -> session.keys()
-                    .range(RangeRequest.newBuilder()
-                            .setKey(Text.bytes(Feeds.CHANGES))
-                            .setRangeEnd(Text.bytes(Feeds.CHANGES.substring(0, Feeds.CHANGES.length() - 1) + "0"))
-                            .build())
-                    .getKvsList())) {
-                rows.add(List.of(
-                        each.getKey().toStringUtf8().substring(Feeds.CHANGES.length()),
-                        each.getValue().toStringUtf8()));
-            }
+            List<List<String>> rows = new ArrayList<>(List.of(List.of("TOPIC", "KEYS", "SPACE")));
+            remote.with(session -> session.run(LIST, Json.object()))
+                    .path("feeds")
+                    .forEach(each -> rows.add(List.of(
+                            each.path("topic").asText(),
+                            each.path("prefix").asText(),
+                            each.path("space").asText())));
             screen.table(rows);
             return ExitCode.OK;
         }
@@ -105,12 +104,9 @@ abstract class ChangesCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            long deleted = remote.with(session -> session.keys()
-                    .deleteRange(DeleteRangeRequest.newBuilder()
-                            .setKey(Text.bytes(Feeds.CHANGES + topic))
-                            .build())
-                    .getDeleted());
-            if (deleted == 0) {
+            if (!remote.with(session -> session.run(DELETE, request(topic)))
+                    .path("deleted")
+                    .asBoolean()) {
                 throw new Failure("No changes are sent to " + topic + ". See ./meridian changes list");
             }
             screen.remark(topic + " gets no more changes.");

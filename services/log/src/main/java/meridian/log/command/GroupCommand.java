@@ -12,6 +12,7 @@ import meridian.command.Failure;
 import meridian.command.Json;
 import meridian.command.OutputFormat;
 import meridian.command.Screen;
+import meridian.log.feed.Feeds;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListOffsetsResult;
@@ -80,6 +81,9 @@ abstract class GroupCommand extends AdminCommand {
     }
 
     List<Progress> progress(Admin admin, String group) {
+        if (Feeds.isFeedGroup(group)) {
+            throw new Failure(group + " holds the revision that a feed has reached, and no offsets.");
+        }
         Map<TopicPartition, OffsetAndMetadata> positions =
                 KafkaOptions.get(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
         if (positions.isEmpty()) {

@@ -39,7 +39,6 @@ import org.slf4j.LoggerFactory;
  */
 final class Feed implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
-    private static final String PREFIX = "meridian-";
     /** More than any value of the store. */
     private static final String MESSAGE_BYTES_MAX = Integer.toString(15 << 20);
 
@@ -95,7 +94,7 @@ final class Feed implements AutoCloseable {
 
     private KafkaProducer<byte[], byte[]> producer() {
         Map<String, Object> settings = new HashMap<>(connection);
-        settings.put("transactional.id", PREFIX + source.name());
+        settings.put("transactional.id", Feeds.GROUP_PREFIX + source.name());
         settings.put("max.block.ms", "10000");
         settings.put("linger.ms", "1");
         settings.put("max.request.size", MESSAGE_BYTES_MAX);
@@ -121,7 +120,7 @@ final class Feed implements AutoCloseable {
     }
 
     private long position(Admin admin) throws InterruptedException, ExecutionException {
-        String group = PREFIX + source.name();
+        String group = Feeds.GROUP_PREFIX + source.name();
         return Optional.ofNullable(
                         admin.listConsumerGroupOffsets(group, new ListConsumerGroupOffsetsOptions().requireStable(true))
                                 .partitionsToOffsetAndMetadata()
@@ -140,8 +139,8 @@ final class Feed implements AutoCloseable {
             if (readKeys) {
                 reached = source.isConsumed() ? sendWaiting(admin, producer, reached) : sendState(admin, producer);
             }
-            Page page = store.read(
-                    new Query(source.isConsumed() ? Kind.WATCH_PUTS : Kind.WATCH_ALL, source.range(), reached));
+            Page page = store.read(new Query(
+                    source.space(), source.isConsumed() ? Kind.WATCH_PUTS : Kind.WATCH_ALL, source.range(), reached));
             readKeys = page.incomplete();
             if (readKeys) {
                 LOG.warn(
@@ -159,7 +158,7 @@ final class Feed implements AutoCloseable {
             throws InterruptedException, ExecutionException {
         Page page;
         do {
-            page = store.read(new Query(Kind.BY_REVISION, source.range(), 0));
+            page = store.read(new Query(source.space(), Kind.BY_REVISION, source.range(), 0));
             send(admin, producer, page, reached);
         } while (page.incomplete());
         return page.revision();
@@ -169,12 +168,12 @@ final class Feed implements AutoCloseable {
     private long sendState(Admin admin, KafkaProducer<byte[], byte[]> producer)
             throws InterruptedException, ExecutionException {
         producer.beginTransaction();
-        Page page = store.read(new Query(Kind.BY_KEY, source.range(), 0));
+        Page page = store.read(new Query(source.space(), Kind.BY_KEY, source.range(), 0));
         produce(admin, producer, page.changes());
         while (page.incomplete()) {
             KeyRange rest = new KeyRange(
                     page.changes().getLast().key().successor(), source.range().end());
-            page = store.read(new Query(Kind.BY_KEY, rest, page.revision()));
+            page = store.read(new Query(source.space(), Kind.BY_KEY, rest, page.revision()));
             produce(admin, producer, page.changes());
         }
         commit(producer, page.revision());
@@ -195,7 +194,9 @@ final class Feed implements AutoCloseable {
             commit(producer, page.revision());
         }
         if (source.isConsumed()) {
-            store.delete(page.changes().stream().map(Change::withoutValue).toList());
+            store.delete(new FeedStore.Deletion(
+                    source.space(),
+                    page.changes().stream().map(Change::withoutValue).toList()));
         }
     }
 
@@ -246,7 +247,8 @@ final class Feed implements AutoCloseable {
     @SuppressWarnings("removal") // There is no consumer to ask for its group: only the revision is kept under its name.
     private void commit(KafkaProducer<byte[], byte[]> producer, long revision) {
         producer.sendOffsetsToTransaction(
-                Map.of(progress(), new OffsetAndMetadata(revision)), new ConsumerGroupMetadata(PREFIX + source.name()));
+                Map.of(progress(), new OffsetAndMetadata(revision)),
+                new ConsumerGroupMetadata(Feeds.GROUP_PREFIX + source.name()));
         producer.commitTransaction();
         rejected.keySet().removeIf(change -> change.revision() <= revision);
     }

@@ -6,14 +6,16 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import org.jspecify.annotations.Nullable;
 
-/** The node's store, as feeds use it from Kafka's process. A page has about a mebibyte. */
+/** The node's spaces, as feeds use it from Kafka's process. A page has about a mebibyte. */
 public interface FeedStore {
     Page read(Query query) throws InterruptedException, ExecutionException;
 
     /** Deletes the keys that have not been written since. */
-    void delete(List<Change> keys) throws InterruptedException, ExecutionException;
+    void delete(Deletion deletion) throws InterruptedException, ExecutionException;
 
-    record Query(Kind kind, KeyRange range, long revision) {}
+    record Deletion(String space, List<Change> keys) {}
+
+    record Query(String space, Kind kind, KeyRange range, long revision) {}
 
     enum Kind {
         /** The first keys of the range at the revision, or at the newest if that is 0. */

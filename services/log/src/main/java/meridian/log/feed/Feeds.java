@@ -2,21 +2,24 @@ package meridian.log.feed;
 
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /** The feeds that run in this process. */
 public final class Feeds implements AutoCloseable {
-    /** Followed by a topic's name; the value is the prefix of the keys whose changes it gets. */
-    public static final String CHANGES = "meridian/kafka/changes/";
+    static final String GROUP_PREFIX = "meridian-";
 
     private final FeedStore store;
     private final Map<String, Object> connection;
     private final Map<Source, Feed> running = new HashMap<>();
 
-    /** @param changes the key prefix for each topic */
-    public record Wanted(Map<String, String> changes, boolean outbox) {
-        public static final Wanted NONE = new Wanted(Map.of(), false);
+    /** Sends each change of the keys with a prefix to a topic. */
+    public record ChangeFeed(String topic, String space, String prefix) {}
+
+    /** @param outboxes the spaces whose outboxes are sent */
+    public record Wanted(List<ChangeFeed> changes, Set<String> outboxes) {
+        public static final Wanted NONE = new Wanted(List.of(), Set.of());
     }
 
     /** @param connection settings for a client that may do everything */
@@ -25,13 +28,16 @@ public final class Feeds implements AutoCloseable {
         this.connection = connection;
     }
 
+    /** A feed commits a revision of the store as its group's offset, so the group has no lag. */
+    public static boolean isFeedGroup(String group) {
+        return group.matches(GROUP_PREFIX + "(outbox(/.+)?|changes-.+)");
+    }
+
     /** Starts these feeds, and stops all others. */
     public synchronized void run(Wanted wanted) {
         Set<Source> sources = new HashSet<>();
-        wanted.changes.forEach((topic, prefix) -> sources.add(new Source.Changes(topic, prefix)));
-        if (wanted.outbox) {
-            sources.add(new Source.Sent());
-        }
+        wanted.changes.forEach(each -> sources.add(new Source.Changes(each.topic, each.space, each.prefix)));
+        wanted.outboxes.forEach(space -> sources.add(new Source.Sent(space)));
         running.forEach((source, feed) -> {
             if (!sources.contains(source)) {
                 feed.close();

@@ -3,20 +3,19 @@ package meridian.log.feed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
-import meridian.raft.Role;
+import meridian.log.feed.FeedStore.Change;
+import meridian.log.feed.FeedStore.Page;
+import meridian.log.feed.FeedStore.Query;
 import meridian.store.Comparison;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
-import meridian.store.Outbox;
 import meridian.store.RangeQuery;
 import meridian.store.RangeQuery.SortOrder;
 import meridian.store.RangeQuery.SortTarget;
@@ -29,29 +28,12 @@ import meridian.store.WatchEvent;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
 
-/** The node's side of the feeds. It keeps no state, so Kafka's process may end at any time. */
+/** The node's side of the feeds of one space. It keeps no state, so Kafka's process may end at any time. */
 public record LocalFeedStore(Store store) implements FeedStore {
     private static final int PAGE_BYTES = 1 << 20;
     private static final int KEY_BYTES_MAX = 4 << 10;
     private static final int PAGE_KEYS = 1000;
     private static final Duration WATCH_TIMEOUT = Duration.ofSeconds(10);
-
-    /** The store's leader runs all feeds. It runs the outbox from the first message on. */
-    public Feeds.Wanted wanted(Feeds.Wanted running) throws InterruptedException, ExecutionException {
-        if (store.group().role() != Role.LEADER) {
-            return Feeds.Wanted.NONE;
-        }
-        Map<String, String> changes = new HashMap<>();
-        for (KeyValue each : local(RangeQuery.of(KeyRange.prefix(Bytes.utf8(Feeds.CHANGES))))) {
-            changes.put(
-                    each.key().toUtf8().substring(Feeds.CHANGES.length()),
-                    each.value().toUtf8());
-        }
-        return new Feeds.Wanted(
-                changes,
-                running.outbox()
-                        || !local(RangeQuery.of(Outbox.ALL).withLimit(1)).isEmpty());
-    }
 
     @Override
     public Page read(Query query) throws InterruptedException, ExecutionException {
@@ -141,8 +123,10 @@ public record LocalFeedStore(Store store) implements FeedStore {
     }
 
     @Override
-    public void delete(List<Change> keys) throws InterruptedException, ExecutionException {
-        for (var reply : keys.stream().map(key -> store.transact(deletion(key))).toList()) {
+    public void delete(Deletion deletion) throws InterruptedException, ExecutionException {
+        for (var reply : deletion.keys().stream()
+                .map(key -> store.transact(deletion(key)))
+                .toList()) {
             done(reply);
         }
     }

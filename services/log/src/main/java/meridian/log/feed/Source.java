@@ -5,6 +5,7 @@ import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.log.feed.FeedStore.Change;
+import meridian.spaces.Spaces;
 import meridian.store.Outbox;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
@@ -13,7 +14,14 @@ sealed interface Source {
     /** Tells it from all others, and so its progress. */
     String name();
 
+    String space();
+
     KeyRange range();
+
+    /** The feeds of the default space keep the names that they had before there were spaces. */
+    private static String qualified(String name, String space) {
+        return space.equals(Spaces.DEFAULT) ? name : name + "/" + space;
+    }
 
     /** A topic that is there as long as the source is. */
     String topic();
@@ -24,12 +32,12 @@ sealed interface Source {
     Optional<ProducerRecord<byte[], byte[]>> message(Change change);
 
     /** Every change of the keys below a prefix. A deletion is a message without a value, so the topic can be compacted. */
-    record Changes(String topic, String prefix) implements Source {
+    record Changes(String topic, String space, String prefix) implements Source {
         private static final String REVISION = "meridian-revision";
 
         @Override
         public String name() {
-            return "changes-" + topic;
+            return qualified("changes-" + topic, space);
         }
 
         @Override
@@ -54,13 +62,13 @@ sealed interface Source {
     }
 
     /** What transactions send. */
-    record Sent() implements Source {
+    record Sent(String space) implements Source {
         /** Also gets what cannot be sent where it was to go. */
         static final String UNSENT = "meridian-unsent";
 
         @Override
         public String name() {
-            return "outbox";
+            return qualified("outbox", space);
         }
 
         @Override

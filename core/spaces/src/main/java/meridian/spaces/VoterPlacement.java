@@ -6,9 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
+import meridian.cluster.Placement;
+import meridian.cluster.Site;
 
 /** Which nodes vote in a space's group. All others are learners. */
-record Placement(String home, Survival survival) {
+record VoterPlacement(String home, Survival survival) {
     static final int DOMAINS = 3;
 
     /** The sentence that says what is missing where; nothing if the space can be as it is asked for. */
@@ -42,10 +44,7 @@ record Placement(String home, Survival survival) {
                     case ZONE ->
                         onePerZone(in(home, sites)).stream().limit(DOMAINS).toList();
                     case NODE ->
-                        Stream.concat(overRegions(sites).stream(), sites.stream())
-                                .distinct()
-                                .limit(DOMAINS)
-                                .toList();
+                        Placement.spread(in(home, sites).stream().limit(1).toList(), sites, DOMAINS);
                     case REGION -> overRegions(sites);
                 };
         return chosen.isEmpty() ? sites.stream().limit(1).toList() : chosen;
@@ -67,7 +66,7 @@ record Placement(String home, Survival survival) {
     private List<Site> overRegions(List<Site> sites) {
         List<List<Site>> regions = Stream.concat(Stream.of(home), sites.stream().map(Site::region))
                 .distinct()
-                .map(region -> in(region, sites))
+                .map(region -> Placement.spread(List.of(), in(region, sites), 2))
                 .filter(nodes -> !nodes.isEmpty())
                 .limit(DOMAINS)
                 .toList();

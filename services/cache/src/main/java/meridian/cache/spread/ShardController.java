@@ -20,10 +20,11 @@ import meridian.base.NodeId;
 import meridian.base.Ticker;
 import meridian.cache.spread.ShardMap.Holding;
 import meridian.cache.spread.ShardMap.Report;
-import meridian.net.LinkStatus;
+import meridian.cluster.Cluster;
+import meridian.cluster.ClusterMember;
+import meridian.component.ComponentStatus;
 import meridian.net.Service;
 import meridian.net.Transport;
-import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.store.Store;
 
@@ -32,7 +33,7 @@ import meridian.store.Store;
  * tells them. Its term makes the map's version, so what an earlier leader says is known as old. Where each region has a cache of its own, each has a map.
  * Used by the cache's thread.
  */
-final class Placement {
+final class ShardController {
     private static final Service SERVICE = new Service(53, "cache-placement", Service.Lane.URGENT);
     private static final Duration PATIENCE = Duration.ofSeconds(1);
 
@@ -57,6 +58,7 @@ final class Placement {
     private static final Duration UNPOLLED_MAX = Duration.ofSeconds(1);
 
     private final Store store;
+    private final Cluster cluster;
     private final Transport links;
     private final EventLoop loop;
     private final Ticker ticker;
@@ -75,6 +77,8 @@ final class Placement {
     /** When no node of a region was heard last. */
     private final Map<String, Long> unreached = new HashMap<>();
 
+    private volatile Spread.Health health = new Spread.Health(ComponentStatus.State.STARTING, "no primary yet");
+    private volatile Optional<ShardMap> applied = Optional.empty();
     private Set<NodeId> members = Set.of();
     private long term;
     private long leadsSince;
@@ -89,8 +93,9 @@ final class Placement {
     /** @param report nothing if the node does not take part */
     private record Heard(long when, String region, Optional<Report> report) {}
 
-    Placement(Spread.Surroundings node, Spread.Layout layout, List<LocalShard> shards) {
+    ShardController(Spread.Surroundings node, Spread.Layout layout, List<LocalShard> shards) {
         this.store = node.store();
+        this.cluster = node.cluster();
         this.links = node.links();
         this.loop = node.loop();
         this.ticker = node.ports().ticker();
@@ -195,15 +200,17 @@ final class Placement {
     /** A region that is cut off as a whole goes on: nobody outside can give its shards to another node. */
     private boolean isRegionWhole() {
         return !region.isEmpty()
-                && links.links().stream()
-                        .filter(link -> map().places().containsKey(link.peer().name()))
-                        .allMatch(link -> link.connected() || link.deserted());
+                && cluster.members().stream()
+                        .filter(member ->
+                                map().places().containsKey(member.node().name()))
+                        .allMatch(member -> member.isAlive() || member.liveness() == ClusterMember.Liveness.STOPPED);
     }
 
     /** Called several times a second. */
     void look() {
         Replicator.Status group = store.group();
-        members = group.members().stream().map(Member::node).collect(Collectors.toSet());
+        List<ClusterMember> all = cluster.members();
+        members = all.stream().map(ClusterMember::node).collect(Collectors.toSet());
         hasLeader = group.leader().isPresent();
         if (hasLeader) {
             leaderSeen = ticker.nanos();
@@ -218,6 +225,52 @@ final class Placement {
             }
         }
         apply();
+        applied = Optional.of(map());
+        health = assess(all);
+    }
+
+    Spread.Health health() {
+        return health;
+    }
+
+    long movableShards(NodeId node) {
+        Set<NodeId> staying = cluster.nodes(member -> !member.draining());
+        return applied.stream()
+                .filter(map -> staying.stream().map(NodeId::name).anyMatch(map.places()::containsKey))
+                .flatMap(map -> map.shards().stream())
+                .filter(shard -> shard.isOn(node.name()))
+                .count();
+    }
+
+    private Spread.Health assess(List<ClusterMember> all) {
+        if (!map().places().containsKey(links.self().name())) {
+            return new Spread.Health(ComponentStatus.State.STARTING, "joining the other nodes");
+        }
+        List<String> down = all.stream()
+                .filter(member -> !member.isAlive()
+                        && (region.isEmpty() || member.site().region().equals(region)))
+                .map(member -> member.node().name())
+                .toList();
+        for (int i = 0; i < shards.size(); i++) {
+            ShardMap.Shard shard = map().shards().get(i);
+            if (shard.successor().isEmpty() && (shards.get(i).owner().isEmpty() || down.contains(shard.owner()))) {
+                return new Spread.Health(ComponentStatus.State.DEGRADED, "a shard has no primary");
+            }
+            if (!down.isEmpty()
+                    && shard.copies().stream()
+                                    .filter(node -> !down.contains(node))
+                                    .count()
+                            < replicas()) {
+                return new Spread.Health(ComponentStatus.State.DEGRADED, "a replica is missing");
+            }
+        }
+        return shards.stream().allMatch(LocalShard::isInSync)
+                ? Spread.Health.READY
+                : new Spread.Health(ComponentStatus.State.SYNCING, "copying keys");
+    }
+
+    private int replicas() {
+        return shards.size() == 1 ? Integer.MAX_VALUE : layout.copies();
     }
 
     private void lead(long newTerm) {
@@ -259,10 +312,7 @@ final class Placement {
 
     private void decide(String of) {
         ShardMap map = map(of);
-        Set<NodeId> ended = links.links().stream()
-                .filter(LinkStatus::deserted)
-                .map(LinkStatus::peer)
-                .collect(Collectors.toSet());
+        Set<NodeId> ended = cluster.nodes(member -> member.liveness() == ClusterMember.Liveness.STOPPED);
         Map<String, Report> alive = new HashMap<>();
         Set<String> silent = new HashSet<>();
         for (NodeId node : others()) {
@@ -291,10 +341,7 @@ final class Placement {
             return;
         }
         ShardMap next = map.next(
-                alive,
-                silent,
-                shards.size() == 1 ? Integer.MAX_VALUE : layout.copies(),
-                Math.max(map.version() + 1, term << COUNTER_BITS));
+                alive, silent, cluster.members(), replicas(), Math.max(map.version() + 1, term << COUNTER_BITS));
         if (!next.equals(map)) {
             maps.put(of, next);
             apply();

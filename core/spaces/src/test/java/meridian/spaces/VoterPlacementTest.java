@@ -6,11 +6,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 import meridian.base.NodeId;
+import meridian.cluster.Site;
 import org.junit.jupiter.api.Test;
 
-class PlacementTest {
-    private static final Placement REGION = new Placement("eu", Survival.REGION);
-    private static final Placement ZONE = new Placement("eu", Survival.ZONE);
+class VoterPlacementTest {
+    private static final VoterPlacement REGION = new VoterPlacement("eu", Survival.REGION);
+    private static final VoterPlacement ZONE = new VoterPlacement("eu", Survival.ZONE);
 
     /** Such as "eu us/a": regions, with their zones where they have any. */
     private static List<Site> sites(String places) {

@@ -1,0 +1,53 @@
+package meridian.main;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.nio.file.Path;
+import meridian.terminal.ClusterCommands;
+import meridian.testcluster.TestCluster;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What clients do with their keys does not touch the state of the components. */
+@Tag("node")
+@Timeout(120)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class SystemStateTest {
+    @AutoClose
+    private final TestCluster cluster;
+
+    private final ClusterCommands commands;
+
+    SystemStateTest(@TempDir Path backups) {
+        cluster = TestCluster.ofSize(1)
+                .with(Components.ALL)
+                .settings("{backup: {to: {url: '" + backups
+                        + "'}, every: 0s}, kafka: {startup: never}, cache: {durable: [d]}}")
+                .start();
+        commands = new ClusterCommands(cluster);
+    }
+
+    @Test
+    void deleting_all_keys_leaves_backups_and_durable_cache_keys_intact() {
+        commands.done("backup now");
+        commands.done("cache set d1 kept");
+        commands.done("kv put mine 1");
+        assertThat(commands.pipe("", "kv", "get", "", "--prefix")).isEqualToIgnoringNewLines("mine1");
+
+        commands.pipe("", "kv", "del", "", "--prefix");
+        assertThat(commands.pipe("", "kv", "get", "", "--prefix")).isEmpty();
+        commands.done("backup now");
+        assertThat(commands.done("cache get d1")).contains("kept");
+    }
+
+    @Test
+    void a_message_that_nothing_would_send_is_refused() {
+        assertThatThrownBy(() -> commands.pipe("", "kv", "txn", "--then", "send orders 17"))
+                .hasMessageContaining("does not run Kafka");
+    }
+}

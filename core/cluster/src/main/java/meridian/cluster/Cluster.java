@@ -1,0 +1,207 @@
+package meridian.cluster;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.base.Bytes;
+import meridian.base.NodeId;
+import meridian.base.Ports;
+import meridian.cluster.ClusterMember.Liveness;
+import meridian.net.LinkStatus;
+import meridian.net.Service;
+import meridian.net.Transport;
+import meridian.raft.Member;
+import meridian.store.GroupControl;
+import meridian.store.state.FeatureLevel;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The members of the cluster: where they are, whether they are alive, and whether they are draining. No method blocks, except {@link #drain}. */
+public final class Cluster implements AutoCloseable {
+    /** Its name in the system state. */
+    public static final String STATE = "cluster";
+
+    private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
+    private static final Service PING = Service.named("cluster-ping", Service.Lane.URGENT);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final String SITES = "sites/";
+    private static final String DRAINING = "draining/";
+
+    /** A drain ends by itself when the command that waits for it has ended. */
+    private static final Duration DRAIN_TTL = Duration.ofSeconds(30);
+
+    private final Site self;
+    private final Transport links;
+    private final GroupControl group;
+    private final SystemState state;
+    private final Ports ports;
+    private final Duration deadAfter;
+    private final Map<NodeId, Long> suspectSince = new ConcurrentHashMap<>();
+    private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
+    private final Set<String> rpcNames = ConcurrentHashMap.newKeySet();
+    private final Runnable unwatch;
+
+    private volatile Map<String, String> rows = Map.of();
+    private Map<NodeId, ClusterMember> polled = Map.of();
+
+    /** Called by one thread, and must not block. Round trips do not count as changes. */
+    @FunctionalInterface
+    public interface ChangeListener {
+        /** One of the two is empty for a member that has joined or left. */
+        void changed(Optional<ClusterMember> before, Optional<ClusterMember> after);
+    }
+
+    /** @param jobs must be closed before it */
+    public Cluster(Site self, Transport links, GroupControl group, Jobs jobs, Ports ports, Duration deadAfter) {
+        this.self = self;
+        this.links = links;
+        this.group = group;
+        this.state = new SystemState(group, STATE, List.of());
+        this.ports = ports;
+        this.deadAfter = deadAfter;
+        links.serve(PING, (_, _) -> CompletableFuture.completedFuture(new byte[0]));
+        rows = state.texts("");
+        Job poll = jobs.every("poll", POLL_INTERVAL, this::poll);
+        Job publish = jobs.every("publish", Duration.ofSeconds(1), this::publish);
+        group.onFeatureLevelChange(publish::trigger);
+        unwatch = state.watch("", () -> {
+            rows = state.texts("");
+            poll.trigger();
+        });
+    }
+
+    public Site self() {
+        return self;
+    }
+
+    /** As far as this node has applied the log, sorted by name. */
+    public List<ClusterMember> members() {
+        List<LinkStatus> all = links.links();
+        return nodes().map(node -> describe(node, all)).toList();
+    }
+
+    private Stream<NodeId> nodes() {
+        return group.store().group().members().stream()
+                .map(Member::node)
+                .distinct()
+                .sorted();
+    }
+
+    public Set<NodeId> nodes(Predicate<ClusterMember> wanted) {
+        return members().stream()
+                .filter(wanted)
+                .map(ClusterMember::node)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private ClusterMember describe(NodeId node, List<LinkStatus> all) {
+        boolean draining = drainDeadline(node) > ports.clock().unixMillis();
+        if (node.equals(self.node())) {
+            return new ClusterMember(self, Liveness.ALIVE, draining, Optional.of(Duration.ZERO));
+        }
+        Optional<LinkStatus> link =
+                all.stream().filter(each -> each.peer().equals(node)).findFirst();
+        return new ClusterMember(
+                site(node),
+                liveness(node, link),
+                draining,
+                link.filter(LinkStatus::connected).flatMap(LinkStatus::roundTrip));
+    }
+
+    private Liveness liveness(NodeId node, Optional<LinkStatus> link) {
+        if (link.filter(LinkStatus::connected).isPresent()) {
+            suspectSince.remove(node);
+            return Liveness.ALIVE;
+        }
+        long since = suspectSince.computeIfAbsent(node, _ -> ports.ticker().nanos());
+        if (link.filter(LinkStatus::deserted).isPresent()) {
+            return Liveness.STOPPED;
+        }
+        return ports.ticker().since(since).compareTo(deadAfter) < 0 ? Liveness.SUSPECT : Liveness.DEAD;
+    }
+
+    private Site site(NodeId node) {
+        String[] parts = rows.getOrDefault(SITES + node, "").split("\n", -1);
+        return parts.length < 2 ? Site.unknown(node) : new Site(node, parts[0], parts[1]);
+    }
+
+    private long drainDeadline(NodeId node) {
+        return Long.parseLong(rows.getOrDefault(DRAINING + node, "0"));
+    }
+
+    public void onChange(ChangeListener listener) {
+        listeners.add(listener);
+    }
+
+    /** Serves a call on this node, and returns its client. */
+    public <Q, R> Rpc<Q, R> rpc(Rpc.Spec<Q, R> spec, Rpc.Handler<Q, R> handler) {
+        if (!rpcNames.add(spec.service().name())) {
+            throw new IllegalStateException(
+                    "Two components serve the RPC " + spec.service().name());
+        }
+        return new Rpc<>(
+                spec, handler, links, () -> nodes(member -> member.isAlive() || member.liveness() == Liveness.SUSPECT));
+    }
+
+    /** Marks a member as draining, for half a minute. */
+    public void drain(NodeId node) {
+        long now = ports.clock().unixMillis();
+        if (drainDeadline(node) - now < DRAIN_TTL.toMillis() * 2 / 3) {
+            state.update(
+                    txn -> txn.put(Bytes.utf8(DRAINING + node), Bytes.utf8(Long.toString(now + DRAIN_TTL.toMillis()))));
+        }
+    }
+
+    private void poll() {
+        Map<NodeId, ClusterMember> before = polled;
+        polled = members().stream()
+                .collect(Collectors.toMap(
+                        ClusterMember::node,
+                        each -> new ClusterMember(each.site(), each.liveness(), each.draining(), Optional.empty())));
+        suspectSince.keySet().retainAll(polled.keySet());
+        // The transport connects only when there is something to send.
+        polled.values().stream()
+                .filter(member -> !member.isAlive())
+                .forEach(member -> links.call(member.node(), PING, new byte[0], POLL_INTERVAL));
+        Stream.concat(before.keySet().stream(), polled.keySet().stream())
+                .distinct()
+                .forEach(node -> {
+                    Optional<ClusterMember> old = Optional.ofNullable(before.get(node));
+                    Optional<ClusterMember> now = Optional.ofNullable(polled.get(node));
+                    if (!old.equals(now)) {
+                        LOG.debug("Member {} changed from {} to {}", node, old, now);
+                        listeners.forEach(listener -> listener.changed(old, now));
+                    }
+                });
+    }
+
+    /** Announces this node's site, and ends the drains of removed members, whose names may be used again. */
+    private void publish() {
+        // Release 1.0.0-rc1 would show these keys to clients.
+        if (group.featureLevel() < FeatureLevel.SPACES
+                || group.store().group().leader().isEmpty()) {
+            return;
+        }
+        if (!site(self.node()).equals(self)) {
+            state.update(
+                    txn -> txn.put(Bytes.utf8(SITES + self.node()), Bytes.utf8(self.region() + "\n" + self.zone())));
+        }
+        rows.keySet().stream()
+                .filter(key -> key.startsWith(DRAINING) && nodes().noneMatch(node -> key.equals(DRAINING + node)))
+                .forEach(key -> state.update(txn -> txn.delete(Bytes.utf8(key))));
+    }
+
+    @Override
+    public void close() {
+        unwatch.run();
+    }
+}

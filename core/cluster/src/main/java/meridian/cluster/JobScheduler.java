@@ -1,0 +1,56 @@
+package meridian.cluster;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import meridian.base.Randomness;
+
+/** The threads of all jobs of a node: one timer, and a worker for each job that is running. */
+public final class JobScheduler implements AutoCloseable {
+    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
+            1, Thread.ofPlatform().name("job-timer").daemon().factory());
+
+    /** Not virtual: RocksDB and file I/O would pin their carriers. */
+    private final ExecutorService workers = Executors.newCachedThreadPool(
+            Thread.ofPlatform().name("job-", 0).daemon().factory());
+
+    private final MeterRegistry meters;
+    private final Randomness randomness;
+
+    public JobScheduler(MeterRegistry meters, Randomness randomness) {
+        this.meters = meters;
+        this.randomness = randomness;
+        timer.setRemoveOnCancelPolicy(true);
+    }
+
+    Future<?> after(Duration delay, Runnable action) {
+        return timer.schedule(action, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    void execute(Runnable work) {
+        workers.execute(work);
+    }
+
+    Randomness randomness() {
+        return randomness;
+    }
+
+    Counter runs(String component, String job, String result) {
+        return Counter.builder("meridian.job.runs")
+                .description("Runs of background jobs on this node")
+                .tags("component", component, "task", job, "result", result)
+                .register(meters);
+    }
+
+    /** After all jobs. */
+    @Override
+    public void close() {
+        timer.shutdownNow();
+        workers.shutdownNow();
+    }
+}

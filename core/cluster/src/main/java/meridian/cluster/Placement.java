@@ -1,0 +1,41 @@
+package meridian.cluster;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.function.Function;
+
+/** Chooses nodes for replicas: in as many regions as possible, and within a region in as many zones as possible. */
+public final class Placement {
+    private Placement() {}
+
+    /**
+     * @param existing stay, and come first in the result
+     * @param candidates in the order of preference, which decides between nodes that are equally far from the others
+     * @param count of replicas; the result has fewer if the candidates run out
+     */
+    public static List<Site> spread(List<Site> existing, List<Site> candidates, int count) {
+        List<Site> chosen = new ArrayList<>(existing);
+        List<Site> left = new ArrayList<>(candidates);
+        left.removeIf(site -> existing.stream().anyMatch(each -> each.node().equals(site.node())));
+        Comparator<Site> crowding = Comparator.<Site>comparingLong(site -> sharing(site, chosen, Site::region))
+                .thenComparingLong(site -> sharing(site, chosen, Site::failureDomain));
+        while (chosen.size() < count && !left.isEmpty()) {
+            chosen.add(Collections.min(left, crowding));
+            left.remove(chosen.getLast());
+        }
+        return chosen;
+    }
+
+    /** As {@link #spread}, but uses other regions only if this one has too few nodes. */
+    public static List<Site> within(String region, List<Site> existing, List<Site> candidates, int count) {
+        List<Site> inside =
+                candidates.stream().filter(site -> site.region().equals(region)).toList();
+        return spread(spread(existing, inside, count), candidates, count);
+    }
+
+    private static long sharing(Site site, List<Site> others, Function<Site, String> domain) {
+        return others.stream().map(domain).filter(domain.apply(site)::equals).count();
+    }
+}

@@ -1,0 +1,112 @@
+package meridian.cluster;
+
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import meridian.base.NodeId;
+import meridian.net.Service;
+import meridian.net.Transport;
+
+/** A typed call between nodes. Nodes have authenticated each other, so a handler checks no permissions. */
+public final class Rpc<Q, R> {
+    private final Spec<Q, R> spec;
+    private final Handler<Q, R> handler;
+    private final Transport links;
+    private final Supplier<Set<NodeId>> reachable;
+
+    /** A call's name, which must never change, and the formats of its messages. */
+    public record Spec<Q, R>(Service service, Codec<Q> request, Codec<R> response) {
+        /** For small control messages. */
+        public static <Q, R> Spec<Q, R> of(String name, Class<Q> request, Class<R> response) {
+            return new Spec<>(Service.named(name, Service.Lane.URGENT), Codec.json(request), Codec.json(response));
+        }
+    }
+
+    public record Codec<T>(Function<T, byte[]> encode, Function<byte[], T> decode) {
+        private static final ObjectMapper JSON =
+                new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+
+        /** A record can get new fields: an older node ignores them, and a newer one finds them zero or null. */
+        public static <T> Codec<T> json(Class<T> type) {
+            return new Codec<>(
+                    value -> {
+                        try {
+                            return JSON.writeValueAsBytes(value);
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    },
+                    bytes -> {
+                        try {
+                            return JSON.readValue(bytes, type);
+                        } catch (IOException e) {
+                            throw new UncheckedIOException(e);
+                        }
+                    });
+        }
+    }
+
+    /** Runs on a virtual thread, and may block. The caller gets the message of what it throws. */
+    @FunctionalInterface
+    public interface Handler<Q, R> {
+        R handle(Q request);
+    }
+
+    Rpc(Spec<Q, R> spec, Handler<Q, R> handler, Transport links, Supplier<Set<NodeId>> reachable) {
+        this.spec = spec;
+        this.handler = handler;
+        this.links = links;
+        this.reachable = reachable;
+        links.serve(spec.service, (_, request) -> handle(request));
+    }
+
+    private CompletableFuture<byte[]> handle(byte[] request) {
+        return CompletableFuture.supplyAsync(
+                () -> spec.response.encode.apply(handler.handle(spec.request.decode.apply(request))),
+                Thread::startVirtualThread);
+    }
+
+    /** Also for this node. It is never retried. */
+    public CompletableFuture<R> call(NodeId node, Q request, Duration timeout) {
+        byte[] bytes = spec.request.encode.apply(request);
+        CompletableFuture<byte[]> response = node.equals(links.self())
+                ? handle(bytes).orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+                : links.call(node, spec.service, bytes, timeout);
+        return response.thenApply(spec.response.decode);
+    }
+
+    /** Calls all members that are not known to be down, this one too. The result lacks those that failed or timed out. */
+    public CompletableFuture<Map<NodeId, R>> callAll(Q request, Duration timeout) {
+        Map<NodeId, R> responses = new ConcurrentSkipListMap<>();
+        return CompletableFuture.allOf(reachable.get().stream()
+                        .map(node -> call(node, request, timeout).thenAccept(response -> responses.put(node, response)))
+                        .toArray(CompletableFuture<?>[]::new))
+                .handle((_, _) -> responses);
+    }
+
+    /** Completes when a majority of the calls has succeeded, and fails when that has become impossible. */
+    public static CompletableFuture<Boolean> majority(List<? extends CompletableFuture<?>> calls) {
+        CompletableFuture<Boolean> majority = new CompletableFuture<>();
+        AtomicInteger needed = new AtomicInteger(calls.size() / 2 + 1);
+        AtomicInteger spare = new AtomicInteger(calls.size() - needed.get());
+        calls.forEach(call -> call.whenComplete((_, failure) -> {
+            if (failure == null && needed.decrementAndGet() == 0) {
+                majority.complete(true);
+            } else if (failure != null && spare.decrementAndGet() < 0) {
+                majority.completeExceptionally(failure);
+            }
+        }));
+        return majority;
+    }
+}

@@ -1,0 +1,21 @@
+package meridian.cluster;
+
+import meridian.base.NodeId;
+
+/**
+ * Where a node is.
+ *
+ * @param zone {@code local} if none is configured: then the node is a failure domain of its own
+ */
+public record Site(NodeId node, String region, String zone) {
+    public static final String NO_ZONE = "local";
+
+    /** For a node that has not announced its site yet. */
+    public static Site unknown(NodeId node) {
+        return new Site(node, "", NO_ZONE);
+    }
+
+    public String failureDomain() {
+        return zone.equals(NO_ZONE) ? "node " + node : region + "/" + zone;
+    }
+}

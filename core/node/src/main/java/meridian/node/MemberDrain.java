@@ -1,0 +1,98 @@
+package meridian.node;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import meridian.base.NodeId;
+import meridian.cluster.Cluster;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Rpc;
+import meridian.cluster.SystemState;
+import meridian.component.RunningComponent;
+import meridian.server.Refusal;
+import meridian.store.GroupControl;
+import meridian.store.state.FeatureLevel;
+
+/** The part of {@code meridian member remove} that makes all components hand a member's replicas over. */
+public final class MemberDrain {
+    /** Takes {@code {"node": NAME}}, and returns {@code {"pending": [LINE]}}. The command repeats it until nothing is pending. */
+    public static final String OPERATION = "drain-member";
+
+    private static final Rpc.Spec<String, Progress> PROGRESS =
+            Rpc.Spec.of("drain-progress", String.class, Progress.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+    private final Cluster cluster;
+    private final GroupControl group;
+    private final Map<String, RunningComponent> components;
+    private final Rpc<String, Progress> progress;
+
+    /** @param refusal empty unless the member cannot be removed */
+    record Progress(List<String> pending, String refusal) {}
+
+    MemberDrain(Cluster cluster, GroupControl group, Map<String, RunningComponent> components) {
+        this.cluster = cluster;
+        this.group = group;
+        this.components = components;
+        this.progress = cluster.rpc(PROGRESS, name -> progressHere(new NodeId(name)));
+    }
+
+    JsonNode poll(JsonNode request) throws InterruptedException, ExecutionException {
+        NodeId member = new NodeId(request.path("node").asText());
+        ObjectNode response = JsonNodeFactory.instance.objectNode();
+        pending(member).forEach(response.putArray("pending")::add);
+        return response;
+    }
+
+    private Set<String> pending(NodeId member) throws InterruptedException, ExecutionException {
+        if (group.featureLevel() < FeatureLevel.SYSTEM_STATE) {
+            throw new Refusal("Draining a member needs a finished upgrade: run meridian upgrade finish, or use --now.");
+        }
+        if (cluster.nodes(each -> !each.draining() && !each.node().equals(member))
+                .isEmpty()) {
+            throw new Refusal("No other member can take over from " + member + ".");
+        }
+        try {
+            cluster.drain(member);
+        } catch (SystemState.Unavailable e) {
+            return Set.of(String.valueOf(e.getMessage()));
+        }
+        Map<NodeId, Progress> responses =
+                progress.callAll(member.name(), TIMEOUT).get();
+        Set<String> pending = new TreeSet<>();
+        // A member that is down must not block the removal of another one that is down.
+        cluster.nodes(each -> !responses.containsKey(each.node()) && each.isAlive())
+                .forEach(node -> pending.add(node + " does not respond"));
+        for (Progress each : responses.values()) {
+            if (!each.refusal.isEmpty()) {
+                throw new Refusal(each.refusal);
+            }
+            pending.addAll(each.pending);
+        }
+        return pending;
+    }
+
+    private Progress progressHere(NodeId member) {
+        if (!cluster.nodes(ClusterMember::draining).contains(member)) {
+            return new Progress(List.of("notifying the nodes"), "");
+        }
+        List<String> pending = new ArrayList<>();
+        for (Map.Entry<String, RunningComponent> each : components.entrySet()) {
+            try {
+                each.getValue().pendingHandover(member).forEach(line -> pending.add(each.getKey() + ": " + line));
+            } catch (Refusal e) {
+                return new Progress(List.of(), String.valueOf(e.getMessage()));
+            } catch (InterruptedException | ExecutionException | RuntimeException e) {
+                pending.add(each.getKey() + ": " + e.getMessage());
+            }
+        }
+        return new Progress(pending, "");
+    }
+}

@@ -1,0 +1,135 @@
+package meridian.greeting;
+
+import io.micrometer.core.instrument.Counter;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
+import meridian.access.Caller;
+import meridian.access.Permission;
+import meridian.base.Bytes;
+import meridian.base.KeyRange;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Rpc;
+import meridian.cluster.SystemState;
+import meridian.command.Json;
+import meridian.component.ComponentStatus;
+import meridian.component.NodeContext;
+import meridian.component.Problem;
+import meridian.component.RunningComponent;
+import meridian.server.HttpAnswer;
+import meridian.server.HttpQuestion;
+import meridian.server.HttpServer;
+import meridian.server.PortConfig;
+import meridian.store.KeyValue;
+import meridian.store.Reply;
+
+/** The component on one node. Greetings are in its system state. The leader collects the nodes' counters, and stores their sum. */
+final class GreetingService implements RunningComponent {
+    private static final Rpc.Spec<Boolean, Details> COUNT = Rpc.Spec.of("greeting-count", Boolean.class, Details.class);
+    private static final Duration COUNT_INTERVAL = Duration.ofSeconds(1);
+    private static final int CONNECTIONS_MAX = 128;
+    private static final String TEXTS = "texts";
+    private static final Bytes TOTAL = Bytes.utf8("total");
+
+    private final NodeContext node;
+    private final PortConfig port;
+    private final Counter served;
+    private final Rpc<Boolean, Details> count;
+    private final HttpServer server;
+
+    /** @param served by this node since its start */
+    record Details(long served) {}
+
+    GreetingService(PortConfig port, NodeContext node) {
+        this.node = node;
+        this.port = port;
+        this.served = Counter.builder("meridian.greeting.served")
+                .description("Greetings that this node has served")
+                .register(node.metrics().registry());
+        this.count = node.cluster().rpc(COUNT, _ -> details());
+        this.server =
+                new HttpServer(node.listen(port, CONNECTIONS_MAX), Map.of("GET /*", this::get, "PUT /*", this::put));
+        node.jobs().onLeader("count", COUNT_INTERVAL, _ -> storeTotal());
+        node.operations().handle(TotalCommand.OPERATION, _ -> Json.object().put("total", total().toUtf8()));
+    }
+
+    private HttpAnswer get(HttpQuestion request) {
+        return ifPermitted(request, Permission.Action.READ, key -> {
+            node.state().catchUp();
+            Optional<KeyValue> greeting = node.state().get(key);
+            greeting.ifPresent(_ -> served.increment());
+            return greeting.map(row -> new HttpAnswer(HttpAnswer.OK, "text/plain; charset=utf-8", row.value()))
+                    .orElse(HttpAnswer.text(HttpAnswer.NOT_FOUND, "There is no such greeting."));
+        });
+    }
+
+    private HttpAnswer put(HttpQuestion request) {
+        return ifPermitted(request, Permission.Action.WRITE, key -> {
+            node.state().update(txn -> txn.put(key, request.body()));
+            return HttpAnswer.text(HttpAnswer.OK, "Stored.");
+        });
+    }
+
+    private HttpAnswer ifPermitted(
+            HttpQuestion request, Permission.Action action, Function<Bytes, HttpAnswer> handler) {
+        boolean permitted = node.callers()
+                                .identify(
+                                        request.token(),
+                                        request.certified(),
+                                        port.listen().isLoopback() ? Caller.NOBODY : Caller.STRANGER)
+                                .join()
+                        instanceof Reply.Done<Caller> caller
+                && node.access()
+                        .authorizer(caller.value())
+                        .use(
+                                GreetingComponent.KIND,
+                                action,
+                                Bytes.utf8(request.path().substring(1)))
+                        .isEmpty();
+        try {
+            return permitted
+                    ? handler.apply(Bytes.utf8(TEXTS + request.path()))
+                    : HttpAnswer.text(HttpAnswer.FORBIDDEN, "Permission denied.");
+        } catch (SystemState.Unavailable e) {
+            return HttpAnswer.text(HttpAnswer.UNAVAILABLE, String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** The next run corrects what a former leader may have written late. */
+    private void storeTotal() throws InterruptedException, ExecutionException {
+        long sum = count.callAll(true, COUNT_INTERVAL).get().values().stream()
+                .mapToLong(Details::served)
+                .sum();
+        Bytes total = Bytes.utf8(Long.toString(sum));
+        if (!total.equals(total())) {
+            node.state().update(txn -> txn.put(TOTAL, total));
+        }
+    }
+
+    private Bytes total() {
+        return node.state().get(TOTAL).map(KeyValue::value).orElse(Bytes.utf8("0"));
+    }
+
+    private Details details() {
+        return new Details(Math.round(served.count()));
+    }
+
+    @Override
+    public Optional<ComponentStatus> status() {
+        boolean complete = node.cluster().members().stream().allMatch(ClusterMember::isAlive);
+        ComponentStatus status = new ComponentStatus(
+                        complete ? ComponentStatus.State.READY : ComponentStatus.State.DEGRADED,
+                        server.address() + (complete ? "" : ": a replica is missing"))
+                .withDetails(details());
+        boolean empty = node.state().scan(KeyRange.prefix(Bytes.utf8(TEXTS)), 1).isEmpty();
+        return Optional.of(
+                empty ? status.with(Problem.advice("There is no greeting", "Store one with PUT /NAME.")) : status);
+    }
+
+    @Override
+    public void close() {
+        server.close();
+    }
+}

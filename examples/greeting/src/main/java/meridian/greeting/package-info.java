@@ -1,0 +1,5 @@
+/** An example of a component. */
+@NullMarked
+package meridian.greeting;
+
+import org.jspecify.annotations.NullMarked;

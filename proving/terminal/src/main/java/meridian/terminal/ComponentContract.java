@@ -1,0 +1,280 @@
+package meridian.terminal;
+
+import static meridian.testcluster.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.base.Machine;
+import meridian.component.Component;
+import meridian.component.ComponentStatus;
+import meridian.component.NodeReport;
+import meridian.testcluster.TestCluster;
+import org.assertj.core.api.Assertions;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * What every component with a port owes its users. A component extends this class in its own module and supplies a client;
+ * a test in {@code app/main} fails if it does not. The tests share three nodes.
+ */
+@Tag("node")
+@Timeout(600)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+public abstract class ComponentContract {
+    /** Too large for S3 to keep in its metadata. */
+    private static final int VALUE_BYTES = 20 << 10;
+
+    private static final int VALUES = 20;
+
+    private final Map<String, String> written = new LinkedHashMap<>();
+    private @Nullable TestCluster cluster;
+
+    /** One connection or session. A method throws if the request fails, and retries no more than the protocol's clients do. */
+    protected interface Client extends AutoCloseable {
+        /** Returns when the write is as durable as the component makes it. */
+        void write(String key, String value);
+
+        Optional<String> read(String key);
+
+        @Override
+        default void close() {}
+    }
+
+    protected abstract Component<?> component();
+
+    /** @param token of the user anna; empty while access control is off */
+    protected abstract Client connect(int port, Optional<String> token);
+
+    /** What {@code role grant} needs to let a user read and write. */
+    protected abstract List<String> grants();
+
+    /** The beginning of a request that announces the largest size that the protocol allows. */
+    protected abstract byte[] oversizedRequest();
+
+    /** Creates what a client needs, such as a topic. */
+    protected void prepare(ClusterCommands commands) {}
+
+    /** For all nodes, in YAML. */
+    protected String settings() {
+        return "{}";
+    }
+
+    /** Whether the node has a replica of the newest value. */
+    protected boolean hasReplica(int node, String value) {
+        return contains(cluster().dataFolder(node), value.substring(0, value.length() / 100));
+    }
+
+    private static boolean contains(Path path, String text) {
+        try (Stream<Path> files = Files.walk(path)) {
+            // Reading a lock file would release the lock.
+            return files.filter(file -> Files.isRegularFile(file)
+                            && !file.getFileName()
+                                    .toString()
+                                    .toLowerCase(Locale.ROOT)
+                                    .endsWith("lock"))
+                    .anyMatch(
+                            file -> new String(Machine.disk().read(file), StandardCharsets.ISO_8859_1).contains(text));
+        } catch (IOException | UncheckedIOException _) {
+            // A file was deleted meanwhile.
+            return contains(path, text);
+        }
+    }
+
+    protected final TestCluster cluster() {
+        return Objects.requireNonNull(cluster, "set by start");
+    }
+
+    protected final int writtenKeys() {
+        return written.size();
+    }
+
+    protected final ComponentStatus status(int node) {
+        return Objects.requireNonNull(
+                ComponentStatus.allOf(cluster().node(node).use(NodeReport.class).status())
+                        .get(component().name()),
+                "it has no status");
+    }
+
+    private ClusterCommands commands() {
+        return new ClusterCommands(cluster());
+    }
+
+    private int port(int node) {
+        return cluster().port(node, component().name());
+    }
+
+    private void awaitReplication() {
+        commands().done("status --wait 120");
+    }
+
+    private String write(Client client, String key) {
+        String value = (key + ";").repeat(VALUE_BYTES / key.length());
+        client.write(key, value);
+        written.put(key, value);
+        return value;
+    }
+
+    /** For a time in which a request may fail. */
+    private boolean tryWrite(int node, String key) {
+        try (Client client = connect(port(node), Optional.empty())) {
+            write(client, key);
+            return true;
+        } catch (RuntimeException _) {
+            return false;
+        }
+    }
+
+    private void assertNothingIsLost(int node) {
+        try (Client client = connect(port(node), Optional.empty())) {
+            assertThat(written.keySet())
+                    .filteredOn(key -> !client.read(key).equals(Optional.of(written.get(key))))
+                    .isEmpty();
+        }
+    }
+
+    @BeforeAll
+    protected void start() {
+        cluster = TestCluster.ofSize(3)
+                .with(ClusterCommands.REQUIRED)
+                .with(component())
+                .settings(settings())
+                .start();
+        prepare(commands());
+        try (Client client = connect(port(0), Optional.empty())) {
+            IntStream.range(0, VALUES).forEach(i -> write(client, "key" + i));
+        }
+        awaitReplication();
+    }
+
+    @AfterAll
+    protected void stop() {
+        cluster().close();
+    }
+
+    @Test
+    protected void a_missing_replica_shows_as_degraded() {
+        cluster().stop(2);
+        try {
+            await(ComponentStatus.State.DEGRADED, () -> status(0).state());
+        } finally {
+            cluster().start();
+        }
+        awaitReplication();
+        assertThat(status(0).state()).isEqualTo(ComponentStatus.State.READY);
+        assertNothingIsLost(2);
+    }
+
+    @Test
+    protected void a_taken_port_shows_as_failed_until_it_is_free() throws IOException {
+        cluster().stop(2);
+        try (ServerSocket _ = new ServerSocket(port(2), 1, InetAddress.getLoopbackAddress())) {
+            cluster().start();
+            await(ComponentStatus.State.FAILED, () -> status(2).state());
+            assertThat(commands().fails("doctor")).contains("has failed on n3");
+        }
+        awaitReplication();
+        assertNothingIsLost(2);
+    }
+
+    @Test
+    protected void a_cut_stops_its_replication() {
+        cluster().cut(2);
+        String value;
+        try {
+            await(true, () -> tryWrite(0, "during-cut"));
+            value = Objects.requireNonNull(written.get("during-cut"));
+            await(true, () -> hasReplica(0, value) && hasReplica(1, value));
+            assertThat(hasReplica(2, value))
+                    .as("the isolated node has the value")
+                    .isFalse();
+            commands().until("doctor", "region heal");
+        } finally {
+            cluster().heal(2);
+        }
+        await(true, () -> hasReplica(2, value));
+        awaitReplication();
+    }
+
+    @Test
+    protected void a_revoked_token_stops_working_on_an_open_connection() {
+        ClusterCommands commands = commands();
+        commands.enableAccessControl(grants().toArray(String[]::new));
+        String token = commands.done("token create --user anna").strip();
+        try (Client client = connect(port(0), Optional.of(token))) {
+            write(client, "authenticated");
+            commands.done("token revoke " + token.split("_", -1)[1] + " --user anna");
+            await(true, () -> Assertions.catchThrowable(() -> write(client, "authenticated")) != null);
+        } finally {
+            commands.disableAccessControl();
+        }
+    }
+
+    /** The server may discard input for a moment, so that its error reaches the client. If it kept it, the heap would run out. */
+    @Test
+    protected void an_endless_unauthenticated_request_is_cut_off() throws IOException, InterruptedException {
+        commands().enableAccessControl();
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(0))) {
+            assertThat(Thread.startVirtualThread(() -> flood(socket)).join(Duration.ofSeconds(30)))
+                    .as("the server has closed the connection")
+                    .isTrue();
+        } finally {
+            commands().disableAccessControl();
+        }
+        assertNothingIsLost(0);
+    }
+
+    private void flood(Socket socket) {
+        byte[] piece = new byte[64 << 10];
+        try {
+            socket.getOutputStream().write(oversizedRequest());
+            while (!socket.isClosed()) {
+                socket.getOutputStream().write(piece);
+            }
+        } catch (IOException _) {
+            // The server has closed the connection.
+        }
+    }
+
+    @Test
+    @Tag("long")
+    @Order(Integer.MAX_VALUE)
+    protected void replacing_all_members_loses_nothing() {
+        IntStream.range(0, 3).forEach(_ -> cluster().add());
+        for (int node = 0; node < 3; node++) {
+            String command = "member remove n" + (node + 1) + " --endpoints 127.0.0.1:"
+                    + cluster().port(3, "client");
+            cluster().remove(node, () -> commands().done(command));
+        }
+        awaitReplication();
+        assertNothingIsLost(3);
+
+        cluster().stop(3);
+        await(true, () -> tryWrite(4, "afterwards"));
+        assertNothingIsLost(5);
+    }
+}
