@@ -85,7 +85,7 @@ public final class Job implements AutoCloseable {
 
     /** Begins a run, or interrupts one whose leadership has ended. */
     private void tick() {
-        OptionalLong current = leadership.get();
+        OptionalLong current = currentTerm();
         synchronized (this) {
             if (closed) {
                 return;
@@ -102,6 +102,16 @@ public final class Job implements AutoCloseable {
                 failures = 0;
             }
             schedule(LEADER_POLL);
+        }
+    }
+
+    /** A group that is being closed or replaced may throw. */
+    private OptionalLong currentTerm() {
+        try {
+            return leadership.get();
+        } catch (RuntimeException e) {
+            LOG.debug("Failed to get the leader for job {} of {}", name, component, e);
+            return OptionalLong.empty();
         }
     }
 

@@ -152,7 +152,7 @@ public abstract class ComponentContract {
     private void assertNothingIsLost(int node) {
         try (Client client = connect(port(node), Optional.empty())) {
             assertThat(written.keySet())
-                    .filteredOn(key -> !client.read(key).equals(Optional.of(written.get(key))))
+                    .filteredOn(key -> !client.read(key).equals(Optional.ofNullable(written.get(key))))
                     .isEmpty();
         }
     }

@@ -316,12 +316,11 @@ final class LogService implements RunningComponent, Supervisor.Program {
                         : ComponentStatus.State.DEGRADED,
                 listen + ": leads " + now.leaders() + " of " + now.partitions() + " partitions, "
                         + now.underReplicated() + " lack a replica" + (down.isEmpty() ? "" : "; unreachable: " + down));
-        return rack.equals(Rack.of(node.cluster().self(), node.cluster().members()))
+        return !Rack.isOutdated(rack, node.cluster().self(), node.cluster().members())
                 ? status
-                : status.with(
-                        Problem.warning(
-                                "The Kafka rack of " + place.id() + " is out of date",
-                                "The number of regions has changed. Restart the node, so that new topics are spread over regions and zones."));
+                : status.with(Problem.warning(
+                        "The Kafka rack of " + place.id() + " is out of date",
+                        "Restart the node, so that new topics are spread over regions and zones."));
     }
 
     @Override

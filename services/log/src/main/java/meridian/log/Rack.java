@@ -13,10 +13,15 @@ public final class Rack {
     private Rack() {}
 
     static String of(Site self, List<ClusterMember> members) {
-        boolean oneRegion = members.stream()
-                .map(member -> member.site().region())
-                .allMatch(region -> region.isEmpty() || region.equals(self.region()));
+        boolean oneRegion =
+                members.stream().map(member -> member.site().region()).allMatch(self.region()::equals);
         return oneRegion && !self.zone().equals(Site.NO_ZONE) ? self.failureDomain() : self.region();
+    }
+
+    /** Whether a restart would give the broker another rack. */
+    static boolean isOutdated(String rack, Site self, List<ClusterMember> members) {
+        return members.stream().noneMatch(member -> member.site().region().isEmpty())
+                && !rack.equals(of(self, members));
     }
 
     /** The node's name in the result is the broker's id. */
