@@ -24,7 +24,8 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "A comparison is about the value, version, create or mod revision of a key: value(KEY) = TEXT, with",
-            "=, !=, < or >. A step is: put KEY VALUE, get KEY or del KEY. Quote what holds spaces.",
+            "=, !=, < or >. A step is: put KEY VALUE, get KEY, del KEY or send TOPIC [KEY] VALUE.",
+            "Quote what holds spaces.",
             "",
             "Examples:",
             "  meridian kv txn --if 'version(lock) = 0' --then 'put lock mine' --else 'get lock'",

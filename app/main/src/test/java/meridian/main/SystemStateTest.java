@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.util.Base64;
+import meridian.store.SystemKeys;
 import meridian.terminal.ClusterCommands;
+import meridian.testcluster.Http;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;
@@ -43,6 +46,16 @@ class SystemStateTest {
         assertThat(commands.pipe("", "kv", "get", "", "--prefix")).isEmpty();
         commands.done("backup now");
         assertThat(commands.done("cache get d1")).contains("kept");
+    }
+
+    @Test
+    void the_election_api_does_not_reach_the_system_state() {
+        commands.done("cache set d2 secret");
+        String name =
+                Base64.getEncoder().encodeToString(SystemKeys.key("cache/keys").array());
+        assertThat(Http.post(cluster.port(0, "client"), "/v3/election/leader", "{\"name\": \"" + name + "\"}")
+                        .body())
+                .contains("no leader");
     }
 
     @Test

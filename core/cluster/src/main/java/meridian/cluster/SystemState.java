@@ -56,7 +56,7 @@ public final class SystemState extends Table {
     /** @param legacyNames prefixes of the keys that older versions have */
     public SystemState(GroupControl group, String component, List<String> legacyNames) {
         this.group = group;
-        this.store = group.store();
+        this.store = group.storeWithSystemKeys();
         this.marker = SystemKeys.key(component);
         this.prefix = SystemKeys.key(component + "/");
         this.legacyPrefix = legacyPrefix(component);

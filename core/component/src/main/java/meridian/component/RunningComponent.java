@@ -29,10 +29,15 @@ public interface RunningComponent extends AutoCloseable {
     }
 
     /**
+     * Called on all nodes before a member is drained, and again while it is. It may block.
+     *
+     * @throws meridian.server.Refusal if data would be lost or unavailable without the member
+     */
+    default void requireRemovable(NodeId member) throws InterruptedException, ExecutionException {}
+
+    /**
      * What this node still has to do before a draining member can be removed, in a line each. It is polled on all nodes, and may
      * block. The work itself begins when {@link meridian.cluster.Cluster} shows the member as draining.
-     *
-     * @throws meridian.server.Refusal if the member cannot be removed
      */
     default List<String> pendingHandover(NodeId member) throws InterruptedException, ExecutionException {
         return List.of();

@@ -29,6 +29,8 @@ public final class MemberDrain {
             Rpc.Spec.of("drain-progress", String.class, Progress.class);
     private static final Duration TIMEOUT = Duration.ofSeconds(4);
 
+    private static final String NOT_DRAINING = "notifying the nodes";
+
     private final Cluster cluster;
     private final GroupControl group;
     private final Map<String, RunningComponent> components;
@@ -59,34 +61,38 @@ public final class MemberDrain {
                 .isEmpty()) {
             throw new Refusal("No other member can take over from " + member + ".");
         }
-        try {
-            cluster.drain(member);
-        } catch (SystemState.Unavailable e) {
-            return Set.of(String.valueOf(e.getMessage()));
-        }
         Map<NodeId, Progress> responses =
                 progress.callAll(member.name(), TIMEOUT).get();
         Set<String> pending = new TreeSet<>();
         // A member that is down must not block the removal of another one that is down.
         cluster.nodes(each -> !responses.containsKey(each.node()) && each.isAlive())
-                .forEach(node -> pending.add(node + " does not respond"));
+                .forEach(node -> pending.add(node + " has not reported yet"));
         for (Progress each : responses.values()) {
             if (!each.refusal.isEmpty()) {
                 throw new Refusal(each.refusal);
             }
             pending.addAll(each.pending);
         }
+        // Nothing is moved before all nodes have agreed that the member can be removed.
+        if (cluster.nodes(ClusterMember::draining).contains(member) || pending.equals(Set.of(NOT_DRAINING))) {
+            try {
+                cluster.drain(member);
+            } catch (SystemState.Unavailable e) {
+                pending.add(String.valueOf(e.getMessage()));
+            }
+        }
         return pending;
     }
 
     private Progress progressHere(NodeId member) {
-        if (!cluster.nodes(ClusterMember::draining).contains(member)) {
-            return new Progress(List.of("notifying the nodes"), "");
-        }
-        List<String> pending = new ArrayList<>();
+        boolean draining = cluster.nodes(ClusterMember::draining).contains(member);
+        List<String> pending = new ArrayList<>(draining ? List.of() : List.of(NOT_DRAINING));
         for (Map.Entry<String, RunningComponent> each : components.entrySet()) {
             try {
-                each.getValue().pendingHandover(member).forEach(line -> pending.add(each.getKey() + ": " + line));
+                each.getValue().requireRemovable(member);
+                if (draining) {
+                    each.getValue().pendingHandover(member).forEach(line -> pending.add(each.getKey() + ": " + line));
+                }
             } catch (Refusal e) {
                 return new Progress(List.of(), String.valueOf(e.getMessage()));
             } catch (InterruptedException | ExecutionException | RuntimeException e) {

@@ -9,53 +9,72 @@ import meridian.protocol.SpaceStatus;
 import meridian.server.Refusal;
 
 /**
- * Decides whether a space can do without a draining member. {@link Reconciler} and {@link AcceptorChanges} do the work.
+ * Decides whether a space can do without a member. {@link Reconciler} and {@link AcceptorChanges} do the work.
  *
- * @param staying the members that are not draining
+ * @param staying the other members that are not draining
  */
-record Handover(NodeId member, List<NodeId> members, List<Site> staying) {
-    /** @throws Refusal if it has no majority without the member, and no other can replace it */
-    Optional<String> pending(Space space, SpaceStatus status) {
-        return reason(space, status).map(reason -> space.name() + " " + reason);
+record Handover(NodeId member, List<NodeId> members, List<Site> staying, Space space, SpaceStatus status) {
+    /** @throws Refusal if the space needs the member's vote, and cannot give it to another node */
+    void requirePossible() {
+        if (!voters().contains(member) || hasMajorityWithout()) {
+            return;
+        }
+        boolean canMoveVote = status.getSpareVoters() >= 0
+                && (space.paxos().isPresent()
+                        ? isReplaceable()
+                        : space.survival() == Survival.NODE
+                                || placement().lack(staying).isEmpty());
+        if (!canMoveVote && !status.getPaxos().getJoint()) {
+            throw new Refusal("Space " + space.name() + " would have no majority without " + member
+                    + ". Start its voters, add a member that can replace it, or delete the space.");
+        }
     }
 
-    private Optional<String> reason(Space space, SpaceStatus status) {
-        List<ReplicaStatus> voters = status.getReplicasList().stream()
-                .filter(ReplicaStatus::getVoter)
-                .toList();
-        if (voters.isEmpty()) {
+    Optional<String> pending() {
+        if (voters().isEmpty()) {
             return Optional.of("is not open on all nodes yet");
         }
         if (status.getPaxos().getJoint()) {
             return Optional.of("is copying keys to a new acceptor");
         }
-        if (space.paxos().isEmpty() && !members.containsAll(nodes(voters))) {
+        if (space.paxos().isEmpty() && !members.containsAll(voters())) {
             return Optional.of("is removing a former member");
         }
-        if (!nodes(voters).contains(member)) {
+        if (!voters().contains(member)) {
             return Optional.empty();
         }
-        List<Site> others = staying.stream()
-                .filter(site -> nodes(voters).contains(site.node()))
-                .toList();
-        VoterPlacement placement = new VoterPlacement(space.home(), space.survival());
-        boolean replaceable = space.paxos().isPresent()
-                ? staying.stream().anyMatch(site -> placement.fits(site, others))
-                : others.size() < placement.voters(staying).size();
-        if (replaceable) {
+        if (isReplaceable()) {
             return Optional.of("is adding a voter");
         }
-        long ready = voters.stream()
-                .filter(each -> each.getReady() && !each.getNode().equals(member.name()))
-                .count();
-        if (ready <= (space.paxos().isPresent() ? voters.size() : others.size()) / 2) {
-            throw new Refusal("Space " + space.name() + " would have no majority without " + member
-                    + ". Start its other voters, add a member that can replace it, or delete the space.");
-        }
-        return Optional.empty();
+        return hasMajorityWithout() ? Optional.empty() : Optional.of("still needs the vote of " + member);
     }
 
-    private static List<NodeId> nodes(List<ReplicaStatus> replicas) {
-        return replicas.stream().map(each -> new NodeId(each.getNode())).toList();
+    private VoterPlacement placement() {
+        return new VoterPlacement(space.home(), space.survival());
+    }
+
+    private boolean isReplaceable() {
+        List<Site> others =
+                staying.stream().filter(site -> voters().contains(site.node())).toList();
+        return space.paxos().isPresent()
+                ? staying.stream().anyMatch(site -> placement().fits(site, others))
+                : others.size() < placement().voters(staying).size();
+    }
+
+    /** The member stops when it is removed from the cluster, which is before the space can take its vote away. */
+    private boolean hasMajorityWithout() {
+        return status.getReplicasList().stream()
+                        .filter(each -> each.getVoter()
+                                && each.getReady()
+                                && !each.getNode().equals(member.name()))
+                        .count()
+                > voters().size() / 2;
+    }
+
+    private List<NodeId> voters() {
+        return status.getReplicasList().stream()
+                .filter(ReplicaStatus::getVoter)
+                .map(each -> new NodeId(each.getNode()))
+                .toList();
     }
 }

@@ -70,12 +70,12 @@ final class Reconciler {
             return group.adoptFeatureLevel(first.control().featureLevel());
         }
         Store.Members members = group.store().status().members();
+        Set<NodeId> draining = first.draining().get();
         for (Member node : first.members()) {
-            if (!members.has(node.peer())) {
+            if (!members.has(node.peer()) && !draining.contains(node.node())) {
                 return group.store().addMember(new UnstartedMember(node.peer(), true));
             }
         }
-        Set<NodeId> draining = first.draining().get();
         List<Member> staying = members.started().stream()
                 .filter(each -> isNode(each.peer()) && !draining.contains(each.node()))
                 .toList();
@@ -83,10 +83,29 @@ final class Reconciler {
                         members.started().stream().map(Member::peer),
                         members.unstarted().stream().map(UnstartedMember::peer))
                 .filter(peer -> !isNode(peer))
-                .findFirst();
+                .findFirst()
+                .or(() -> indispensable(members.started(), staying));
         return then(
                 promote(space, catalogue, staying),
                 _ -> gone.isPresent() ? remove(gone.get(), catalogue) : goHome(space.home(), catalogue));
+    }
+
+    /** A draining voter without which the others would have no majority. It leaves the group while it still runs. */
+    private static Optional<Address> indispensable(List<Member> members, List<Member> staying) {
+        List<Member> voters = members.stream().filter(each -> !each.learner()).toList();
+        long others = voters.stream().filter(staying::contains).count();
+        return others == 0 || others > voters.size() / 2
+                ? Optional.empty()
+                : voters.stream()
+                        .filter(each -> !staying.contains(each))
+                        .map(Member::peer)
+                        .findFirst();
+    }
+
+    private boolean stays(Address peer) {
+        return first.members().stream()
+                .anyMatch(each ->
+                        each.peer().equals(peer) && !first.draining().get().contains(each.node()));
     }
 
     private boolean isNode(Address peer) {
@@ -121,13 +140,13 @@ final class Reconciler {
         if (peer.equals(first.raft().self().peer())) {
             return survey(
                     catalogue,
-                    (survey, status) -> successor(survey, status, each -> isNode(each.peer()))
+                    (survey, status) -> successor(survey, status, each -> stays(each.peer()))
                             .<CompletableFuture<?>>map(this::handOver)
                             .orElse(NOTHING));
         }
         return then(
                 first.control().catchUp(),
-                reply -> reply instanceof Reply.Done<Boolean> && !isNode(peer)
+                reply -> reply instanceof Reply.Done<Boolean> && !stays(peer)
                         ? group.store().removeMember(peer)
                         : NOTHING);
     }

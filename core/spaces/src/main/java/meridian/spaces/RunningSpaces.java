@@ -20,6 +20,7 @@ import meridian.cluster.Site;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.PageGuard;
+import meridian.component.Problem;
 import meridian.component.RunningComponent;
 import meridian.paxos.AcceptorId;
 import meridian.paxos.Proposer;
@@ -251,7 +252,12 @@ final class RunningSpaces implements Spaces, RunningComponent {
         List<String> leaderless = leaderless(catalogue);
         if (!leaderless.isEmpty()) {
             return Optional.of(new ComponentStatus(
-                    ComponentStatus.State.DEGRADED, "no leader or majority for " + String.join(", ", leaderless)));
+                            ComponentStatus.State.DEGRADED,
+                            "no leader or majority for " + String.join(", ", leaderless))
+                    .with(Problem.critical(
+                                    "No leader or majority for " + String.join(", ", leaderless),
+                                    "Reads and writes in these spaces fail until an election ends, or enough voters are back.")
+                            .with("meridian space list", "shows the voters")));
         }
         Set<NodeId> alive = node.cluster().nodes(ClusterMember::isAlive);
         String lacking = catalogue.spaces().stream()
@@ -276,12 +282,31 @@ final class RunningSpaces implements Spaces, RunningComponent {
     }
 
     @Override
+    public void requireRemovable(NodeId member) throws InterruptedException, ExecutionException {
+        handovers(member).forEach(Handover::requirePossible);
+    }
+
+    /** The member itself may have left a space already. */
+    @Override
     public List<String> pendingHandover(NodeId member) throws InterruptedException, ExecutionException {
+        return member.equals(node.links().self())
+                ? List.of()
+                : handovers(member).stream()
+                        .flatMap(each ->
+                                each.pending().map(reason -> each.space().name() + " " + reason).stream())
+                        .toList();
+    }
+
+    private List<Handover> handovers(NodeId member) throws InterruptedException, ExecutionException {
         Catalogue catalogue = first.catalogue();
-        Handover handover = new Handover(member, first.nodes(), first.stayingSites(catalogue));
+        List<Site> staying = first.stayingSites(catalogue).stream()
+                .filter(site -> !site.node().equals(member))
+                .toList();
         return survey().get().getSpacesList().stream()
-                .flatMap(status ->
-                        catalogue.space(status.getName()).flatMap(space -> handover.pending(space, status)).stream())
+                .flatMap(status -> catalogue
+                        .space(status.getName())
+                        .map(space -> new Handover(member, first.nodes(), staying, space, status))
+                        .stream())
                 .toList();
     }
 

@@ -23,6 +23,11 @@ public final class GroupControl {
         return store;
     }
 
+    /** The only one that sees {@link SystemKeys}. */
+    public Store storeWithSystemKeys() {
+        return store.withSystemKeys();
+    }
+
     /** Passes a read barrier, which makes {@link Store#age} small. */
     public CompletableFuture<Reply<Boolean>> catchUp() {
         return engine.reader.linearizable(true, view -> new Reply.Done<>(true, Reader.header(view)));

@@ -42,9 +42,21 @@ public final class ReplicatedStore implements Store {
     private final StoreEngine engine;
     private final Caller caller;
 
+    /** False for the node too, unless it asks: it acts for clients, as in elections and change feeds. */
+    private final boolean seesSystemKeys;
+
     private ReplicatedStore(StoreEngine engine, Caller caller) {
+        this(engine, caller, false);
+    }
+
+    private ReplicatedStore(StoreEngine engine, Caller caller, boolean seesSystemKeys) {
         this.engine = engine;
         this.caller = caller;
+        this.seesSystemKeys = seesSystemKeys;
+    }
+
+    Store withSystemKeys() {
+        return new ReplicatedStore(engine, Caller.NODE, true);
     }
 
     /** For the node itself, who may do everything. */
@@ -135,11 +147,11 @@ public final class ReplicatedStore implements Store {
         if (refusal.isPresent()) {
             return refused(refusal.get());
         }
-        Optional<String> invalid = caller instanceof Caller.Node ? Optional.empty() : invalidPut(requested);
+        Optional<String> invalid = seesSystemKeys ? Optional.empty() : invalidPut(requested);
         if (invalid.isPresent()) {
             return CompletableFuture.completedFuture(Reply.notApplied(Outcome.Refusal.INVALID, invalid.get()));
         }
-        Transaction transaction = caller instanceof Caller.Node ? requested : SystemKeys.hide(requested);
+        Transaction transaction = seesSystemKeys ? requested : SystemKeys.hide(requested);
         return ReadOnly.is(transaction)
                 ? engine.reader.read(caller, transaction)
                 : submit(new StoreCommand.Transact(transaction), AnswerCodec.TRANSACTION, urgency);
@@ -148,7 +160,8 @@ public final class ReplicatedStore implements Store {
     private Optional<String> invalidPut(Transaction transaction) {
         return transaction.anyPut(SystemKeys.ALL::contains)
                 ? Optional.of("keys that begin with " + SystemKeys.START.length() + " bytes 0xff are reserved")
-                : engine.outboxRefusal.filter(_ -> transaction.anyPut(Outbox.ALL::contains));
+                : engine.outboxRefusal.filter(
+                        _ -> !(caller instanceof Caller.Node) && transaction.anyPut(Outbox.ALL::contains));
     }
 
     @Override
@@ -158,7 +171,7 @@ public final class ReplicatedStore implements Store {
     }
 
     private KeyRange visible(KeyRange range) {
-        return caller instanceof Caller.Node ? range : SystemKeys.hide(range);
+        return seesSystemKeys ? range : SystemKeys.hide(range);
     }
 
     private RangeQuery visible(RangeQuery query) {
@@ -246,15 +259,15 @@ public final class ReplicatedStore implements Store {
 
     @Override
     public Watcher watch(WatchQuery query, Watcher.Listener listener) {
-        if (caller instanceof Caller.Node) {
-            return engine.hub.watch(query, listener);
-        }
         WatchQuery visible = new WatchQuery(
                 visible(query.range()),
                 query.startRevision(),
                 query.withPuts(),
                 query.withDeletes(),
                 query.withPrevious());
+        if (caller instanceof Caller.Node) {
+            return engine.hub.watch(visible, listener);
+        }
         Supplier<Optional<StoreError>> gate = () -> localAuthorizer().read(query.range());
         return gate.get()
                 .<Watcher>map(refusal ->

@@ -5,7 +5,7 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 
 /**
- * The top of the keyspace, which only the node itself can use. A client's range ends where it begins, so reads, deletes,
+ * The top of the keyspace, which only {@link GroupControl#storeWithSystemKeys} reaches. Any other range ends where it begins, so reads, deletes,
  * comparisons and watches skip it. That is done before the log, and replicas need not know of it.
  */
 public final class SystemKeys {

@@ -21,6 +21,7 @@ import meridian.cluster.ClusterMember;
 import meridian.cluster.Site;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
+import meridian.server.Refusal;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -86,13 +87,54 @@ final class Decommission {
         }
         try (AdminLease lease = new AdminLease(Admin.create(connection))) {
             Admin admin = lease.admin();
-            int left = replicasOn(admin, brokers.of(node).id()).size();
+            Set<Integer> staying = ids(brokers, member -> !member.draining());
+            Set<TopicPartition> moving =
+                    admin.listPartitionReassignments().reassignments().get().keySet();
+            long left = replicasOn(admin, brokers.of(node).id()).entrySet().stream()
+                    .filter(each -> moving.contains(each.getKey())
+                            || !each.getValue().replicas().stream()
+                                    .map(Node::id)
+                                    .toList()
+                                    .containsAll(staying))
+                    .count();
             if (left > 0) {
                 return List.of(Formats.count(left, "replica") + " left on " + node);
             }
             drained.add(node);
             return List.of();
         }
+    }
+
+    void requireRemovable(BrokerMap brokers, String node) throws InterruptedException, ExecutionException {
+        if (brokers.of(node).controller()
+                && brokers.brokers().values().stream()
+                                .filter(BrokerMap.Entry::controller)
+                                .count()
+                        <= 2) {
+            throw new Refusal("Kafka's controllers would have no majority without " + node + ". Add a member first.");
+        }
+        if (names(ClusterMember::isAlive).contains(node)) {
+            return;
+        }
+        try (AdminLease lease = new AdminLease(Admin.create(connection))) {
+            List<String> topics = replicasOn(lease.admin(), brokers.of(node).id()).entrySet().stream()
+                    .filter(each -> each.getValue().replicas().size() == 1)
+                    .map(each -> each.getKey().topic())
+                    .distinct()
+                    .sorted()
+                    .toList();
+            if (!topics.isEmpty()) {
+                throw new Refusal(node + " is down, and has the only replica of a partition of " + Formats.list(topics)
+                        + ". Start it, or give that data up with --now.");
+            }
+        }
+    }
+
+    private Set<Integer> ids(BrokerMap brokers, Predicate<ClusterMember> wanted) {
+        return names(wanted).stream()
+                .flatMap(node -> Stream.ofNullable(brokers.brokers().get(node)))
+                .map(BrokerMap.Entry::id)
+                .collect(Collectors.toSet());
     }
 
     private Set<String> names(Predicate<ClusterMember> wanted) {
@@ -107,7 +149,7 @@ final class Decommission {
             // A partition whose only replica is gone cannot be moved.
             if (there.values().stream()
                     .anyMatch(each -> !gone || each.replicas().size() > 1)) {
-                move(admin, brokers, id, there.keySet());
+                move(admin, brokers, id, there.keySet(), gone);
             } else if (gone) {
                 forget(admin, id);
                 registry.change(map -> map.without(node));
@@ -151,15 +193,13 @@ final class Decommission {
         return admin.describeTopics(names).allTopicNames().get().values();
     }
 
-    private void move(Admin admin, BrokerMap brokers, int leaving, Set<TopicPartition> there)
+    /** @param gone a drain may be aborted, so only then is a replica dropped that no other broker can take */
+    private void move(Admin admin, BrokerMap brokers, int leaving, Set<TopicPartition> there, boolean gone)
             throws InterruptedException, ExecutionException {
         Set<TopicPartition> moving =
                 admin.listPartitionReassignments().reassignments().get().keySet();
         Map<Integer, Site> targets = targets(admin, brokers);
-        boolean allRegistered = names(member -> member.isAlive() && !member.draining()).stream()
-                .flatMap(node -> Stream.ofNullable(brokers.brokers().get(node)))
-                .allMatch(entry -> targets.containsKey(entry.id()));
-        if (!allRegistered) {
+        if (!targets.keySet().containsAll(ids(brokers, member -> member.isAlive() && !member.draining()))) {
             // Without a broker that is still starting, partitions would lose a replica for good.
             return;
         }
@@ -176,6 +216,9 @@ final class Decommission {
         Map<TopicPartition, List<Integer>> planned = new ReassignmentPlan(targets, replicas).without(leaving);
         waiting.stream()
                 .filter(planned::containsKey)
+                .filter(each -> gone
+                        || planned.getOrDefault(each, List.of()).size()
+                                == replicas.getOrDefault(each, List.of()).size())
                 .limit(Math.max(0, MOVES_MAX - moving.size()))
                 .forEach(each -> next.put(
                         each, Optional.of(new NewPartitionReassignment(planned.getOrDefault(each, List.of())))));

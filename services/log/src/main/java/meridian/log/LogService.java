@@ -67,6 +67,7 @@ final class LogService implements RunningComponent, Supervisor.Program {
 
     private volatile @Nullable BrokerProcess launched;
     private volatile @Nullable RunningBroker broker;
+    private volatile @Nullable BrokerMap known;
     private volatile String rack = "";
 
     private LogService(LogConfig config, NodeContext node) {
@@ -90,6 +91,7 @@ final class LogService implements RunningComponent, Supervisor.Program {
 
     private void stateChanged(SystemState state) {
         Optional<BrokerMap> brokers = registry.read();
+        known = brokers.orElse(null);
         if (brokers.isPresent() || !state.texts(FeedRegistry.CHANGES).isEmpty()) {
             used.countDown();
         }
@@ -246,7 +248,7 @@ final class LogService implements RunningComponent, Supervisor.Program {
                 "Kafka broker {} started on {}",
                 brokers.of(place.id()).id(),
                 config.port().listen());
-        RunningBroker running = new RunningBroker(started, node, launch.client(), feeds);
+        RunningBroker running = new RunningBroker(started, node, launch.client(), feeds, brokers.of(place.id()));
         broker = running;
         return running;
     }
@@ -312,7 +314,7 @@ final class LogService implements RunningComponent, Supervisor.Program {
         Set<NodeId> down = node.cluster().nodes(member -> !member.isAlive());
         ComponentStatus status = new ComponentStatus(
                 now.underReplicated() == 0 && down.isEmpty()
-                        ? ComponentStatus.State.READY
+                        ? isQuorumChanging() ? ComponentStatus.State.SYNCING : ComponentStatus.State.READY
                         : ComponentStatus.State.DEGRADED,
                 listen + ": leads " + now.leaders() + " of " + now.partitions() + " partitions, "
                         + now.underReplicated() + " lack a replica" + (down.isEmpty() ? "" : "; unreachable: " + down));
@@ -323,6 +325,27 @@ final class LogService implements RunningComponent, Supervisor.Program {
                         "Restart the node, so that new topics are spread over regions and zones."));
     }
 
+    private boolean isQuorumChanging() {
+        Set<NodeId> members = node.cluster().nodes(_ -> true);
+        return running().filter(RunningBroker::isJoining).isPresent()
+                || Optional.ofNullable(known)
+                        .filter(map -> map.succeedsController(place.id())
+                                || !map.brokers().keySet().stream()
+                                        .map(NodeId::new)
+                                        .allMatch(members::contains))
+                        .isPresent();
+    }
+
+    @Override
+    public void requireRemovable(NodeId member) throws InterruptedException, ExecutionException {
+        Optional<BrokerMap> brokers =
+                registry.read().filter(map -> map.brokers().containsKey(member.name()));
+        Optional<RunningBroker> running = running();
+        if (brokers.isPresent() && running.isPresent()) {
+            running.get().decommission().requireRemovable(brokers.get(), member.name());
+        }
+    }
+
     @Override
     public List<String> pendingHandover(NodeId member) throws InterruptedException, ExecutionException {
         Optional<BrokerMap> brokers =
@@ -331,8 +354,8 @@ final class LogService implements RunningComponent, Supervisor.Program {
         if (brokers.isEmpty() || (running.isEmpty() && member.name().equals(place.id()))) {
             return List.of();
         }
-        return running.isEmpty()
-                ? List.of("the broker of " + place.id() + " does not run yet")
+        return running.isEmpty() || running.get().isJoining()
+                ? List.of("the broker of " + place.id() + " is not ready yet")
                 : running.get().decommission().pending(brokers.get(), member.name());
     }
 

@@ -27,18 +27,26 @@ final class RunningBroker implements Supervisor.Instance {
     private final List<Job> jobs;
 
     private volatile boolean closed;
+    private volatile boolean joining;
     private volatile Broker.Load load = Broker.Load.UNKNOWN;
     private volatile Map<String, Double> lags = Map.of();
     private Feeds.Wanted feeds = Feeds.Wanted.NONE;
 
     /** @param client settings for a client of this broker that may do everything */
-    RunningBroker(BrokerProcess process, NodeContext node, Map<String, Object> client, FeedRegistry registry) {
+    RunningBroker(
+            BrokerProcess process,
+            NodeContext node,
+            Map<String, Object> client,
+            FeedRegistry registry,
+            BrokerMap.Entry self) {
+        this.joining = self.controller();
         this.process = process;
         this.node = node;
         this.client = client;
         this.decommission = new Decommission(node, client);
         this.jobs = List.of(
                 node.jobs().every("feeds", POLL_INTERVAL, () -> updateFeeds(registry)),
+                node.jobs().every("join-quorum", POLL_INTERVAL, () -> checkQuorum(self.id())),
                 node.jobs().every("load", LOAD_INTERVAL, () -> load = process.load()),
                 node.jobs().onLeader("decommission", POLL_INTERVAL, _ -> decommission.run()),
                 node.jobs().onLeader("group-lags", LAG_INTERVAL, _ -> updateLags()));
@@ -61,6 +69,20 @@ final class RunningBroker implements Supervisor.Instance {
         try (AdminLease lease = new AdminLease(Admin.create(client))) {
             lags = GroupLags.of(lease.admin());
         }
+    }
+
+    private void checkQuorum(int id) throws InterruptedException, ExecutionException {
+        if (joining) {
+            try (AdminLease lease = new AdminLease(Admin.create(client))) {
+                joining = lease.admin().describeMetadataQuorum().quorumInfo().get().voters().stream()
+                        .noneMatch(voter -> voter.replicaId() == id);
+            }
+        }
+    }
+
+    /** Whether it is a controller that has no vote yet. */
+    boolean isJoining() {
+        return joining;
     }
 
     boolean isOpen() {

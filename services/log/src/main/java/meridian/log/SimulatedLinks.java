@@ -1,6 +1,7 @@
 package meridian.log;
 
 import java.lang.reflect.Field;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -9,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import kafka.network.RequestChannel;
@@ -23,6 +25,9 @@ import org.apache.kafka.network.Request;
 final class SimulatedLinks {
     /** The client ids of Kafka's brokers and of our own clients have the broker's id as their first number. */
     private static final Pattern BROKER_ID = Pattern.compile("\\d{1,9}");
+
+    /** More than the default of {@code replica.fetch.wait.max.ms}. */
+    private static final Duration FETCH_WAIT_MAX = Duration.ofMillis(700);
 
     private volatile Shapes shapes = Shapes.NONE;
 
@@ -45,8 +50,13 @@ final class SimulatedLinks {
         }
     }
 
+    /** After a cut it returns when the fetches that were waiting for messages have ended. */
     void set(Shapes next) {
+        boolean cutsMore = !shapes.cut.containsAll(next.cut);
         shapes = next;
+        if (cutsMore) {
+            LockSupport.parkNanos(FETCH_WAIT_MAX.toNanos());
+        }
     }
 
     /** To be called before the channel gets its first request. Its handlers poll with a timeout, and so find the new queue. */

@@ -1,5 +1,8 @@
 package meridian.log;
 
+import static meridian.testcluster.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -9,10 +12,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import meridian.base.Machine;
+import meridian.base.NodeId;
+import meridian.cluster.ClusterMember;
 import meridian.component.Component;
 import meridian.terminal.ClusterCommands;
 import meridian.terminal.ComponentContract;
@@ -22,6 +28,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 
 @Tag("long")
 class KafkaContractTest extends ComponentContract {
@@ -52,6 +59,16 @@ class KafkaContractTest extends ComponentContract {
         return ByteBuffer.allocate(Integer.BYTES).putInt(Integer.MAX_VALUE).array();
     }
 
+    @Test
+    void a_drain_without_a_spare_broker_keeps_all_replicas() {
+        cluster().node(0).cluster().drain(new NodeId("n3"));
+        await(
+                1,
+                () -> cluster().node(0).cluster().nodes(ClusterMember::draining).size());
+        await(Set.of(), () -> cluster().node(0).cluster().nodes(ClusterMember::draining));
+        assertThat(new ClusterCommands(cluster()).done("topic list")).containsPattern("contract +1 +3");
+    }
+
     /** Kafka's indexes are large sparse files. */
     @Override
     protected boolean hasReplica(int node, String value) {
@@ -76,7 +93,7 @@ class KafkaContractTest extends ComponentContract {
             public void write(String key, String value) {
                 try {
                     producer.send(new ProducerRecord<>(PARTITION.topic(), key, value))
-                            .get(40, TimeUnit.SECONDS);
+                            .get(15, TimeUnit.SECONDS);
                 } catch (InterruptedException | ExecutionException | TimeoutException e) {
                     throw new IllegalStateException(e);
                 }

@@ -81,7 +81,7 @@ public final class ClusterPage {
                 .filter(node.facts()::has)
                 .forEach(name -> json.set(name, node.facts().get(name)));
         if (!node.isUp()) {
-            json.put("role", "");
+            json.put("role", "").remove("components");
         }
         JsonNode daysLeft = node.facts().at("/certificate/daysLeft");
         if (daysLeft.isNumber()) {

@@ -165,7 +165,9 @@ final class Problems {
                                                 + Formats.duration(view.at() - node.since()),
                                 "The others do its work. " + Outlook.canLose(view),
                                 "regions?node=" + node.id())
-                        .with("meridian up", "on its machine; starts it from its data"));
+                        .with(
+                                "meridian up",
+                                "on its machine; starts it from its data, unless it runs and is paused or cut off"));
     }
 
     private static Stream<Problem> nodesSilent(ClusterView view) {

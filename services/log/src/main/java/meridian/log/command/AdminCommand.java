@@ -11,6 +11,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.CreateTopicsOptions;
 import org.apache.kafka.clients.admin.CreateTopicsResult;
 import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import picocli.CommandLine.Mixin;
 
@@ -41,6 +42,18 @@ abstract class AdminCommand implements Callable<Integer> {
 
     final void create(Admin admin, List<NewTopic> topics) {
         create(admin, topics, new CreateTopicsOptions());
+    }
+
+    /** At the first use of Kafka, waits until the responding broker knows so many. */
+    static List<Node> brokers(Admin admin, int wanted) {
+        for (int looks = 0; true; looks++) {
+            List<Node> brokers =
+                    List.copyOf(KafkaOptions.get(admin.describeCluster().nodes()));
+            if (brokers.size() >= wanted || looks == LOOKS_MAX) {
+                return brokers;
+            }
+            LockSupport.parkNanos(LOOK.toNanos());
+        }
     }
 
     /** At the first use of Kafka one broker answers while others still start. */

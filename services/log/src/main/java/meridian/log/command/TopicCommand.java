@@ -94,9 +94,7 @@ abstract class TopicCommand extends AdminCommand {
                 topic = new NewTopic(
                                 name,
                                 new HomeAssignment(
-                                                home,
-                                                List.copyOf(KafkaOptions.get(
-                                                        admin.describeCluster().nodes())))
+                                                home, brokers(admin, KafkaOptions.get(usual.replicationFactor(name))))
                                         .replicas(
                                                 KafkaOptions.get(usual.numPartitions(name)),
                                                 KafkaOptions.get(usual.replicationFactor(name))))
