@@ -24,7 +24,7 @@
     <module>core/access</module>
     <module>core/net</module>
     <module>core/raft</module>
-    <module>proving/testkit</module>
+    <module>testing/testkit</module>
     <module>core/paxos</module>
     <module>core/store</module>
     <module>app/picocli</module>
@@ -33,25 +33,25 @@
     <module>core/cluster</module>
     <module>core/component</module>
     <module>core/node</module>
-    <module>proving/cluster</module>
+    <module>testing/cluster</module>
     <module>services/time</module>
     <module>services/coordination</module>
     <module>services/edge</module>
     <module>core/spaces</module>
     <module>services/backup</module>
-    <module>faces/etcd</module>
+    <module>services/etcd</module>
     <module>app/console</module>
     <module>app/cli</module>
-    <module>proving/terminal</module>
+    <module>testing/terminal</module>
     <module>services/cache</module>
     <module>services/files</module>
-    <module>services/log</module>
+    <module>services/kafka</module>
     <module>examples/greeting</module>
     <module>app/main</module>
-    <module>proving/chaos</module>
-    <module>proving/bench</module>
-    <module>proving/simulation</module>
-    <module>proving/analysis</module>
+    <module>testing/chaos</module>
+    <module>testing/bench</module>
+    <module>testing/simulation</module>
+    <module>testing/analysis</module>
   </modules>
 
   <properties>
@@ -223,7 +223,7 @@
       </dependency>
       <dependency>
         <groupId>io.meridian</groupId>
-        <artifactId>meridian-log</artifactId>
+        <artifactId>meridian-kafka</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -626,7 +626,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <version>3.16.0</version>
         <configuration>
-          <!-- Warnings, Error Prone and NullAway are checked by proving/analysis. -->
+          <!-- Warnings, Error Prone and NullAway are checked by testing/analysis. -->
           <parameters>true</parameters>
         </configuration>
       </plugin>

@@ -49,7 +49,7 @@
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
-      <artifactId>meridian-log</artifactId>
+      <artifactId>meridian-kafka</artifactId>
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>

@@ -40,7 +40,7 @@
 
   <build>
     <plugins>
-      <!-- The simulated scenarios among the tests are also run by proving/simulation. -->
+      <!-- The simulated scenarios among the tests are also run by testing/simulation. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import meridian.client.internal.Calls;
 import meridian.client.internal.Deadline;
-import meridian.client.internal.Effect;
-import meridian.client.internal.Entrance;
+import meridian.client.internal.Idempotency;
+import meridian.client.internal.AcquireStrategy;
 import meridian.client.internal.Failures;
 import meridian.client.internal.Request;
 import meridian.client.internal.Tasks;
@@ -29,10 +29,10 @@ import meridian.client.internal.Tasks;
 public final class Election {
     private final Bytes name;
     private final Calls calls;
-    private final Function<Bytes, Entrance> entrance;
+    private final Function<Bytes, AcquireStrategy> entrance;
 
     /** @param entrance how to stand with a value */
-    Election(Bytes name, Calls calls, Function<Bytes, Entrance> entrance) {
+    Election(Bytes name, Calls calls, Function<Bytes, AcquireStrategy> entrance) {
         this.name = name;
         this.calls = calls;
         this.entrance = entrance;
@@ -59,8 +59,8 @@ public final class Election {
     }
 
     /** As {@link #campaign(Bytes)}, but waits no longer than this. */
-    public Optional<Leadership> campaign(Bytes value, Duration patience) throws InterruptedException {
-        return campaign(value, Deadline.in(patience));
+    public Optional<Leadership> campaign(Bytes value, Duration timeout) throws InterruptedException {
+        return campaign(value, Deadline.in(timeout));
     }
 
     /** As {@link #campaign(Bytes)}, without waiting here. To cancel the future ends the candidature. */
@@ -80,7 +80,7 @@ public final class Election {
             return Optional.of(calls.call(Request.of(
                             ElectionGrpc.getLeaderMethod(),
                             message,
-                            Effect.READ,
+                            Idempotency.READ,
                             (LeaderResponse response) -> KeyValue.of(response.getKv())))
                     .now());
         } catch (InvalidRequestException e) {

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import meridian.client.internal.Deadline;
-import meridian.client.internal.Entrance;
-import meridian.client.internal.Holding;
+import meridian.client.internal.AcquireStrategy;
+import meridian.client.internal.ReentrantHold;
 import meridian.client.internal.Tasks;
 
 /**
@@ -31,10 +31,10 @@ import meridian.client.internal.Tasks;
  */
 public final class FencedLock {
     private final Bytes name;
-    private final Entrance entrance;
+    private final AcquireStrategy entrance;
     private final Map<Thread, Deque<LockHold>> holds = new ConcurrentHashMap<>();
 
-    FencedLock(Bytes name, Entrance entrance) {
+    FencedLock(Bytes name, AcquireStrategy entrance) {
         this.name = name;
         this.entrance = entrance;
     }
@@ -62,8 +62,8 @@ public final class FencedLock {
     }
 
     /** As {@link #lock}, but waits no longer than this. */
-    public Optional<LockHold> tryLock(Duration patience) throws InterruptedException {
-        return take(Deadline.in(patience));
+    public Optional<LockHold> tryLock(Duration timeout) throws InterruptedException {
+        return take(Deadline.in(timeout));
     }
 
     private Optional<LockHold> take(Deadline deadline) throws InterruptedException {
@@ -79,7 +79,7 @@ public final class FencedLock {
         });
     }
 
-    private LockHold opened(Thread self, Holding holding) {
+    private LockHold opened(Thread self, ReentrantHold holding) {
         LockHold hold = new LockHold(holding, gone -> forget(self, gone));
         holds.compute(self, (thread, before) -> {
             Deque<LockHold> mine = before == null ? new ConcurrentLinkedDeque<>() : before;
@@ -105,10 +105,10 @@ public final class FencedLock {
     }
 
     /** As {@link #tryLock(Duration)}, without waiting here. To cancel the future ends the wait. */
-    public CompletableFuture<Optional<LockHold>> tryLockAsync(Duration patience) {
+    public CompletableFuture<Optional<LockHold>> tryLockAsync(Duration timeout) {
         return Tasks.start(
                 entrance.calls().executor(),
-                () -> entrance.enter(null, Deadline.in(patience)).map(LockHold::new),
+                () -> entrance.enter(null, Deadline.in(timeout)).map(LockHold::new),
                 unwanted -> unwanted.ifPresent(LockHold::close));
     }
 

@@ -2,17 +2,17 @@ package meridian.client;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import meridian.client.internal.Holding;
+import meridian.client.internal.ReentrantHold;
 
 /**
  * Something that is held, until it is closed: a lock, permits of a semaphore, a leadership. It ends with its session at
  * the latest. Any thread may close it.
  */
 public abstract sealed class Hold implements AutoCloseable permits LockHold, PermitHold, Leadership {
-    private final Holding holding;
+    private final ReentrantHold holding;
     private final AtomicBoolean closed = new AtomicBoolean();
 
-    Hold(Holding holding) {
+    Hold(ReentrantHold holding) {
         this.holding = holding;
     }
 
@@ -71,7 +71,7 @@ public abstract sealed class Hold implements AutoCloseable permits LockHold, Per
         // Most have nobody to tell.
     }
 
-    final Holding holding() {
+    final ReentrantHold holding() {
         return holding;
     }
 

@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.client.internal.Calls;
 import meridian.client.internal.Deadline;
-import meridian.client.internal.Effect;
+import meridian.client.internal.Idempotency;
 import meridian.client.internal.PendingCall;
 import meridian.client.internal.Request;
 import meridian.client.internal.Staleness;
-import meridian.client.internal.Wire;
+import meridian.client.internal.Converters;
 
 /**
  * The store: keys with values. Reads see everything that was acknowledged before them, on whichever node. A write that
@@ -126,11 +126,11 @@ public final class KeyValues {
     }
 
     public static Request<RangeRequest, RangeResponse, Optional<KeyValue>> read(Bytes key) {
-        RangeRequest message = Wire.range(KeyRange.key(key), ReadOptions.DEFAULT);
+        RangeRequest message = Converters.range(KeyRange.key(key), ReadOptions.DEFAULT);
         return Request.of(
                 KVGrpc.getRangeMethod(),
                 message,
-                Effect.READ,
+                Idempotency.READ,
                 response -> response.getKvsList().stream().findFirst().map(KeyValue::of));
     }
 
@@ -143,8 +143,8 @@ public final class KeyValues {
         Staleness staleness = new Staleness();
         var request = Request.of(
                 KVGrpc.getRangeMethod(),
-                Wire.range(range, options),
-                Effect.READ,
+                Converters.range(range, options),
+                Idempotency.READ,
                 (RangeResponse response) ->
                         Listing.of(response, response.getHeader().getRevision()).aged(staleness.age()));
         if (!options.maxAge().isZero()) {
@@ -156,13 +156,13 @@ public final class KeyValues {
     private PendingCall<PutRequest, PutResponse, Long> putting(Operation.Put put) {
         return calls.call(Request.of(
                 KVGrpc.getPutMethod(),
-                Wire.put(put),
-                Effect.WRITE,
+                Converters.put(put),
+                Idempotency.WRITE,
                 response -> response.getHeader().getRevision()));
     }
 
     private PendingCall<DeleteRangeRequest, DeleteRangeResponse, Long> deleting(KeyRange range) {
         return calls.call(Request.of(
-                KVGrpc.getDeleteRangeMethod(), Wire.delete(range), Effect.WRITE, DeleteRangeResponse::getDeleted));
+                KVGrpc.getDeleteRangeMethod(), Converters.delete(range), Idempotency.WRITE, DeleteRangeResponse::getDeleted));
     }
 }

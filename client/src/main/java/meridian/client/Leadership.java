@@ -4,9 +4,9 @@ import io.etcd.jetcd.api.ElectionGrpc;
 import io.etcd.jetcd.api.LeaderKey;
 import io.etcd.jetcd.api.ProclaimRequest;
 import meridian.client.internal.Calls;
-import meridian.client.internal.Effect;
+import meridian.client.internal.Idempotency;
 import meridian.client.internal.Failures;
-import meridian.client.internal.Holding;
+import meridian.client.internal.ReentrantHold;
 import meridian.client.internal.Request;
 
 /** An election that was won. When it is lost, somebody else may lead: have {@link #onLost} stop what a leader does. */
@@ -14,7 +14,7 @@ public final class Leadership extends Hold {
     private final Calls calls;
     private final Bytes name;
 
-    Leadership(Calls calls, Bytes name, Holding holding) {
+    Leadership(Calls calls, Bytes name, ReentrantHold holding) {
         super(holding);
         this.calls = calls;
         this.name = name;
@@ -38,7 +38,7 @@ public final class Leadership extends Hold {
                 .setValue(value.wire())
                 .build();
         try {
-            calls.call(Request.of(ElectionGrpc.getProclaimMethod(), message, Effect.WRITE, response -> true))
+            calls.call(Request.of(ElectionGrpc.getProclaimMethod(), message, Idempotency.WRITE, response -> true))
                     .now();
         } catch (InvalidRequestException e) {
             throw Failures.isLeaseGone(e)

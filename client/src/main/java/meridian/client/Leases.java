@@ -12,7 +12,7 @@ import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
 import java.time.Duration;
 import meridian.client.internal.Calls;
 import meridian.client.internal.Deadline;
-import meridian.client.internal.Effect;
+import meridian.client.internal.Idempotency;
 import meridian.client.internal.Failures;
 import meridian.client.internal.PendingCall;
 import meridian.client.internal.Request;
@@ -37,7 +37,7 @@ final class Leases {
                 .setTTL(seconds(timeToLive))
                 .build();
         Request<LeaseGrantRequest, LeaseGrantResponse, Long> request =
-                Request.of(LeaseGrpc.getLeaseGrantMethod(), message, Effect.REPEATABLE, LeaseGrantResponse::getTTL);
+                Request.of(LeaseGrpc.getLeaseGrantMethod(), message, Idempotency.REPEATABLE, LeaseGrantResponse::getTTL);
         try {
             return lease(number, calls.call(request).now());
         } catch (MeridianException e) {
@@ -72,7 +72,7 @@ final class Leases {
         LeaseKeepAliveRequest message =
                 LeaseKeepAliveRequest.newBuilder().setID(number).build();
         return calls.call(
-                Request.of(LeaseGrpc.getLeaseKeepAliveMethod(), message, Effect.READ, LeaseKeepAliveResponse::getTTL)
+                Request.of(LeaseGrpc.getLeaseKeepAliveMethod(), message, Idempotency.READ, LeaseKeepAliveResponse::getTTL)
                         .unlimited(),
                 deadline);
     }
@@ -82,7 +82,7 @@ final class Leases {
         LeaseTimeToLiveRequest message =
                 LeaseTimeToLiveRequest.newBuilder().setID(number).build();
         return calls.call(Request.of(
-                LeaseGrpc.getLeaseTimeToLiveMethod(), message, Effect.READ, LeaseTimeToLiveResponse::getTTL));
+                LeaseGrpc.getLeaseTimeToLiveMethod(), message, Idempotency.READ, LeaseTimeToLiveResponse::getTTL));
     }
 
     /** Fails if it is gone already. */
@@ -90,7 +90,7 @@ final class Leases {
         LeaseRevokeRequest message =
                 LeaseRevokeRequest.newBuilder().setID(number).build();
         return calls.call(
-                Request.of(LeaseGrpc.getLeaseRevokeMethod(), message, Effect.REPEATABLE, response -> true)
+                Request.of(LeaseGrpc.getLeaseRevokeMethod(), message, Idempotency.REPEATABLE, response -> true)
                         .unlimited(),
                 deadline);
     }

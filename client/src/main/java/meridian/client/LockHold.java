@@ -1,7 +1,7 @@
 package meridian.client;
 
 import java.util.function.Consumer;
-import meridian.client.internal.Holding;
+import meridian.client.internal.ReentrantHold;
 
 /**
  * A lock that is held. Each call of {@code lock()} has a hold of its own; those of one thread that took the lock again
@@ -10,12 +10,12 @@ import meridian.client.internal.Holding;
 public final class LockHold extends Hold {
     private final Consumer<LockHold> gone;
 
-    LockHold(Holding holding) {
+    LockHold(ReentrantHold holding) {
         this(holding, hold -> {});
     }
 
     /** @param gone called when it is closed */
-    LockHold(Holding holding, Consumer<LockHold> gone) {
+    LockHold(ReentrantHold holding, Consumer<LockHold> gone) {
         super(holding);
         this.gone = gone;
     }

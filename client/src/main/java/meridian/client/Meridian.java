@@ -15,16 +15,16 @@ import meridian.client.internal.Campaign;
 import meridian.client.internal.Channels;
 import meridian.client.internal.Deadline;
 import meridian.client.internal.Endpoints;
-import meridian.client.internal.Entrance;
-import meridian.client.internal.Holding;
-import meridian.client.internal.OwnPlaces;
+import meridian.client.internal.AcquireStrategy;
+import meridian.client.internal.ReentrantHold;
+import meridian.client.internal.DedicatedSessions;
 import meridian.client.internal.PendingCall;
 import meridian.client.internal.QueuedResource;
-import meridian.client.internal.SideEntrance;
-import meridian.client.internal.SideEntrance.Owner;
-import meridian.client.internal.SideEntrance.Side;
-import meridian.client.internal.TurnEntrance;
-import meridian.client.internal.Turns;
+import meridian.client.internal.ReadWriteAcquire;
+import meridian.client.internal.ReadWriteAcquire.Owner;
+import meridian.client.internal.ReadWriteAcquire.Side;
+import meridian.client.internal.LocalQueueAcquire;
+import meridian.client.internal.LocalQueues;
 import meridian.client.internal.WaitQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Meridian implements AutoCloseable {
     /** Whose sessions cannot be ended in this time is not to be waited for. */
-    private static final Duration CLOSING_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration CLOSING_TIMEOUT = Duration.ofSeconds(2);
 
     private final Settings settings;
     private final Executor executor;
@@ -51,9 +51,9 @@ public final class Meridian implements AutoCloseable {
     private final Calls calls;
     private final Leases leases;
     private final KeyValues keyValues;
-    private final OwnPlaces places;
-    private final Map<Owner, Holding> owners = new ConcurrentHashMap<>();
-    private final Turns turns = new Turns();
+    private final DedicatedSessions places;
+    private final Map<Owner, ReentrantHold> owners = new ConcurrentHashMap<>();
+    private final LocalQueues turns = new LocalQueues();
 
     private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
 
@@ -73,7 +73,7 @@ public final class Meridian implements AutoCloseable {
         calls = new Calls(settings, builder.credentials(), endpoints, executor);
         leases = new Leases(calls);
         keyValues = new KeyValues(calls);
-        places = new OwnPlaces(calls, this::anotherSession);
+        places = new DedicatedSessions(calls, this::anotherSession);
         calls.start();
     }
 
@@ -184,7 +184,7 @@ public final class Meridian implements AutoCloseable {
     }
 
     private FencedLock side(Bytes name, Side side) {
-        return new FencedLock(name, new SideEntrance(places, name, side, owners));
+        return new FencedLock(name, new ReadWriteAcquire(places, name, side, owners));
     }
 
     /** Permits that all share. Holds have sessions of their own. */
@@ -269,8 +269,8 @@ public final class Meridian implements AutoCloseable {
         return session.equals(ownSession) ? this : session;
     }
 
-    private Entrance entrance(Object owner, Bytes name, QueuedResource resource, Supplier<Session> session) {
-        return new TurnEntrance(calls, turns, new TurnKey(owner, named(name)), resource, session);
+    private AcquireStrategy entrance(Object owner, Bytes name, QueuedResource resource, Supplier<Session> session) {
+        return new LocalQueueAcquire(calls, turns, new TurnKey(owner, named(name)), resource, session);
     }
 
     private static Bytes named(Bytes name) {
@@ -299,7 +299,7 @@ public final class Meridian implements AutoCloseable {
     }
 
     private void closeSessions() {
-        Deadline deadline = Deadline.in(CLOSING_PATIENCE);
+        Deadline deadline = Deadline.in(CLOSING_TIMEOUT);
         // What cannot be ended now ends with its lease.
         List.copyOf(sessions).stream()
                 .map(session -> session.end(deadline))

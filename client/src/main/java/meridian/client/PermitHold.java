@@ -1,12 +1,12 @@
 package meridian.client;
 
-import meridian.client.internal.Holding;
+import meridian.client.internal.ReentrantHold;
 
 /** Permits of a {@link SharedSemaphore}, which are given back all together. */
 public final class PermitHold extends Hold {
     private final int permits;
 
-    PermitHold(Holding holding, int permits) {
+    PermitHold(ReentrantHold holding, int permits) {
         super(holding);
         this.permits = permits;
     }

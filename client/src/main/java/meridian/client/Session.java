@@ -11,7 +11,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import meridian.client.internal.Deadline;
 import meridian.client.internal.Failures;
-import meridian.client.internal.Loss;
+import meridian.client.internal.LossSignal;
 import meridian.client.internal.PendingCall;
 
 /**
@@ -29,7 +29,7 @@ public final class Session implements AutoCloseable {
     private final Leases leases;
     private final Lease lease;
     private final Consumer<Session> ended;
-    private final Loss loss;
+    private final LossSignal loss;
 
     /** Guards the fields below. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -44,7 +44,7 @@ public final class Session implements AutoCloseable {
         this.lease = lease;
         this.ends = ends;
         this.ended = ended;
-        this.loss = new Loss(executor);
+        this.loss = new LossSignal(executor);
     }
 
     /** @param ended told when it is closed or lost */

@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import meridian.client.internal.Calls;
 import meridian.client.internal.Deadline;
-import meridian.client.internal.Effect;
+import meridian.client.internal.Idempotency;
 import meridian.client.internal.Failures;
 import meridian.client.internal.Request;
 import meridian.client.internal.Tasks;
@@ -51,8 +51,8 @@ public final class SharedBarrier {
     }
 
     /** As {@link #await()}, but no longer than this. Empty if not enough came in time; this party is not counted then. */
-    public OptionalInt await(Duration patience) throws InterruptedException {
-        return await(Deadline.in(patience));
+    public OptionalInt await(Duration timeout) throws InterruptedException {
+        return await(Deadline.in(timeout));
     }
 
     /** As {@link #await()}, without waiting here. To cancel the future ends the wait. */
@@ -64,17 +64,17 @@ public final class SharedBarrier {
     private OptionalInt await(Deadline deadline) throws InterruptedException {
         Session session = sessions.get();
         try {
-            Duration patience = Duration.ofNanos(Math.max(0, deadline.remainingNanos()));
+            Duration timeout = Duration.ofNanos(Math.max(0, deadline.remainingNanos()));
             AwaitBarrierRequest message = AwaitBarrierRequest.newBuilder()
                     .setName(name.wire())
                     .setSession(session.lease().id())
                     .setParties(parties)
-                    .setPatienceMillis(patience.toMillis())
+                    .setPatienceMillis(timeout.toMillis())
                     .build();
             Request<AwaitBarrierRequest, AwaitBarrierResponse, OptionalInt> request = Request.of(
-                            CoordinationGrpc.getAwaitBarrierMethod(), message, Effect.REPEATABLE, SharedBarrier::passed)
+                            CoordinationGrpc.getAwaitBarrierMethod(), message, Idempotency.REPEATABLE, SharedBarrier::passed)
                     .waiting();
-            Deadline last = Deadline.in(patience.plus(calls.settings().timeLimit()));
+            Deadline last = Deadline.in(timeout.plus(calls.settings().timeLimit()));
             return session.whileAlive(calls.call(request, last)).awaitAnswer();
         } catch (InvalidRequestException e) {
             throw Failures.lostIfSo(e, session);

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import meridian.client.internal.Calls;
 import meridian.client.internal.Deadline;
-import meridian.client.internal.Effect;
+import meridian.client.internal.Idempotency;
 import meridian.client.internal.PendingCall;
 import meridian.client.internal.Request;
 import meridian.protocol.AwaitLatchRequest;
@@ -38,7 +38,7 @@ public final class SharedLatch {
                 .setCount(count)
                 .build();
         return calls.call(Request.of(
-                        CoordinationGrpc.getSetLatchMethod(), message, Effect.WRITE, SetLatchResponse::getSet))
+                        CoordinationGrpc.getSetLatchMethod(), message, Idempotency.WRITE, SetLatchResponse::getSet))
                 .now();
     }
 
@@ -56,7 +56,7 @@ public final class SharedLatch {
         CountDownLatchRequest message =
                 CountDownLatchRequest.newBuilder().setName(name.wire()).build();
         return calls.call(
-                Request.of(CoordinationGrpc.getCountDownLatchMethod(), message, Effect.WRITE, LatchResponse::getCount));
+                Request.of(CoordinationGrpc.getCountDownLatchMethod(), message, Idempotency.WRITE, LatchResponse::getCount));
     }
 
     /** Where it stands. */
@@ -64,7 +64,7 @@ public final class SharedLatch {
         GetLatchRequest message =
                 GetLatchRequest.newBuilder().setName(name.wire()).build();
         return calls.call(
-                        Request.of(CoordinationGrpc.getGetLatchMethod(), message, Effect.READ, LatchResponse::getCount))
+                        Request.of(CoordinationGrpc.getGetLatchMethod(), message, Idempotency.READ, LatchResponse::getCount))
                 .now();
     }
 
@@ -74,8 +74,8 @@ public final class SharedLatch {
     }
 
     /** As {@link #await()}, but no longer than this. False if it did not come to 0 in time. */
-    public boolean await(Duration patience) throws InterruptedException {
-        return awaiting(Deadline.in(patience)).awaitAnswer();
+    public boolean await(Duration timeout) throws InterruptedException {
+        return awaiting(Deadline.in(timeout)).awaitAnswer();
     }
 
     /** As {@link #await()}, without waiting here. True when it stands at 0. */
@@ -85,14 +85,14 @@ public final class SharedLatch {
 
     /** To wait changes nothing, so another node can be asked as well. */
     private PendingCall<AwaitLatchRequest, AwaitLatchResponse, Boolean> awaiting(Deadline deadline) {
-        Duration patience = Duration.ofNanos(Math.max(0, deadline.remainingNanos()));
+        Duration timeout = Duration.ofNanos(Math.max(0, deadline.remainingNanos()));
         AwaitLatchRequest message = AwaitLatchRequest.newBuilder()
                 .setName(name.wire())
-                .setPatienceMillis(patience.toMillis())
+                .setPatienceMillis(timeout.toMillis())
                 .build();
         Request<AwaitLatchRequest, AwaitLatchResponse, Boolean> request = Request.of(
-                        CoordinationGrpc.getAwaitLatchMethod(), message, Effect.READ, AwaitLatchResponse::getOpen)
+                        CoordinationGrpc.getAwaitLatchMethod(), message, Idempotency.READ, AwaitLatchResponse::getOpen)
                 .waiting();
-        return calls.call(request, Deadline.in(patience.plus(calls.settings().timeLimit())));
+        return calls.call(request, Deadline.in(timeout.plus(calls.settings().timeLimit())));
     }
 }

@@ -3,7 +3,7 @@ package meridian.client;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import meridian.client.internal.Calls;
-import meridian.client.internal.Effect;
+import meridian.client.internal.Idempotency;
 import meridian.client.internal.PendingCall;
 import meridian.client.internal.Request;
 import meridian.protocol.ChangeNumberRequest;
@@ -30,12 +30,12 @@ public final class SharedLong {
 
     /** What it is. */
     public long get() {
-        return change(it -> it, Effect.READ, ChangeNumberResponse::getAfter).now();
+        return change(it -> it, Idempotency.READ, ChangeNumberResponse::getAfter).now();
     }
 
     /** Makes it this, and returns what it was. */
     public long getAndSet(long value) {
-        return change(it -> it.setSet(value), Effect.WRITE, ChangeNumberResponse::getBefore)
+        return change(it -> it.setSet(value), Idempotency.WRITE, ChangeNumberResponse::getBefore)
                 .now();
     }
 
@@ -70,19 +70,19 @@ public final class SharedLong {
                         it -> it.setCompareAndSet(ChangeNumberRequest.CompareAndSet.newBuilder()
                                 .setExpected(expected)
                                 .setUpdate(update)),
-                        Effect.WRITE,
+                        Idempotency.WRITE,
                         response -> response.getBefore() == expected)
                 .now();
     }
 
     private PendingCall<ChangeNumberRequest, ChangeNumberResponse, Long> adding(
             long delta, Function<ChangeNumberResponse, Long> answer) {
-        return change(it -> it.setAdd(delta), Effect.WRITE, answer);
+        return change(it -> it.setAdd(delta), Idempotency.WRITE, answer);
     }
 
     private <T> PendingCall<ChangeNumberRequest, ChangeNumberResponse, T> change(
             Function<ChangeNumberRequest.Builder, ChangeNumberRequest.Builder> change,
-            Effect effect,
+            Idempotency effect,
             Function<ChangeNumberResponse, T> answer) {
         ChangeNumberRequest message = change.apply(
                         ChangeNumberRequest.newBuilder().setName(name.wire()))

@@ -3,7 +3,7 @@ package meridian.client;
 import java.util.Optional;
 import java.util.function.Function;
 import meridian.client.internal.Calls;
-import meridian.client.internal.Effect;
+import meridian.client.internal.Idempotency;
 import meridian.client.internal.PendingCall;
 import meridian.client.internal.Request;
 import meridian.protocol.ChangeReferenceRequest;
@@ -30,7 +30,7 @@ public final class SharedReference {
 
     /** What it is. */
     public Optional<Bytes> get() {
-        return change(it -> it, Effect.READ, response -> value(response.getAfter()))
+        return change(it -> it, Idempotency.READ, response -> value(response.getAfter()))
                 .now();
     }
 
@@ -60,7 +60,7 @@ public final class SharedReference {
     }
 
     private PendingCall<ChangeReferenceRequest, ChangeReferenceResponse, Optional<Bytes>> setting(Value value) {
-        return change(it -> it.setSet(value), Effect.WRITE, response -> value(response.getBefore()));
+        return change(it -> it.setSet(value), Idempotency.WRITE, response -> value(response.getBefore()));
     }
 
     private PendingCall<ChangeReferenceRequest, ChangeReferenceResponse, Boolean> swapping(
@@ -69,13 +69,13 @@ public final class SharedReference {
                 it -> it.setCompareAndSet(ChangeReferenceRequest.CompareAndSet.newBuilder()
                         .setExpected(expected)
                         .setUpdate(update)),
-                Effect.WRITE,
+                Idempotency.WRITE,
                 response -> value(response.getBefore()).equals(value(expected)));
     }
 
     private <T> PendingCall<ChangeReferenceRequest, ChangeReferenceResponse, T> change(
             Function<ChangeReferenceRequest.Builder, ChangeReferenceRequest.Builder> change,
-            Effect effect,
+            Idempotency effect,
             Function<ChangeReferenceResponse, T> answer) {
         ChangeReferenceRequest message = change.apply(
                         ChangeReferenceRequest.newBuilder().setName(name.wire()))

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.client.internal.Deadline;
-import meridian.client.internal.Effect;
-import meridian.client.internal.Holding;
-import meridian.client.internal.OwnPlaces;
-import meridian.client.internal.OwnPlaces.Won;
+import meridian.client.internal.Idempotency;
+import meridian.client.internal.ReentrantHold;
+import meridian.client.internal.DedicatedSessions;
+import meridian.client.internal.DedicatedSessions.Won;
 import meridian.client.internal.PendingCall;
 import meridian.client.internal.Request;
 import meridian.client.internal.Tasks;
@@ -36,9 +36,9 @@ public final class SharedSemaphore {
     private static final int ONLY_ATTEMPT = 1;
 
     private final Bytes name;
-    private final OwnPlaces places;
+    private final DedicatedSessions places;
 
-    SharedSemaphore(Bytes name, OwnPlaces places) {
+    SharedSemaphore(Bytes name, DedicatedSessions places) {
         this.name = name;
         this.places = places;
     }
@@ -74,7 +74,7 @@ public final class SharedSemaphore {
                 .build();
         return places.calls()
                 .call(Request.of(
-                        CoordinationGrpc.getSetPermitsMethod(), message, Effect.WRITE, SetPermitsResponse::getSet));
+                        CoordinationGrpc.getSetPermitsMethod(), message, Idempotency.WRITE, SetPermitsResponse::getSet));
     }
 
     /** How many there are, and how many of them are free. */
@@ -85,7 +85,7 @@ public final class SharedSemaphore {
                 .call(Request.of(
                         CoordinationGrpc.getGetPermitsMethod(),
                         message,
-                        Effect.READ,
+                        Idempotency.READ,
                         response -> new Permits(response.getPermits(), response.getAvailable())))
                 .now();
     }
@@ -102,8 +102,8 @@ public final class SharedSemaphore {
     }
 
     /** As {@link #acquire}, but waits no longer than this. */
-    public Optional<PermitHold> tryAcquire(int permits, Duration patience) throws InterruptedException {
-        return acquire(permits, Deadline.in(patience));
+    public Optional<PermitHold> tryAcquire(int permits, Duration timeout) throws InterruptedException {
+        return acquire(permits, Deadline.in(timeout));
     }
 
     /** As {@link #acquire}, without waiting here. To cancel the future ends the wait. */
@@ -129,26 +129,26 @@ public final class SharedSemaphore {
     }
 
     private PermitHold begin(Won won) {
-        Holding holding = new Holding(places.calls(), won.ticket(), null, new WithSession());
+        ReentrantHold holding = new ReentrantHold(places.calls(), won.ticket(), null, new WithSession());
         holding.begin();
         return new PermitHold(holding, won.permits());
     }
 
     /** Permits end with their session, and it with them. */
-    private static final class WithSession implements Holding.Ending {
+    private static final class WithSession implements ReentrantHold.Ending {
         @Override
-        public boolean release(Holding holding) {
+        public boolean release(ReentrantHold holding) {
             return holding.ticket().session().endQuietly();
         }
 
         @Override
-        public void lost(Holding holding) {
+        public void lost(ReentrantHold holding) {
             Session session = holding.ticket().session();
             session.end(Deadline.in(session.lease().timeToLive()));
         }
 
         @Override
-        public void noticed(Holding holding) {
+        public void noticed(ReentrantHold holding) {
             // There is nobody else to be told.
         }
     }

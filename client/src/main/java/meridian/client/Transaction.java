@@ -8,10 +8,10 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import java.util.concurrent.CompletableFuture;
 import meridian.client.internal.Calls;
-import meridian.client.internal.Effect;
+import meridian.client.internal.Idempotency;
 import meridian.client.internal.PendingCall;
 import meridian.client.internal.Request;
-import meridian.client.internal.Wire;
+import meridian.client.internal.Converters;
 
 /**
  * If all of some conditions hold, do this, and otherwise that; all of it at one revision, or nothing.
@@ -95,7 +95,7 @@ public final class Transaction {
     /** What to do if all conditions hold, or if there are none. */
     public Transaction then(Operation... operations) {
         for (Operation operation : operations) {
-            request.addSuccess(Wire.of(operation));
+            request.addSuccess(Converters.of(operation));
         }
         return this;
     }
@@ -103,7 +103,7 @@ public final class Transaction {
     /** What to do if a condition does not hold. */
     public Transaction orElse(Operation... operations) {
         for (Operation operation : operations) {
-            request.addFailure(Wire.of(operation));
+            request.addFailure(Converters.of(operation));
         }
         return this;
     }
@@ -127,9 +127,9 @@ public final class Transaction {
         return request;
     }
 
-    private Effect effect() {
+    private Idempotency effect() {
         boolean reads = request.getSuccessList().stream().allMatch(it -> it.hasRequestRange())
                 && request.getFailureList().stream().allMatch(it -> it.hasRequestRange());
-        return reads ? Effect.READ : Effect.WRITE;
+        return reads ? Idempotency.READ : Idempotency.WRITE;
     }
 }

@@ -2,7 +2,7 @@ package meridian.client;
 
 import io.etcd.jetcd.api.TxnResponse;
 import java.util.List;
-import meridian.client.internal.Wire;
+import meridian.client.internal.Converters;
 
 /**
  * What a {@link Transaction} did.
@@ -23,7 +23,7 @@ public record TransactionResult(boolean succeeded, long revision, List<Operation
                 response.getSucceeded(),
                 revision,
                 response.getResponsesList().stream()
-                        .map(it -> Wire.result(it, revision))
+                        .map(it -> Converters.result(it, revision))
                         .toList());
     }
 }

@@ -56,8 +56,8 @@ public final class Watch implements AutoCloseable {
     }
 
     /** As {@link #next()}, but not for longer than this. */
-    public Optional<WatchSignal> next(Duration patience) throws InterruptedException {
-        return next(Deadline.in(patience));
+    public Optional<WatchSignal> next(Duration timeout) throws InterruptedException {
+        return next(Deadline.in(timeout));
     }
 
     /** Empty if there was nothing in time, or if the watch was closed. */

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import meridian.client.internal.Channels;
-import meridian.client.internal.Effect;
+import meridian.client.internal.Idempotency;
 import meridian.client.internal.Endpoint;
 import meridian.client.internal.Endpoints;
 import org.junit.jupiter.api.AfterEach;
@@ -124,12 +124,12 @@ class NodeChoiceTest {
                 Endpoints single = new Endpoints(all.subList(0, 1))) {
             all.getFirst().isMember(1);
             endpoints.isLedBy(1);
-            assertThat(endpoints.next(Effect.WRITE, null)).isSameAs(all.getFirst());
+            assertThat(endpoints.next(Idempotency.WRITE, null)).isSameAs(all.getFirst());
             for (int i = 0; i < 10; i++) {
-                assertThat(endpoints.next(Effect.WRITE, all.getFirst())).isNotSameAs(all.getFirst());
-                assertThat(endpoints.next(Effect.READ, all.getLast())).isNotSameAs(all.getLast());
+                assertThat(endpoints.next(Idempotency.WRITE, all.getFirst())).isNotSameAs(all.getFirst());
+                assertThat(endpoints.next(Idempotency.READ, all.getLast())).isNotSameAs(all.getLast());
             }
-            assertThat(single.next(Effect.WRITE, all.getFirst())).isSameAs(all.getFirst());
+            assertThat(single.next(Idempotency.WRITE, all.getFirst())).isSameAs(all.getFirst());
         }
     }
 

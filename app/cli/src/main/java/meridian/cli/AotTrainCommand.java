@@ -18,7 +18,7 @@ import meridian.cli.local.Installation;
 import meridian.cli.local.LocalCluster;
 import meridian.cli.local.LocalNode;
 import meridian.cli.local.NodeFile;
-import meridian.cli.local.Starter;
+import meridian.cli.local.NodeLauncher;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.Screen;
@@ -132,7 +132,7 @@ final class AotTrainCommand implements Callable<Integer> {
                 places.add(new NodeFile.Place("n" + (node + 1), "local", base + node * ClusterPlan.PORT_STEP));
             }
             LocalCluster cluster = LocalCluster.create(folder, "", places, installation.components(), disk);
-            if (!cluster.isEmpty() && Starter.portsInUse(cluster.nodes()).isEmpty()) {
+            if (!cluster.isEmpty() && NodeLauncher.portsInUse(cluster.nodes()).isEmpty()) {
                 return cluster;
             }
         }

@@ -97,7 +97,7 @@ final class AuditCommand implements Callable<Integer> {
 
     private static Instant parse(String text) {
         try {
-            return Span.parse(text)
+            return DurationConverter.parse(text)
                     .map(ago ->
                             Instant.ofEpochMilli(Machine.clock().unixMillis()).minus(ago))
                     .orElseGet(() -> Instant.parse(text));

@@ -100,7 +100,7 @@ public final class Cli implements Runnable {
                 .setErr(screen.err())
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setParameterExceptionHandler((bad, _) -> complain(bad, screen))
-                .setExecutionExceptionHandler((trouble, _, _) -> explain(trouble, cli.verbose, screen));
+                .setExecutionExceptionHandler((error, _, _) -> explain(error, cli.verbose, screen));
     }
 
     private static void addHelp(CommandLine command) {
@@ -140,14 +140,14 @@ public final class Cli implements Runnable {
         command.getSubcommands().values().forEach(below -> collect(below, byName));
     }
 
-    private static int explain(Exception trouble, boolean verbose, Screen screen) {
-        boolean expected = trouble instanceof Failure
-                || trouble instanceof Refusal
-                || trouble instanceof BrokenSnapshot
-                || trouble instanceof UncheckedIOException;
-        screen.remark(expected ? String.valueOf(trouble.getMessage()) : "Unexpected: " + trouble);
+    private static int explain(Exception error, boolean verbose, Screen screen) {
+        boolean expected = error instanceof Failure
+                || error instanceof Refusal
+                || error instanceof BrokenSnapshot
+                || error instanceof UncheckedIOException;
+        screen.remark(expected ? String.valueOf(error.getMessage()) : "Unexpected: " + error);
         if (verbose) {
-            trouble.printStackTrace(screen.err());
+            error.printStackTrace(screen.err());
         } else if (!expected) {
             screen.remark("With --verbose there is more to read.");
         }

@@ -7,7 +7,7 @@ import meridian.base.Disk;
 import meridian.command.Failure;
 import meridian.component.Component;
 import meridian.node.NodeConfig;
-import meridian.server.config.BadConfig;
+import meridian.server.config.InvalidConfigException;
 
 /** A configuration file that an operator wrote; it has been checked. */
 public record ConfigFile(Path path, String yaml) {
@@ -18,7 +18,7 @@ public record ConfigFile(Path path, String yaml) {
         String yaml = new String(disk.read(path), StandardCharsets.UTF_8);
         try {
             NodeConfig.read(yaml, path.resolveSibling(""), components);
-        } catch (BadConfig e) {
+        } catch (InvalidConfigException e) {
             throw new Failure(ConfigProblems.describe(path, e));
         }
         return new ConfigFile(path, yaml);

@@ -105,7 +105,7 @@ final class TokenCommand {
             if (timeToLive.equals(NEVER)) {
                 return Duration.ZERO;
             }
-            return Span.parse(timeToLive)
+            return DurationConverter.parse(timeToLive)
                     .filter(Duration::isPositive)
                     .orElseThrow(() ->
                             new Failure("--ttl '" + timeToLive + "' is neither a time such as 12h or 90d nor never."));

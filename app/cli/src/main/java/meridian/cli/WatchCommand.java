@@ -132,8 +132,8 @@ final class WatchCommand implements Callable<Integer> {
         }
 
         @Override
-        public void onError(Throwable trouble) {
-            end.completeExceptionally(trouble);
+        public void onError(Throwable error) {
+            end.completeExceptionally(error);
         }
 
         @Override

@@ -11,13 +11,13 @@ import meridian.component.ConsolePage;
 import meridian.component.NodeContext;
 import meridian.component.NodeReport;
 import meridian.component.Operations;
-import meridian.component.PageGuard;
-import meridian.component.PageProblem;
+import meridian.component.AdminAuth;
+import meridian.component.HttpException;
 import meridian.component.RunningComponent;
 import meridian.console.cluster.ClusterPage;
-import meridian.console.cluster.ClusterWatch;
-import meridian.console.cluster.NodeFacts;
-import meridian.console.cluster.NodeQuestions;
+import meridian.console.cluster.ClusterMonitor;
+import meridian.console.cluster.NodeDetails;
+import meridian.console.cluster.NodeQueries;
 import meridian.console.data.AccessPage;
 import meridian.console.data.AuditPage;
 import meridian.console.data.KeyEvents;
@@ -25,16 +25,16 @@ import meridian.console.data.KeysPage;
 import meridian.console.data.SettingsPage;
 import meridian.console.history.History;
 import meridian.console.history.HistoryPage;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpPage;
+import meridian.server.AdminResponse;
+import meridian.server.AdminHandler;
 
 /** The console of one node while it runs. */
 final class Console implements RunningComponent {
     private final History history;
-    private final ClusterWatch watch;
-    private final Map<String, HttpPage> pages;
+    private final ClusterMonitor watch;
+    private final Map<String, AdminHandler> pages;
 
-    private Console(History history, ClusterWatch watch, Map<String, HttpPage> pages) {
+    private Console(History history, ClusterMonitor watch, Map<String, AdminHandler> pages) {
         this.history = history;
         this.watch = watch;
         this.pages = Map.copyOf(pages);
@@ -53,14 +53,14 @@ final class Console implements RunningComponent {
         Map<String, ConsolePage> declared = new LinkedHashMap<>();
         report.components().forEach(each -> each.page().ifPresent(page -> declared.put(each.name(), page)));
         HistoryPage charts = new HistoryPage(history, node.ports().clock());
-        NodeFacts facts = new NodeFacts(report, node.ports().disk(), node.folder(), history::latest);
+        NodeDetails facts = new NodeDetails(report, node.ports().disk(), node.folder(), history::latest);
         AuditPage audit = new AuditPage(node.ports().disk(), node.folder());
         SettingsPage settings = new SettingsPage(report);
         AccessPage access =
                 new AccessPage(node.store().accounts(), report, node.ports().clock());
-        PageGuard guard = new PageGuard(node);
+        AdminAuth guard = new AdminAuth(node);
         SessionPage session = new SessionPage(node, guard, List.copyOf(declared.values()));
-        NodeQuestions questions = new NodeQuestions(
+        NodeQueries questions = new NodeQueries(
                 node.cluster(),
                 Map.of(
                         "facts",
@@ -75,13 +75,13 @@ final class Console implements RunningComponent {
                         _ -> access.tell(),
                         SessionPage.LOGOUT,
                         session::revoke));
-        ClusterWatch watch = ClusterWatch.start(node.clusterName(), node.cluster(), folder, questions, node.ports());
+        ClusterMonitor watch = ClusterMonitor.start(node.clusterName(), node.cluster(), folder, questions, node.ports());
         node.operations().handle(Operations.INSPECT, _ -> ClusterPage.inspection(watch.afresh(), declared));
-        Map<String, HttpPage> pages = new HashMap<>();
+        Map<String, AdminHandler> pages = new HashMap<>();
         addSite(pages);
         addSession(pages, session, guard, questions);
         EventsPage events = new EventsPage(watch, guard, declared);
-        pages.put("GET /api/cluster", guard.forUsers(_ -> HttpAnswer.json(HttpAnswer.OK, cluster(watch, declared))));
+        pages.put("GET /api/cluster", guard.forUsers(_ -> AdminResponse.json(AdminResponse.OK, cluster(watch, declared))));
         pages.put("GET /api/places", guard.forUsers(_ -> places(config)));
         pages.put("GET /api/events", guard.forUsers(events::answer));
         pages.put("GET /api/history/names", guard.forUsers(_ -> charts.names()));
@@ -94,29 +94,29 @@ final class Console implements RunningComponent {
         return new Console(history, watch, pages);
     }
 
-    private static HttpAnswer places(ConsoleConfig config) {
+    private static AdminResponse places(ConsoleConfig config) {
         ObjectNode places = JsonNodeFactory.instance.objectNode();
         config.places()
                 .forEach((region, place) ->
                         places.putArray(region).add(place.latitude()).add(place.longitude()));
-        return HttpAnswer.json(HttpAnswer.OK, places);
+        return AdminResponse.json(AdminResponse.OK, places);
     }
 
-    private static void addSite(Map<String, HttpPage> pages) {
-        Site site = new Site(Console.class.getClassLoader());
-        pages.put("GET /", HttpPage.of(Site::redirect));
-        pages.put("GET /console", HttpPage.of(Site::redirect));
+    private static void addSite(Map<String, AdminHandler> pages) {
+        StaticAssets site = new StaticAssets(Console.class.getClassLoader());
+        pages.put("GET /", AdminHandler.of(StaticAssets::redirect));
+        pages.put("GET /console", AdminHandler.of(StaticAssets::redirect));
         pages.put("GET /console/*", site::answer);
     }
 
     private static void addSession(
-            Map<String, HttpPage> pages, SessionPage session, PageGuard guard, NodeQuestions nodes) {
+            Map<String, AdminHandler> pages, SessionPage session, AdminAuth guard, NodeQueries nodes) {
         pages.put("GET /api/session", guard.forAll(session::show));
         pages.put("POST /api/session", guard.forAll(session::logIn));
         pages.put("DELETE /api/session", guard.forAll(question -> session.logOut(question, nodes)));
     }
 
-    private static void addKeys(Map<String, HttpPage> pages, NodeContext node, PageGuard guard) {
+    private static void addKeys(Map<String, AdminHandler> pages, NodeContext node, AdminAuth guard) {
         KeysPage keys = new KeysPage(node.store(), node.audit());
         pages.put("GET /api/keys", guard.forUsers(keys::list));
         pages.put("GET /api/keys/watch", guard.forUsers(new KeyEvents(node.store())::watch));
@@ -126,17 +126,17 @@ final class Console implements RunningComponent {
         pages.put("DELETE /api/key", guard.forUsers(keys::delete));
     }
 
-    private static ObjectNode cluster(ClusterWatch watch, Map<String, ConsolePage> declared) {
+    private static ObjectNode cluster(ClusterMonitor watch, Map<String, ConsolePage> declared) {
         try {
             return ClusterPage.of(watch.now(), declared);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new PageProblem(HttpAnswer.UNAVAILABLE, "The node is stopping.");
+            throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
         }
     }
 
     @Override
-    public Map<String, HttpPage> pagesByPath() {
+    public Map<String, AdminHandler> pagesByPath() {
         return pages;
     }
 

@@ -3,31 +3,31 @@ package meridian.console;
 import java.time.Duration;
 import java.util.Map;
 import meridian.component.ConsolePage;
-import meridian.component.PageGuard;
-import meridian.component.PageProblem;
+import meridian.component.AdminAuth;
+import meridian.component.HttpException;
 import meridian.console.cluster.ClusterPage;
 import meridian.console.cluster.ClusterView;
-import meridian.console.cluster.ClusterWatch;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpQuestion;
+import meridian.console.cluster.ClusterMonitor;
+import meridian.server.AdminResponse;
+import meridian.server.AdminRequest;
 import meridian.server.HttpStream;
 import meridian.store.NotPermitted;
 
 /** Tells a page how the cluster is, as long as the page is there and its user may know. */
-record EventsPage(ClusterWatch watch, PageGuard guard, Map<String, ConsolePage> pages) {
+record EventsPage(ClusterMonitor watch, AdminAuth guard, Map<String, ConsolePage> pages) {
     private static final Duration TICK = Duration.ofSeconds(15);
 
-    HttpAnswer answer(HttpQuestion question) {
-        return HttpAnswer.events(reader -> {
+    AdminResponse answer(AdminRequest question) {
+        return AdminResponse.events(reader -> {
             try {
                 tell(reader, question);
-            } catch (NotPermitted | PageProblem _) {
+            } catch (NotPermitted | HttpException _) {
                 // Who has logged out, or may no more, asks again and is told why not.
             }
         });
     }
 
-    private void tell(HttpStream.Reader reader, HttpQuestion question) throws InterruptedException {
+    private void tell(HttpStream.Reader reader, AdminRequest question) throws InterruptedException {
         ClusterView told = watch.now();
         reader.send(ServerEvent.of("cluster", ClusterPage.of(told, pages)));
         while (true) {

@@ -6,9 +6,9 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
-import meridian.component.PageProblem;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpQuestion;
+import meridian.component.HttpException;
+import meridian.server.AdminResponse;
+import meridian.server.AdminRequest;
 
 /** JSON trees, as pages and nodes send them. */
 public final class Json {
@@ -25,11 +25,11 @@ public final class Json {
     }
 
     /** What was sent with a question. */
-    public static JsonNode read(HttpQuestion question) {
+    public static JsonNode read(AdminRequest question) {
         try {
             return read(question.body().array());
         } catch (IOException _) {
-            throw new PageProblem(HttpAnswer.BAD_REQUEST, "What was sent is not JSON.");
+            throw new HttpException(AdminResponse.BAD_REQUEST, "What was sent is not JSON.");
         }
     }
 

@@ -18,11 +18,11 @@ import meridian.access.Permission;
 import meridian.component.AccessControl;
 import meridian.component.ConsolePage;
 import meridian.component.NodeContext;
-import meridian.component.PageGuard;
-import meridian.component.PageProblem;
-import meridian.console.cluster.NodeQuestions;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpQuestion;
+import meridian.component.AdminAuth;
+import meridian.component.HttpException;
+import meridian.console.cluster.NodeQueries;
+import meridian.server.AdminResponse;
+import meridian.server.AdminRequest;
 import meridian.store.Accounts;
 import meridian.store.Reply;
 import meridian.store.Store;
@@ -38,13 +38,13 @@ final class SessionPage {
     private static final String ROOT = "root";
     private static final Duration LOGOUT_TIMEOUT = Duration.ofSeconds(2);
 
-    private final PageGuard guard;
+    private final AdminAuth guard;
     private final List<ConsolePage> declared;
     private final Store store;
     private final AuditTrail audit;
     private final AccessControl access;
 
-    SessionPage(NodeContext node, PageGuard guard, List<ConsolePage> declared) {
+    SessionPage(NodeContext node, AdminAuth guard, List<ConsolePage> declared) {
         this.declared = declared;
         this.guard = guard;
         this.store = node.store();
@@ -52,37 +52,37 @@ final class SessionPage {
         this.access = node.access();
     }
 
-    HttpAnswer show(HttpQuestion question) {
+    AdminResponse show(AdminRequest question) {
         Caller caller = guard.identify(question);
         if (guard.asksWho() && Caller.nameOf(caller).isEmpty()) {
             // Each visitor begins like that, which is no refusal for the audit log.
-            return HttpAnswer.json(HttpAnswer.UNAUTHORIZED, Json.object().put("error", "Log in first."));
+            return AdminResponse.json(AdminResponse.UNAUTHORIZED, Json.object().put("error", "Log in first."));
         }
         guard.requireLogin(caller);
         return describe(caller, guard.asksWho());
     }
 
-    HttpAnswer logIn(HttpQuestion question) {
+    AdminResponse logIn(AdminRequest question) {
         JsonNode login = Json.read(question);
         String user = login.path("user").asText();
         if (!guard.asksWho()) {
             return show(question);
         }
         try {
-            String token = PageProblem.unless(
+            String token = HttpException.unless(
                             store.accounts().login(user, login.path("password").asText(), question.from()))
                     .value();
             audit.record(entry(user, question, AuditEntry.Outcome.ALLOWED, ""));
-            Caller caller = PageProblem.unless(store.accounts().identify(token)).value();
+            Caller caller = HttpException.unless(store.accounts().identify(token)).value();
             return describe(caller, true).with("set-cookie", cookie(question, token, ""));
-        } catch (PageProblem e) {
+        } catch (HttpException e) {
             audit.record(entry(user, question, AuditEntry.Outcome.REFUSED, String.valueOf(e.getMessage())));
             // Not a login that has ended, of which the guard would tell the audit log once more.
-            return HttpAnswer.json(e.status(), Json.object().put("error", e.getMessage()));
+            return AdminResponse.json(e.status(), Json.object().put("error", e.getMessage()));
         }
     }
 
-    private static AuditEntry entry(String user, HttpQuestion question, AuditEntry.Outcome outcome, String reason) {
+    private static AuditEntry entry(String user, AdminRequest question, AuditEntry.Outcome outcome, String reason) {
         return new AuditEntry(user, question.from(), AuditEntry.LOGIN, "", outcome, reason);
     }
 
@@ -92,7 +92,7 @@ final class SessionPage {
     }
 
     /** Tokens are not in the replicated state, so every node is told. */
-    HttpAnswer logOut(HttpQuestion question, NodeQuestions nodes) {
+    AdminResponse logOut(AdminRequest question, NodeQueries nodes) {
         Optional<String> token = question.token().filter(access::logOut);
         if (token.isPresent()) {
             try {
@@ -101,15 +101,15 @@ final class SessionPage {
                 Thread.currentThread().interrupt();
             }
         }
-        return HttpAnswer.json(HttpAnswer.OK, Json.object()).with("set-cookie", cookie(question, "", "; Max-Age=0"));
+        return AdminResponse.json(AdminResponse.OK, Json.object()).with("set-cookie", cookie(question, "", "; Max-Age=0"));
     }
 
-    private static String cookie(HttpQuestion question, String token, String more) {
-        return HttpQuestion.TOKEN_COOKIE + "=" + token + "; Path=/api; HttpOnly; SameSite=Strict"
+    private static String cookie(AdminRequest question, String token, String more) {
+        return AdminRequest.TOKEN_COOKIE + "=" + token + "; Path=/api; HttpOnly; SameSite=Strict"
                 + (question.secure() ? "; Secure" : "") + more;
     }
 
-    private HttpAnswer describe(Caller caller, boolean asksWho) {
+    private AdminResponse describe(Caller caller, boolean asksWho) {
         String user = Caller.nameOf(caller);
         Set<String> kinds = new HashSet<>();
         boolean root = !asksWho || collect(user, kinds);
@@ -128,18 +128,18 @@ final class SessionPage {
         ArrayNode pages = JsonNodeFactory.instance.arrayNode();
         may.forEach(pages::add);
         json.set("may", pages);
-        return HttpAnswer.json(HttpAnswer.OK, json);
+        return AdminResponse.json(AdminResponse.OK, json);
     }
 
     /** Adds the kinds of the user's permissions. Returns whether the user has the root role. */
     private boolean collect(String user, Set<String> kinds) {
         Accounts accounts = store.accounts();
-        Reply.Done<List<String>> roles = PageProblem.unless(accounts.rolesOf(user));
+        Reply.Done<List<String>> roles = HttpException.unless(accounts.rolesOf(user));
         for (String role : roles.value()) {
             if (role.equals(ROOT)) {
                 return true;
             }
-            PageProblem.unless(accounts.permissionsOf(role)).value().forEach(each -> kinds.add(each.kind()));
+            HttpException.unless(accounts.permissionsOf(role)).value().forEach(each -> kinds.add(each.kind()));
         }
         return false;
     }

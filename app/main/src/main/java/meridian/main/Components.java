@@ -9,7 +9,7 @@ import meridian.coordination.CoordinationComponent;
 import meridian.edge.GatewayComponent;
 import meridian.etcd.EtcdComponent;
 import meridian.files.FilesComponent;
-import meridian.log.LogComponent;
+import meridian.kafka.KafkaComponent;
 import meridian.spaces.SpacesComponent;
 import meridian.time.TimeComponent;
 
@@ -24,7 +24,7 @@ public final class Components {
             new SpacesComponent(),
             new EtcdComponent(),
             new GatewayComponent(),
-            new LogComponent(),
+            new KafkaComponent(),
             new CacheComponent(),
             new FilesComponent(),
             new BackupComponent(),

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import meridian.base.Machine;
 import meridian.node.NodeConfig;
 import meridian.node.NodeProcess;
-import meridian.server.config.BadConfig;
+import meridian.server.config.InvalidConfigException;
 
 /** Runs one node as this process, as its configuration file says. */
 public final class NodeMain {
@@ -27,7 +27,7 @@ public final class NodeMain {
             String yaml = new String(Machine.disk().read(file), StandardCharsets.UTF_8);
             return new NodeProcess(NodeConfig.read(yaml, file.resolveSibling(""), Components.ALL), System.err, false)
                     .run(file);
-        } catch (BadConfig e) {
+        } catch (InvalidConfigException e) {
             System.err.println(file + ":\n  " + String.join("\n  ", e.lines()));
         } catch (UncheckedIOException e) {
             System.err.println("Cannot read " + file + ": " + e.getMessage());

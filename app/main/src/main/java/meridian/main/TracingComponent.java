@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.component.Component;
 import meridian.component.NodeContext;
-import meridian.component.NodePlace;
+import meridian.component.NodeLocality;
 import meridian.component.RunningComponent;
 import meridian.server.config.Fields;
 import meridian.server.trace.Tracer;
@@ -29,7 +29,7 @@ final class TracingComponent implements Component<TracingConfig> {
 
     @Override
     public RunningComponent start(TracingConfig config, NodeContext node) {
-        NodePlace place = node.use(NodePlace.class);
+        NodeLocality place = node.use(NodeLocality.class);
         Optional<Tracer> tracer = config.open(
                 Map.of(
                         "service.name",

@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 /** A page in Chromium without a screen, driven over Chromium's own protocol for developers' tools. */
 final class Browser implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final List<String> NAMES = List.of("chromium", "chromium-browser", "google-chrome");
 
     private final Process process;
@@ -140,7 +140,7 @@ final class Browser implements AutoCloseable {
         ObjectNode question = JSON.createObjectNode().put("id", id).put("method", method);
         question.set("params", JSON.valueToTree(parameters));
         socket.sendText(question.toString(), true).join();
-        JsonNode said = answer.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+        JsonNode said = answer.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
         if (said.has("error")) {
             throw new AssertionError(method + ": " + said.path("error"));
         }
@@ -182,7 +182,7 @@ final class Browser implements AutoCloseable {
         long begin = System.nanoTime();
         // A page that begins to load has no body yet.
         while (!evaluate("Boolean(document.body && (" + expression + "))").asBoolean()) {
-            if (System.nanoTime() - begin > PATIENCE.toNanos()) {
+            if (System.nanoTime() - begin > TIMEOUT.toNanos()) {
                 throw new AssertionError(expression + " did not become true. The page says:\n"
                         + evaluate("location.href + '\\n' + document.body.innerText")
                                 .asText()

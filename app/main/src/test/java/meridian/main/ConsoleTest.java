@@ -94,7 +94,7 @@ class ConsoleTest {
         whatIsConfiguredIsShownWithItsSource();
         whoHoldsALockIsShown();
         gatewaysAreSteered();
-        figuresAreKept();
+        metricsAreKept();
     }
 
     private void gatewaysAreSteered() throws Exception {
@@ -165,7 +165,7 @@ class ConsoleTest {
         holder.join();
     }
 
-    private void figuresAreKept() throws Exception {
+    private void metricsAreKept() throws Exception {
         long lately = get("cluster").path("at").asLong() - 10_000;
         boolean isNoted = false;
         while (!isNoted) {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Machine;
-import meridian.cache.tool.RespClient;
+import meridian.cache.cli.RespClient;
 import meridian.cli.certificate.Certificates;
 import meridian.cli.local.ClusterPlan;
 import meridian.cli.local.LocalCluster;

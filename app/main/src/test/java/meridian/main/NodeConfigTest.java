@@ -21,7 +21,7 @@ import meridian.base.NodeId;
 import meridian.cache.CacheConfig;
 import meridian.cache.engine.Eviction;
 import meridian.cache.region.Regions;
-import meridian.cache.spread.Spread;
+import meridian.cache.cluster.CacheCluster;
 import meridian.component.Component;
 import meridian.component.Startup;
 import meridian.console.ConsoleConfig;
@@ -32,7 +32,7 @@ import meridian.etcd.EtcdLimits;
 import meridian.etcd.EtcdTimes;
 import meridian.etcd.http.HttpLimits;
 import meridian.files.FilesConfig;
-import meridian.log.LogConfig;
+import meridian.kafka.KafkaComponentConfig;
 import meridian.net.LinkLimits;
 import meridian.node.ConfiguredComponent;
 import meridian.node.ConfiguredMember;
@@ -42,7 +42,7 @@ import meridian.raft.RaftConfig;
 import meridian.s3.StorageLocation;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
-import meridian.server.config.BadConfig;
+import meridian.server.config.InvalidConfigException;
 import meridian.server.config.ConfigFile;
 import meridian.server.trace.TracingConfig;
 import meridian.spaces.SpacesConfig;
@@ -339,7 +339,7 @@ class NodeConfigTest {
                                                 Duration.ofSeconds(6)),
                                         new HttpLimits(17, Duration.ofSeconds(7))),
                                 new GatewayComponent.Config(Optional.of(FOLDER.resolve("edge.yaml")), Optional.empty()),
-                                new LogConfig(
+                                new KafkaComponentConfig(
                                         Startup.ALWAYS,
                                         3L << 30,
                                         new PortConfig(Address.parse("10.0.0.2:9092"), tls("g.pem", "h.pem", "i.pem")),
@@ -358,7 +358,7 @@ class NodeConfigTest {
                                         Eviction.VOLATILE_TTL,
                                         3 << 20,
                                         50 << 20,
-                                        Spread.Mode.CLUSTER,
+                                        CacheCluster.Mode.CLUSTER,
                                         7,
                                         2,
                                         new Regions(Regions.Mode.HOME, "eu"),
@@ -614,7 +614,7 @@ class NodeConfigTest {
     }
 
     private static List<String> problems(String yaml) {
-        BadConfig bad = catchThrowableOfType(BadConfig.class, () -> NodeConfig.read(yaml, FOLDER, Components.ALL));
+        InvalidConfigException bad = catchThrowableOfType(InvalidConfigException.class, () -> NodeConfig.read(yaml, FOLDER, Components.ALL));
         return bad.lines();
     }
 

@@ -28,7 +28,7 @@ import meridian.base.Machine;
 import meridian.base.Version;
 import meridian.node.NodeConfig;
 import meridian.node.NodeProcess;
-import meridian.server.HttpAnswer;
+import meridian.server.AdminResponse;
 import meridian.testkit.FreePorts;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -88,7 +88,7 @@ class NodeProcessTest {
         assertThat(client.send(asEtcdHasThem, BodyHandlers.ofString()).body())
                 .contains("etcd_server_has_leader 1.0", "etcd_server_proposals_applied_total ")
                 .containsPattern("process_resident_memory_bytes [1-9]");
-        assertThat(post("/links", "{\"to\":\"n2\",\"cut\":true}").statusCode()).isEqualTo(HttpAnswer.FORBIDDEN);
+        assertThat(post("/links", "{\"to\":\"n2\",\"cut\":true}").statusCode()).isEqualTo(AdminResponse.FORBIDDEN);
 
         assertThat(node.stop()).isZero();
         assertThat(errors.toString(StandardCharsets.UTF_8)).isEmpty();
@@ -193,7 +193,7 @@ class NodeProcessTest {
 
     /** The page itself waits for a leader; before there is a page, nobody listens. */
     private void awaitHealth() throws Exception {
-        while (status("http://127.0.0.1:" + (port + 2) + "/health") != HttpAnswer.OK) {
+        while (status("http://127.0.0.1:" + (port + 2) + "/health") != AdminResponse.OK) {
             assertThat(running.getLast().result)
                     .as(() -> errors.toString(StandardCharsets.UTF_8))
                     .isNotDone();
@@ -229,7 +229,7 @@ class NodeProcessTest {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v3/kv/put"))
                 .POST(BodyPublishers.ofString(body))
                 .build();
-        assertThat(client.send(request, BodyHandlers.ofString()).statusCode()).isEqualTo(HttpAnswer.OK);
+        assertThat(client.send(request, BodyHandlers.ofString()).statusCode()).isEqualTo(AdminResponse.OK);
     }
 
     private static String base64(String text) {

@@ -93,7 +93,7 @@ public final class Calls {
                 .setPassword(password)
                 .build();
         Request<AuthenticateRequest, AuthenticateResponse, String> request = Request.of(
-                        AuthGrpc.getAuthenticateMethod(), message, Effect.READ, AuthenticateResponse::getToken)
+                        AuthGrpc.getAuthenticateMethod(), message, Idempotency.READ, AuthenticateResponse::getToken)
                 .unlimited();
         Deadline deadline = Deadline.in(settings.timeLimit());
         return begin(new PendingCall<>(this, nobody, request, deadline), request)
@@ -107,7 +107,7 @@ public final class Calls {
 
     /** A node that does not answer a read is soon asked no more; what waits or writes once is given all the time. */
     Deadline attemptDeadline(Request<?, ?, ?> request, Deadline deadline) {
-        boolean patient = request.waits() || request.effect() == Effect.WRITE;
+        boolean patient = request.waits() || request.effect() == Idempotency.WRITE;
         return patient ? deadline : deadline.earlier(Deadline.in(settings.attemptLimit()));
     }
 
@@ -127,7 +127,7 @@ public final class Calls {
 
     void troubleWith(Endpoint endpoint) {
         if (endpoints.isLeader(endpoint)) {
-            finder.lookAgain();
+            finder.pollAgain();
         }
     }
 

@@ -27,7 +27,7 @@ public final class Campaign implements QueuedResource {
                 .setValue(value.wire())
                 .build();
         Request<CampaignRequest, CampaignResponse, LeaderKey> request = Request.of(
-                        ElectionGrpc.getCampaignMethod(), message, Effect.REPEATABLE, CampaignResponse::getLeader)
+                        ElectionGrpc.getCampaignMethod(), message, Idempotency.REPEATABLE, CampaignResponse::getLeader)
                 .waiting();
         PendingCall<CampaignRequest, CampaignResponse, LeaderKey> campaigning =
                 session.whileAlive(queue.calls().call(request, deadline));

@@ -25,8 +25,8 @@ public final class Endpoints implements AutoCloseable {
     }
 
     /** @param failed who has just failed to do what is wanted: somebody else's turn, if there is anybody else */
-    public Endpoint next(Effect effect, @Nullable Endpoint failed) {
-        Endpoint chosen = effect == Effect.READ ? nextInTurn(failed) : leaderOrNext(failed);
+    public Endpoint next(Idempotency effect, @Nullable Endpoint failed) {
+        Endpoint chosen = effect == Idempotency.READ ? nextInTurn(failed) : leaderOrNext(failed);
         chosen.wake();
         return chosen;
     }

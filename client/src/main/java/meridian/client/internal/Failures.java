@@ -29,12 +29,12 @@ public final class Failures {
     record Circumstances(String request, String node, int attempts) {}
 
     /** @param inDoubt may an attempt, not necessarily the last one, have done something? */
-    static MeridianException exception(Circumstances where, Ending.Failed<?> failure, Effect effect, boolean inDoubt) {
+    static MeridianException exception(Circumstances where, Ending.Failed<?> failure, Idempotency effect, boolean inDoubt) {
         String said = failure.decision() == RetryDecision.UNREADABLE
                 ? "the answer of " + where.node() + " is larger than messageBytesMax (" + failure.text() + ")"
                 : where.node() + " said \"" + failure.text() + "\"";
         Throwable cause = failure.status().asException();
-        if (inDoubt && effect != Effect.READ) {
+        if (inDoubt && effect != Idempotency.READ) {
             return new OutcomeUnknownException(
                     where.request() + " may have happened or not: " + said + ". Read before you write again.", cause);
         }
@@ -68,14 +68,14 @@ public final class Failures {
                 : new NotAppliedException(request + " did not happen: the client is closed", null);
     }
 
-    static Throwable withoutLogin(String request, Throwable trouble, boolean inDoubt) {
+    static Throwable withoutLogin(String request, Throwable error, boolean inDoubt) {
         if (inDoubt) {
             return new OutcomeUnknownException(
-                    request + " may have happened or not, and there is no login to ask again", trouble);
+                    request + " may have happened or not, and there is no login to ask again", error);
         }
-        return trouble instanceof TimeoutException
-                ? new NotAppliedException(request + " did not happen: there was no login in time", trouble)
-                : trouble;
+        return error instanceof TimeoutException
+                ? new NotAppliedException(request + " did not happen: there was no login in time", error)
+                : error;
     }
 
     public static boolean isLeaseGone(MeridianException failure) {

@@ -30,7 +30,7 @@ final class LeaderFinder implements Runnable {
         this.login = login;
     }
 
-    void lookAgain() {
+    void pollAgain() {
         reasons.release();
     }
 
@@ -43,7 +43,7 @@ final class LeaderFinder implements Runnable {
     public void run() {
         try {
             while (!closed) {
-                Duration pause = look() ? settings.leaderCheckInterval() : settings.nodeRestMin();
+                Duration pause = poll() ? settings.leaderCheckInterval() : settings.nodeRestMin();
                 reasons.drainPermits();
                 reasons.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
             }
@@ -55,7 +55,7 @@ final class LeaderFinder implements Runnable {
     /** @param response what a node says of itself and the group */
     private record Answer(Endpoint endpoint, StatusResponse response) {}
 
-    private boolean look() {
+    private boolean poll() {
         List<CompletableFuture<Optional<Answer>>> questions =
                 endpoints.all().stream().map(this::ask).toList();
         List<Answer> answers = questions.stream()
@@ -82,7 +82,7 @@ final class LeaderFinder implements Runnable {
                                 StatusRequest.getDefaultInstance(),
                                 Deadline.in(settings.attemptLimit()))
                         .ending())
-                .handle((ending, trouble) -> ending instanceof Ending.Answered<StatusResponse>(StatusResponse response)
+                .handle((ending, error) -> ending instanceof Ending.Answered<StatusResponse>(StatusResponse response)
                         ? Optional.of(new Answer(endpoint, response))
                         : Optional.empty());
     }

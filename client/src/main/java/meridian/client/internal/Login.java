@@ -46,9 +46,9 @@ final class Login {
             lock.unlock();
         }
         CompletableFuture<String> fresh = known;
-        authenticate.apply(user, password).whenComplete((got, trouble) -> {
-            if (trouble != null) {
-                fresh.completeExceptionally(trouble);
+        authenticate.apply(user, password).whenComplete((got, error) -> {
+            if (error != null) {
+                fresh.completeExceptionally(error);
             } else {
                 fresh.complete(got);
             }

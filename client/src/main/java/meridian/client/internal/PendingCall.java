@@ -94,7 +94,7 @@ public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
     private MeridianException interrupted(InterruptedException cause) {
         Attempt<Q, R> last = attempt;
         boolean open = (last != null && isOpen(last.ending().join())) || inDoubt;
-        return open && request.effect() != Effect.READ
+        return open && request.effect() != Idempotency.READ
                 ? new OutcomeUnknownException(
                         request.name() + " was interrupted and may have happened or not: read before you write again",
                         cause)
@@ -146,9 +146,9 @@ public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
         }
     }
 
-    private void send(@Nullable String token, @Nullable Throwable trouble) {
-        if (token == null || trouble != null) {
-            completeExceptionally(Failures.withoutLogin(request.name(), Failures.unwrapped(trouble), inDoubt));
+    private void send(@Nullable String token, @Nullable Throwable error) {
+        if (token == null || error != null) {
+            completeExceptionally(Failures.withoutLogin(request.name(), Failures.unwrapped(error), inDoubt));
             return;
         }
         attempts.incrementAndGet();
@@ -194,7 +194,7 @@ public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
             endpoint.failed();
             calls.troubleWith(endpoint);
         }
-        inDoubt |= !decision.isCertain() && request.effect() != Effect.READ;
+        inDoubt |= !decision.isCertain() && request.effect() != Idempotency.READ;
         Duration pause = decision == RetryDecision.NOT_LOGGED_IN ? Duration.ZERO : calls.pause(attempts.get());
         if (mayRetry(decision, token) && pause.toNanos() < deadline.remainingNanos()) {
             calls.later(pause, this::attempt);

@@ -15,14 +15,14 @@ import java.util.function.Function;
 public record Request<Q, R, T>(
         MethodDescriptor<Q, R> method,
         Q message,
-        Effect effect,
+        Idempotency effect,
         boolean waits,
         boolean fresh,
         boolean limited,
         Function<R, T> answer,
         List<ClientInterceptor> interceptors) {
     public static <Q, R, T> Request<Q, R, T> of(
-            MethodDescriptor<Q, R> method, Q message, Effect effect, Function<R, T> answer) {
+            MethodDescriptor<Q, R> method, Q message, Idempotency effect, Function<R, T> answer) {
         return new Request<>(method, message, effect, false, true, true, answer, List.of());
     }
 

@@ -65,7 +65,7 @@ public final class Resumption<Q, R> implements AutoCloseable {
         ServerStream<Q, R> open = stream;
         if (open == null) {
             token = token(deadline);
-            Endpoint chosen = calls.endpoints().next(Effect.READ, failures > 0 ? endpoint : null);
+            Endpoint chosen = calls.endpoints().next(Idempotency.READ, failures > 0 ? endpoint : null);
             Metadata headers = Headers.of(token, true);
             open = ServerStream.open(
                     chosen.channel(),
@@ -135,7 +135,7 @@ public final class Resumption<Q, R> implements AutoCloseable {
                 new Failures.Circumstances(
                         String.valueOf(method.getBareMethodName()), String.valueOf(endpoint), failures),
                 new Attempt.Ending.Failed<>(end.decision(), end.status()),
-                Effect.READ,
+                Idempotency.READ,
                 false);
     }
 

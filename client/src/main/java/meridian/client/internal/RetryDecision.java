@@ -91,10 +91,10 @@ public enum RetryDecision {
     }
 
     /** May the same request be sent again, here or elsewhere? */
-    boolean allowsRetry(Effect effect) {
+    boolean allowsRetry(Idempotency effect) {
         return switch (this) {
             case NOT_SENT, NOT_NOW -> true;
-            case OPEN -> effect != Effect.WRITE;
+            case OPEN -> effect != Idempotency.WRITE;
             case REFUSED, NOT_LOGGED_IN, FORBIDDEN, UNREADABLE -> false;
         };
     }

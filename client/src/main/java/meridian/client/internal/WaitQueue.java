@@ -61,7 +61,7 @@ public final class WaitQueue implements QueuedResource {
         Request<LockRequest, LockResponse, Bytes> request = Request.of(
                         LockGrpc.getLockMethod(),
                         message,
-                        Effect.REPEATABLE,
+                        Idempotency.REPEATABLE,
                         (LockResponse response) -> Bytes.of(response.getKey()))
                 .waiting();
         PendingCall<LockRequest, LockResponse, Bytes> locking = session.whileAlive(calls.call(request, deadline));
@@ -112,7 +112,7 @@ public final class WaitQueue implements QueuedResource {
     private PendingCall<?, ?, Boolean> removing(Transaction condition, Bytes key) {
         TxnRequest message =
                 condition.then(Operation.delete(KeyRange.key(key))).request().build();
-        return calls.call(Request.of(KVGrpc.getTxnMethod(), message, Effect.REPEATABLE, TxnResponse::getSucceeded)
+        return calls.call(Request.of(KVGrpc.getTxnMethod(), message, Idempotency.REPEATABLE, TxnResponse::getSucceeded)
                 .unlimited());
     }
 }

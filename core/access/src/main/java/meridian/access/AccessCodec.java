@@ -15,11 +15,11 @@ import meridian.base.Bytes;
 
 /** Callers, users, roles, tokens and changes of them as bytes: parts of the store's commands and rows. */
 public final class AccessCodec {
-    private static final int NOBODY = 1;
+    private static final int ANONYMOUS = 1;
     private static final int USER = 2;
     private static final int CERTIFIED = 3;
     private static final int TOKEN = 4;
-    private static final int STRANGER = 5;
+    private static final int UNAUTHENTICATED = 5;
 
     private static final int ENABLE = 1;
     private static final int DISABLE = 2;
@@ -47,8 +47,8 @@ public final class AccessCodec {
 
     public static void writeCaller(ByteWriter writer, Caller caller) {
         switch (caller) {
-            case Caller.Nobody() -> writer.u8(NOBODY);
-            case Caller.Stranger() -> writer.u8(STRANGER);
+            case Caller.Anonymous() -> writer.u8(ANONYMOUS);
+            case Caller.Unauthenticated() -> writer.u8(UNAUTHENTICATED);
             case Caller.User(String name, long since) ->
                 writer.u8(USER).text(name).varint(since);
             case Caller.Certified(String name) -> writer.u8(CERTIFIED).text(name);
@@ -61,8 +61,8 @@ public final class AccessCodec {
     public static Caller readCaller(ByteReader reader) {
         int tag = reader.u8();
         return switch (tag) {
-            case NOBODY -> Caller.NOBODY;
-            case STRANGER -> Caller.STRANGER;
+            case ANONYMOUS -> Caller.ANONYMOUS;
+            case UNAUTHENTICATED -> Caller.UNAUTHENTICATED;
             case USER -> new Caller.User(reader.text(), reader.varint());
             case CERTIFIED -> new Caller.Certified(reader.text());
             case TOKEN -> new Caller.Token(reader.text(), reader.text());

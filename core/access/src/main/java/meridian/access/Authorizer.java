@@ -24,7 +24,7 @@ public final class Authorizer {
                 && access.token(id)
                         .filter(token -> token.content().hasEnded(unixMillis))
                         .isPresent();
-        return new Authorizer(access, expired ? Caller.STRANGER : caller);
+        return new Authorizer(access, expired ? Caller.UNAUTHENTICATED : caller);
     }
 
     /** What everybody may who has logged in. */
@@ -34,8 +34,8 @@ public final class Authorizer {
         }
         return switch (caller) {
             case Caller.Node() -> Optional.empty();
-            case Caller.Nobody() -> Optional.of(AccessProblem.LOGIN_REQUIRED);
-            case Caller.Stranger() ->
+            case Caller.Anonymous() -> Optional.of(AccessProblem.LOGIN_REQUIRED);
+            case Caller.Unauthenticated() ->
                 Optional.of(access.enabled() ? AccessProblem.LOGIN_REQUIRED : AccessProblem.NOT_ENABLED);
             case Caller.User _, Caller.Token _ ->
                 user().isPresent() ? Optional.empty() : Optional.of(AccessProblem.INVALID_TOKEN);
@@ -73,12 +73,12 @@ public final class Authorizer {
     }
 
     /** Users may look at themselves. */
-    public Optional<AccessProblem> lookAtUser(String name) {
+    public Optional<AccessProblem> viewUser(String name) {
         return login().or(() -> user().map(Access.User::name).equals(Optional.of(name)) ? Optional.empty() : admin());
     }
 
     /** Users may look at the roles they have. */
-    public Optional<AccessProblem> lookAtRole(String role) {
+    public Optional<AccessProblem> viewRole(String role) {
         return login().or(() ->
                 user().map(Access.User::roles).orElse(List.of()).contains(role) ? Optional.empty() : admin());
     }
@@ -88,7 +88,7 @@ public final class Authorizer {
             case AccessChange.CreateToken create -> createToken(create.token().user());
             case AccessChange.RevokeToken(String id) ->
                 access.token(id)
-                        .map(token -> lookAtUser(token.content().user()))
+                        .map(token -> viewUser(token.content().user()))
                         .orElseGet(this::admin);
             case AccessChange.Enable _,
                     AccessChange.Disable _,
@@ -106,12 +106,12 @@ public final class Authorizer {
 
     /** A token makes no other: whoever got hold of it would outlive its end. */
     private Optional<AccessProblem> createToken(String user) {
-        return caller instanceof Caller.Token && !isOpen() ? login().or(Authorizer::denied) : lookAtUser(user);
+        return caller instanceof Caller.Token && !isOpen() ? login().or(Authorizer::denied) : viewUser(user);
     }
 
     /** Does nobody have to say who they are? */
     public boolean isOpen() {
-        return caller instanceof Caller.Node || (!access.enabled() && !(caller instanceof Caller.Stranger));
+        return caller instanceof Caller.Node || (!access.enabled() && !(caller instanceof Caller.Unauthenticated));
     }
 
     /** May the caller do everything? */
@@ -136,7 +136,7 @@ public final class Authorizer {
                         .filter(token -> token.content().user().equals(name))
                         .flatMap(_ -> access.user(name));
             case Caller.Certified(String name) -> access.user(name);
-            case Caller.Node(), Caller.Nobody(), Caller.Stranger() -> Optional.empty();
+            case Caller.Node(), Caller.Anonymous(), Caller.Unauthenticated() -> Optional.empty();
         };
     }
 

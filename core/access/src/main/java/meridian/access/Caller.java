@@ -3,8 +3,8 @@ package meridian.access;
 /** Who asks for something. Whether they may is decided by the {@link Gate}, in the state in which it would be done. */
 public sealed interface Caller {
     Caller NODE = new Node();
-    Caller NOBODY = new Nobody();
-    Caller STRANGER = new Stranger();
+    Caller ANONYMOUS = new Anonymous();
+    Caller UNAUTHENTICATED = new Unauthenticated();
 
     /** Empty for the node and for unauthenticated clients. */
     static String nameOf(Caller caller) {
@@ -12,7 +12,7 @@ public sealed interface Caller {
             case User(String name, long _) -> name;
             case Token(String name, String _) -> name;
             case Certified(String name) -> name;
-            case Node(), Nobody(), Stranger() -> "";
+            case Node(), Anonymous(), Unauthenticated() -> "";
         };
     }
 
@@ -20,13 +20,13 @@ public sealed interface Caller {
     record Node() implements Caller {}
 
     /** Somebody who has not logged in. */
-    record Nobody() implements Caller {}
+    record Anonymous() implements Caller {}
 
     /**
      * Somebody on another machine who has neither logged in nor shown a certificate: may nothing, also as long as access
      * control is off.
      */
-    record Stranger() implements Caller {}
+    record Unauthenticated() implements Caller {}
 
     /**
      * Somebody who has proved to be this user.

@@ -31,11 +31,11 @@ public final class Passwords implements AutoCloseable {
     private static final String NOBODYS = text(COST, new byte[SALT_BYTES], new byte[HASH_BYTES]);
 
     private final Randomness randomness;
-    private final TurnThreads threads;
+    private final FairExecutor threads;
 
     public Passwords(AccessConfig config, Randomness randomness) {
         this.randomness = randomness;
-        this.threads = new TurnThreads(
+        this.threads = new FairExecutor(
                 config.hashingThreads(),
                 config.hashingWaiting(),
                 Thread.ofPlatform().daemon().name("store-passwords-", 0).factory());

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Passwords, tokens, and what happens to those who guess. */
 class LoginTest {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
     private static final AddressBlock CLIENT = AddressBlock.of("10.0.0.1");
     private static final Access.User ANNA = new Access.User("anna", "hash", List.of(), 7);
 
@@ -31,12 +31,12 @@ class LoginTest {
     @Test
     void a_password_matches_its_own_hash_only() throws Exception {
         try (Passwords passwords = new Passwords(AccessConfig.DEFAULT, Machine.randomness())) {
-            String hash = passwords.hash("correct horse").get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            String hash = passwords.hash("correct horse").get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
             assertThat(hash).startsWith("$argon2id$v=19$m=19456,t=2,p=1$").doesNotContain("horse");
             assertThat(matches(passwords, "correct horse", hash)).isTrue();
             assertThat(matches(passwords, "correct hors", hash)).isFalse();
             assertThat(matches(passwords, "", hash)).isFalse();
-            assertThat(passwords.hash("correct horse").get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+            assertThat(passwords.hash("correct horse").get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .isNotEqualTo(hash);
         }
     }
@@ -64,7 +64,7 @@ class LoginTest {
     @Test
     void a_user_without_a_password_has_none_that_matches() throws Exception {
         try (Passwords passwords = new Passwords(AccessConfig.DEFAULT, Machine.randomness())) {
-            assertThat(passwords.hash("").get(PATIENCE_SECONDS, TimeUnit.SECONDS))
+            assertThat(passwords.hash("").get(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                     .isEmpty();
             assertThat(matches(passwords, "", "")).isFalse();
             assertThat(matches(passwords, "anything", "")).isFalse();
@@ -92,7 +92,7 @@ class LoginTest {
     private static boolean matches(Passwords passwords, String password, String hash) throws Exception {
         return passwords
                 .compareLater(CLIENT, () -> Passwords.matches(password, hash))
-                .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     @Test
@@ -224,7 +224,7 @@ class LoginTest {
     void who_brings_much_work_keeps_nobody_else_waiting() throws Exception {
         Semaphore allowed = new Semaphore(0);
         List<String> done = new CopyOnWriteArrayList<>();
-        try (TurnThreads threads = new TurnThreads(1, new Limit("a-limit", 4), Thread::new)) {
+        try (FairExecutor threads = new FairExecutor(1, new Limit("a-limit", 4), Thread::new)) {
             Function<String, CompletableFuture<Boolean>> bring = name -> threads.run(AddressBlock.of(name), () -> {
                 allowed.acquireUninterruptibly();
                 return done.add(name);
@@ -238,8 +238,8 @@ class LoginTest {
             assertThat(many).anyMatch(CompletableFuture::isCompletedExceptionally);
             assertThat(others).isNotDone();
             allowed.release(20);
-            assertThat(others.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
-            assertThat(first.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(others.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(first.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
             assertThat(done.indexOf("10.0.0.2")).isLessThanOrEqualTo(2);
         }
     }

@@ -73,10 +73,10 @@ final class FileDisk implements Disk {
 
     @Override
     public Optional<Found> find(Path path) {
-        return Files.exists(path) ? asking(() -> look(path)) : Optional.empty();
+        return Files.exists(path) ? asking(() -> stat(path)) : Optional.empty();
     }
 
-    private static Optional<Found> look(Path path) throws IOException {
+    private static Optional<Found> stat(Path path) throws IOException {
         try {
             Path real = path.toRealPath();
             BasicFileAttributes found = Files.readAttributes(real, BasicFileAttributes.class);

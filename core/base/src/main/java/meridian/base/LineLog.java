@@ -29,7 +29,7 @@ public final class LineLog<T> implements AutoCloseable {
     private final Bounds bounds;
     private final Disk disk;
     private final Format<T> format;
-    private final Consumer<RuntimeException> trouble;
+    private final Consumer<RuntimeException> error;
 
     /** An empty element wakes the writer when the log is closed. */
     private final BlockingQueue<Optional<T>> waiting;
@@ -69,13 +69,13 @@ public final class LineLog<T> implements AutoCloseable {
         void appendLost(StringBuilder lines, long missing);
     }
 
-    private LineLog(Path path, Bounds bounds, Disk disk, Format<T> format, Consumer<RuntimeException> trouble) {
+    private LineLog(Path path, Bounds bounds, Disk disk, Format<T> format, Consumer<RuntimeException> error) {
         this.path = path.toAbsolutePath();
         this.folder = this.path.resolveSibling("");
         this.bounds = bounds;
         this.disk = disk;
         this.format = format;
-        this.trouble = trouble;
+        this.error = error;
         this.waiting = new ArrayBlockingQueue<>(bounds.waitingMax());
         disk.makeFolders(folder);
         this.size = disk.exists(path) ? disk.size(path) : 0;
@@ -85,10 +85,10 @@ public final class LineLog<T> implements AutoCloseable {
                 Thread.ofPlatform().daemon().name("log-" + path.getFileName()).unstarted(this::run);
     }
 
-    /** @param trouble hears when entries could not be written, which are counted as lost */
+    /** @param error hears when entries could not be written, which are counted as lost */
     public static <T> LineLog<T> open(
-            Path path, Bounds bounds, Disk disk, Format<T> format, Consumer<RuntimeException> trouble) {
-        LineLog<T> log = new LineLog<>(path, bounds, disk, format, trouble);
+            Path path, Bounds bounds, Disk disk, Format<T> format, Consumer<RuntimeException> error) {
+        LineLog<T> log = new LineLog<>(path, bounds, disk, format, error);
         log.writer.start();
         return log;
     }
@@ -152,7 +152,7 @@ public final class LineLog<T> implements AutoCloseable {
             return true;
         } catch (RuntimeException e) {
             if (!wasInTrouble && !isInTrouble) {
-                trouble.accept(e);
+                error.accept(e);
             }
             isInTrouble = true;
             return false;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LineLogTest {
     private static final LineLog.Bounds BOUNDS = new LineLog.Bounds(10, 2, 100);
-    private static final long TROUBLE_SECONDS_MAX = 30;
+    private static final long FAULT_SECONDS_MAX = 30;
 
     private final Disk disk = Machine.disk();
     private final BlockingQueue<RuntimeException> troubles = new LinkedBlockingQueue<>();
@@ -46,7 +46,7 @@ class LineLogTest {
         write("long enough");
         try (LineLog<String> log = open()) {
             log.write("second");
-            assertThat(troubles.poll(TROUBLE_SECONDS_MAX, TimeUnit.SECONDS)).isNotNull();
+            assertThat(troubles.poll(FAULT_SECONDS_MAX, TimeUnit.SECONDS)).isNotNull();
             disk.delete(folder.resolve("log.1"));
             log.write("third");
         }

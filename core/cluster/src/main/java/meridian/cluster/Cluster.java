@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.cluster.ClusterMember.Liveness;
 import meridian.net.LinkStatus;
 import meridian.net.Service;
@@ -43,7 +43,7 @@ public final class Cluster implements AutoCloseable {
     private final Transport links;
     private final GroupControl group;
     private final SystemState state;
-    private final Ports ports;
+    private final Environment ports;
     private final Duration deadAfter;
     private final Map<NodeId, Long> suspectSince = new ConcurrentHashMap<>();
     private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
@@ -61,7 +61,7 @@ public final class Cluster implements AutoCloseable {
     }
 
     /** @param jobs must be closed before it */
-    public Cluster(Site self, Transport links, GroupControl group, Jobs jobs, Ports ports, Duration deadAfter) {
+    public Cluster(Site self, Transport links, GroupControl group, Jobs jobs, Environment ports, Duration deadAfter) {
         this.self = self;
         this.links = links;
         this.group = group;
@@ -123,7 +123,7 @@ public final class Cluster implements AutoCloseable {
             return Liveness.ALIVE;
         }
         long since = suspectSince.computeIfAbsent(node, _ -> ports.ticker().nanos());
-        if (link.filter(LinkStatus::deserted).isPresent()) {
+        if (link.filter(LinkStatus::connectionRefused).isPresent()) {
             return Liveness.STOPPED;
         }
         return ports.ticker().since(since).compareTo(deadAfter) < 0 ? Liveness.SUSPECT : Liveness.DEAD;

@@ -15,7 +15,7 @@ import meridian.access.Caller;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.store.GroupControl;
 import meridian.store.Operation;
 import meridian.store.RangeQuery;
@@ -55,7 +55,7 @@ class SystemStateTest {
                 SimulatedGroup.immediate(machine, Machine.clock()),
                 StoreConfig.DEFAULT,
                 AccessConfig.DEFAULT,
-                Ports.ofMachine());
+                Environment.ofMachine());
         closers.push(store::close);
         return store.control();
     }
@@ -79,7 +79,7 @@ class SystemStateTest {
     void clients_neither_read_nor_delete_nor_watch_it() {
         GroupControl group = open();
         SystemState state = new SystemState(group, "test", List.of());
-        Store client = group.store().as(Caller.NOBODY);
+        Store client = group.store().as(Caller.ANONYMOUS);
         try (Watcher watcher = client.watch(new WatchQuery(KeyRange.ALL, 1, true, true, false), _ -> {})) {
             put(state, "secret", "1");
             state.await(client.transact(Transaction.of(Operation.Put.of(Bytes.utf8("mine"), Bytes.EMPTY))));
@@ -120,7 +120,7 @@ class SystemStateTest {
     void keys_stay_where_older_nodes_expect_them_until_the_upgrade_is_finished() {
         GroupControl group = open();
         SystemState state = new SystemState(group, "test", List.of("rows/"));
-        Store client = group.store().as(Caller.NOBODY);
+        Store client = group.store().as(Caller.ANONYMOUS);
         put(state, "rows/a", "1");
         assertThat(state.migrate()).isFalse();
         assertThat(keys(state, client)).containsExactly("meridian/test/rows/a");

@@ -61,7 +61,7 @@ public final class AccessControl {
     }
 
     /**
-     * While access control is off, every login succeeds and proves nothing: the result is {@link Caller#NOBODY}.
+     * While access control is off, every login succeeds and proves nothing: the result is {@link Caller#ANONYMOUS}.
      *
      * @param name may be empty if the secret is a token
      * @param secret a password or a token
@@ -89,7 +89,7 @@ public final class AccessControl {
         }
         boolean disabled = login instanceof Reply.Refused<String>(StoreError error)
                 && error.equals(new StoreError.AccessRefused(AccessProblem.NOT_ENABLED));
-        return CompletableFuture.completedFuture(disabled ? Optional.of(Caller.NOBODY) : Optional.empty());
+        return CompletableFuture.completedFuture(disabled ? Optional.of(Caller.ANONYMOUS) : Optional.empty());
     }
 
     /** A token with a good signature may still be for an old password, or for another user than the named one. */

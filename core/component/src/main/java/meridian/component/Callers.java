@@ -18,7 +18,7 @@ public record Callers(Accounts accounts) {
             Optional<String> token, Optional<String> certified, Caller otherwise) {
         if (token.isPresent()) {
             return accounts.identify(token.get())
-                    .thenApply(reply -> reply.map(caller -> caller.equals(Caller.NOBODY) ? otherwise : caller));
+                    .thenApply(reply -> reply.map(caller -> caller.equals(Caller.ANONYMOUS) ? otherwise : caller));
         }
         Caller known = certified.<Caller>map(Caller.Certified::new).orElse(otherwise);
         return CompletableFuture.completedFuture(new Reply.Done<>(known, Reply.Header.NONE));

@@ -18,7 +18,7 @@ import meridian.store.Store;
 
 /** Healthy is who can read what is newest, as every client can, and has no alarm. */
 public final class HealthCheck {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final RangeQuery QUERY = RangeQuery.of(KeyRange.single(Bytes.utf8("health")));
 
     private final Store store;
@@ -28,12 +28,12 @@ public final class HealthCheck {
     }
 
     /** Why this node is not healthy; empty if it is. */
-    public CompletableFuture<Optional<String>> trouble() {
-        return trouble(Set.of(), false);
+    public CompletableFuture<Optional<String>> error() {
+        return error(Set.of(), false);
     }
 
     /** @param local whether it is enough that this node can read what it has, without asking the leader */
-    public CompletableFuture<Optional<String>> trouble(Set<String> alarmsIgnored, boolean local) {
+    public CompletableFuture<Optional<String>> error(Set<String> alarmsIgnored, boolean local) {
         List<String> alarms = store.status().alarms().stream()
                 .map(alarm -> alarm.kind().name())
                 .filter(alarm -> !alarmsIgnored.contains(alarm))
@@ -42,20 +42,20 @@ public final class HealthCheck {
             return CompletableFuture.completedFuture(Optional.of("alarm " + alarms.getFirst()));
         }
         return store.read(local ? QUERY.asSerializable() : QUERY)
-                .orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS)
-                .handle((reply, trouble) -> switch (reply) {
+                .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
+                .handle((reply, error) -> switch (reply) {
                     case Reply.Done<Result.Read> _ -> Optional.empty();
                     case Reply.NotApplied<Result.Read>(Outcome.Refusal _, String message) -> Optional.of(message);
-                    case null -> Optional.of(reason(trouble));
+                    case null -> Optional.of(reason(error));
                     default -> Optional.of(reply.toString());
                 });
     }
 
-    private static String reason(Throwable trouble) {
+    private static String reason(Throwable error) {
         Throwable cause =
-                trouble instanceof CompletionException && trouble.getCause() != null ? trouble.getCause() : trouble;
+                error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
         return cause instanceof TimeoutException
-                ? "no answer from a leader within " + PATIENCE.toSeconds() + " s"
+                ? "no answer from a leader within " + TIMEOUT.toSeconds() + " s"
                 : String.valueOf(cause.getMessage());
     }
 }

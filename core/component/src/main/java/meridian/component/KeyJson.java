@@ -10,8 +10,8 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
 import meridian.base.Bytes;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpQuestion;
+import meridian.server.AdminResponse;
+import meridian.server.AdminRequest;
 
 /** Keys and values in JSON: as text where they are text, else in Base64, which a field beside them says. */
 public final class KeyJson {
@@ -58,7 +58,7 @@ public final class KeyJson {
                 : text.replaceAll("\\s+", " ");
     }
 
-    public static Bytes key(HttpQuestion question) {
+    public static Bytes key(AdminRequest question) {
         String key = question.parameter("key").orElse("");
         return require(bytes(key, question.parameter(IS_TEXT).orElse("true")));
     }
@@ -69,7 +69,7 @@ public final class KeyJson {
 
     private static Bytes require(Bytes key) {
         if (key.isEmpty()) {
-            throw new PageProblem(HttpAnswer.BAD_REQUEST, "Say which key.");
+            throw new HttpException(AdminResponse.BAD_REQUEST, "Say which key.");
         }
         return key;
     }
@@ -87,17 +87,17 @@ public final class KeyJson {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(place.array());
     }
 
-    public static Optional<Bytes> after(HttpQuestion question) {
+    public static Optional<Bytes> after(AdminRequest question) {
         return question.parameter("after")
                 .filter(text -> !text.isEmpty())
                 .map(text -> Bytes.wrap(Base64.getUrlDecoder().decode(text)));
     }
 
-    public static int limit(HttpQuestion question) {
+    public static int limit(AdminRequest question) {
         String limit =
                 question.parameter("limit").filter(text -> !text.isEmpty()).orElse("50");
         if (!limit.matches("\\d{1,6}")) {
-            throw new PageProblem(HttpAnswer.BAD_REQUEST, "limit is '" + limit + "': give a number from 1 to 500.");
+            throw new HttpException(AdminResponse.BAD_REQUEST, "limit is '" + limit + "': give a number from 1 to 500.");
         }
         return Math.clamp(Integer.parseInt(limit), 1, 500);
     }

@@ -9,7 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import meridian.access.AuditTrail;
 import meridian.base.Clock;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.cluster.Cluster;
 import meridian.cluster.JobScheduler;
 import meridian.cluster.Jobs;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeContext {
     private final String cluster;
     private final Path folder;
-    private final Ports ports;
+    private final Environment ports;
     private final EventLoops loops;
     private final Transport links;
     private final Metrics metrics;
@@ -52,7 +52,7 @@ public final class NodeContext {
     public NodeContext(
             String cluster,
             Path folder,
-            Ports ports,
+            Environment ports,
             EventLoops loops,
             Transport links,
             Metrics metrics,
@@ -146,7 +146,7 @@ public final class NodeContext {
     }
 
     /** The machine's, but for the clock: that is the node's, which may know better, once there is one. */
-    public Ports ports() {
+    public Environment ports() {
         return offers.get(Clock.class) instanceof Clock clock ? ports.with(clock) : ports;
     }
 
@@ -205,8 +205,8 @@ public final class NodeContext {
     }
 
     /** Tells the node that it cannot go on without what has failed. */
-    public void fail(String what, Throwable trouble) {
-        fatal.accept(what, trouble);
+    public void fail(String what, Throwable failure) {
+        fatal.accept(what, failure);
     }
 
     public <T> void offer(Class<T> type, T thing) {

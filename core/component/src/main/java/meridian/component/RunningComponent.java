@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import meridian.base.NodeId;
-import meridian.server.HttpPage;
+import meridian.server.AdminHandler;
 
 /** A component while its node runs. */
 public interface RunningComponent extends AutoCloseable {
@@ -44,12 +44,12 @@ public interface RunningComponent extends AutoCloseable {
     }
 
     /** Answers on the operators' port, by method and path below {@code /api/NAME}, such as {@code GET /history}. */
-    default Map<String, HttpPage> pages() {
+    default Map<String, AdminHandler> pages() {
         return Map.of();
     }
 
     /** As above by the whole path, for what has a place of its own on the port, such as {@code GET /console/*}. */
-    default Map<String, HttpPage> pagesByPath() {
+    default Map<String, AdminHandler> pagesByPath() {
         return Map.of();
     }
 

@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import meridian.net.Complaints.Cause;
+import meridian.net.WarningLimiter.Cause;
 
 /**
  * A connection to a peer that has said who it is. Lives on the link's event loop. Turns what arrives into calls of the

@@ -6,7 +6,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Address;
 import meridian.base.Backoff;
-import meridian.net.Complaints.Cause;
+import meridian.net.WarningLimiter.Cause;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,9 +26,9 @@ final class Connector {
 
     private @Nullable Address address;
     private volatile @Nullable Connection connection;
-    private volatile boolean deserted;
-    private @Nullable Dial dial;
-    private @Nullable Acceptance held;
+    private volatile boolean connectionRefused;
+    private @Nullable OutboundHandshake dial;
+    private @Nullable InboundHandshake held;
     private @Nullable Future<?> pause;
     private long latestDial;
     private int failures;
@@ -53,8 +53,8 @@ final class Connector {
     }
 
     /** Any thread. Did nobody listen at the peer's address when it was last tried? */
-    boolean isDeserted() {
-        return deserted;
+    boolean isConnectionRefused() {
+        return connectionRefused;
     }
 
     void meet(Address whereTo) {
@@ -80,8 +80,8 @@ final class Connector {
     /** @param nobodyThere whether nobody listens at the address */
     void dialFailed(String reason, boolean nobodyThere) {
         dial = null;
-        deserted = nobodyThere;
-        Acceptance offer = held;
+        connectionRefused = nobodyThere;
+        InboundHandshake offer = held;
         if (offer != null && offer.isOpen() && !isCut()) {
             held = null;
             accept(offer);
@@ -93,7 +93,7 @@ final class Connector {
     }
 
     /** The peer has dialled, said who it is, and waits for an answer. */
-    void offered(Acceptance offer) {
+    void offered(InboundHandshake offer) {
         Connection current = connection;
         if (!offer.isOpen()) {
             return;
@@ -146,7 +146,7 @@ final class Connector {
         }
     }
 
-    private void accept(Acceptance offer) {
+    private void accept(InboundHandshake offer) {
         cancelPause();
         abandonDial();
         Connection old = connection;
@@ -162,7 +162,7 @@ final class Connector {
 
     private void establish(Channel channel, ChannelHandler handshake, Hello peer) {
         failures = 0;
-        deserted = false;
+        connectionRefused = false;
         FrameDecoder decoder = channel.pipeline().get(FrameDecoder.class);
         decoder.handshakeOver();
         Connection established = new Connection(link, channel, decoder, peer);
@@ -190,7 +190,7 @@ final class Connector {
         Address target = address;
         if (wanted && !retired && connection == null && dial == null && pause == null && target != null) {
             latestDial = context.dials().incrementAndGet();
-            Dial attempt = new Dial(link, context, context.hello(link.peer(), latestDial));
+            OutboundHandshake attempt = new OutboundHandshake(link, context, context.hello(link.peer(), latestDial));
             dial = attempt;
             attempt.start(target);
         }

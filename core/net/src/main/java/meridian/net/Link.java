@@ -14,7 +14,7 @@ import java.util.function.Consumer;
 import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.base.Ticker;
-import meridian.net.Complaints.Cause;
+import meridian.net.WarningLimiter.Cause;
 import meridian.net.Message.Kind;
 import meridian.net.TransportException.Delivery;
 import org.jspecify.annotations.Nullable;
@@ -116,7 +116,7 @@ final class Link {
                 peer,
                 address,
                 connector.isConnected(),
-                connector.isDeserted(),
+                connector.isConnectionRefused(),
                 context.shapeTowards(peer),
                 traffic.roundTrip(),
                 traffic.bytesSent(),

@@ -12,18 +12,18 @@ final class LinkBudget {
     private static final int SIGNS_MAX = 16;
 
     private final LinkLimits limits;
-    private final Gauge requests;
-    private final Gauge requestBytes;
-    private final Gauge replyBytes;
-    private final Gauge signs;
+    private final BoundedCounter requests;
+    private final BoundedCounter requestBytes;
+    private final BoundedCounter replyBytes;
+    private final BoundedCounter signs;
 
     LinkBudget(LinkLimits limits) {
         this.limits = limits;
-        this.requests = new Gauge(limits.requestsInFlight());
-        this.requestBytes = new Gauge(limits.queuedBytes());
-        this.replyBytes = new Gauge(limits.queuedBytes());
+        this.requests = new BoundedCounter(limits.requestsInFlight());
+        this.requestBytes = new BoundedCounter(limits.queuedBytes());
+        this.replyBytes = new BoundedCounter(limits.queuedBytes());
         Limit perRequest = limits.requestsInFlight();
-        this.signs = new Gauge(new Limit(perRequest.name(), perRequest.max() + SIGNS_MAX));
+        this.signs = new BoundedCounter(new Limit(perRequest.name(), perRequest.max() + SIGNS_MAX));
     }
 
     /** Lets a request in, or says which limit it would break. */
@@ -62,7 +62,7 @@ final class LinkBudget {
         return (int) requests.level();
     }
 
-    private Gauge gauge(Message message) {
+    private BoundedCounter gauge(Message message) {
         return switch (message.kind()) {
             case REQUEST -> requestBytes;
             case REPLY -> replyBytes;

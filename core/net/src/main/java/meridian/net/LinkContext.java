@@ -21,8 +21,8 @@ record LinkContext(
         Ticker ticker,
         Randomness randomness,
         Services services,
-        Complaints complaints,
-        Wire wire,
+        WarningLimiter complaints,
+        SocketSetup wire,
         ConcurrentMap<NodeId, LinkShape> shapes,
         AtomicLong dials,
         List<Runnable> disconnectListeners) {

@@ -8,14 +8,14 @@ import meridian.base.NodeId;
 /**
  * One peer as seen from here.
  *
- * @param deserted whether nobody listened at its address when this node last tried to connect: its process has ended
+ * @param connectionRefused whether nobody listened at its address when this node last tried to connect: its process has ended
  * @param shape how the link is delayed or cut for a drill
  */
 public record LinkStatus(
         NodeId peer,
         Address address,
         boolean connected,
-        boolean deserted,
+        boolean connectionRefused,
         LinkShape shape,
         Optional<Duration> roundTrip,
         long bytesSent,

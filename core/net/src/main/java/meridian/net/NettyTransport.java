@@ -18,7 +18,7 @@ import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
-import meridian.net.Complaints.Cause;
+import meridian.net.WarningLimiter.Cause;
 import meridian.net.TransportException.Delivery;
 import meridian.server.Sockets;
 import org.slf4j.Logger;
@@ -38,14 +38,14 @@ public final class NettyTransport implements Transport {
     private final Channel listener;
     private final Address address;
 
-    private NettyTransport(TransportConfig config, Ticker ticker, Randomness randomness, Wire wire) {
+    private NettyTransport(TransportConfig config, Ticker ticker, Randomness randomness, SocketSetup wire) {
         this.context = new LinkContext(
                 config,
                 randomness.nextLong(),
                 ticker,
                 randomness,
                 new Services(),
-                new Complaints(ticker),
+                new WarningLimiter(ticker),
                 wire,
                 new ConcurrentHashMap<>(),
                 new AtomicLong(),
@@ -72,7 +72,7 @@ public final class NettyTransport implements Transport {
      * @param sockets end with it
      */
     public static NettyTransport start(Sockets sockets, TransportConfig config, Ticker ticker, Randomness randomness) {
-        Wire wire = wire(sockets, config);
+        SocketSetup wire = wire(sockets, config);
         try {
             NettyTransport transport = new NettyTransport(config, ticker, randomness, wire);
             LOG.info(
@@ -88,9 +88,9 @@ public final class NettyTransport implements Transport {
         }
     }
 
-    private static Wire wire(Sockets sockets, TransportConfig config) {
+    private static SocketSetup wire(Sockets sockets, TransportConfig config) {
         try {
-            return new Wire(config, sockets);
+            return new SocketSetup(config, sockets);
         } catch (IllegalArgumentException e) {
             sockets.close();
             throw e;
@@ -193,10 +193,10 @@ public final class NettyTransport implements Transport {
         if (open > context.limits().handshakesMax()) {
             handshakes.decrementAndGet();
             String reason = context.limits().handshakes().exceeded(open);
-            context.complaints().warn(Cause.TOO_MANY_HANDSHAKES, Acceptance.host(channel), reason);
+            context.complaints().warn(Cause.TOO_MANY_HANDSHAKES, InboundHandshake.host(channel), reason);
             channel.close();
             return new ChannelInboundHandlerAdapter();
         }
-        return new Acceptance(context, peers, channel, handshakes::decrementAndGet);
+        return new InboundHandshake(context, peers, channel, handshakes::decrementAndGet);
     }
 }

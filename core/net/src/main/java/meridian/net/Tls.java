@@ -19,7 +19,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.server.CertificateNames;
-import meridian.server.Identity;
+import meridian.server.CertifiedKey;
 import meridian.server.ReloadedFiles;
 import meridian.server.TlsFiles;
 
@@ -40,7 +40,7 @@ final class Tls {
         return new Tls(files.open("peer.tls", Machine.disk(), Tls::make));
     }
 
-    private static Contexts make(Identity identity, List<X509Certificate> authorities) throws SSLException {
+    private static Contexts make(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
         SslContext server = SslContextBuilder.forServer(identity.key(), identity.chain())
                 .sslProvider(SslProvider.JDK)
                 .protocols(PROTOCOL)

@@ -48,11 +48,11 @@ class BrokenLinkTest {
         b.close();
         await("the loss is noticed", () -> !link(a, b).connected());
         CompletableFuture<byte[]> waiting = a.call(b.self(), URGENT, bytes(2), LONG);
-        await("nobody is found there", () -> link(a, b).deserted());
+        await("nobody is found there", () -> link(a, b).connectionRefused());
         NettyTransport again = nodes.start("b", port, Nodes.quick());
         again.serve(URGENT, echo());
         assertThat(reply(waiting)).isEqualTo(bytes(2));
-        assertThat(link(a, again).deserted()).isFalse();
+        assertThat(link(a, again).connectionRefused()).isFalse();
         assertThat(link(a, again).reconnects()).isEqualTo(1);
     }
 

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("It counts lines in the log of the whole process.")
 class IntrudersTest {
     private final Nodes nodes = new Nodes();
-    private final Logged log = Logged.by(Complaints.class);
+    private final Logged log = Logged.by(WarningLimiter.class);
     private final NettyTransport a = nodes.start("a");
     private final NettyTransport b = nodes.start("b");
 
@@ -222,7 +222,7 @@ class IntrudersTest {
             peer.send(hello);
             Message refusal = peer.read().orElseThrow();
             assertThat(refusal.kind()).isEqualTo(Kind.REFUSAL);
-            assertThat(Acceptance.refusalText(refusal)).contains(reason);
+            assertThat(InboundHandshake.refusalText(refusal)).contains(reason);
             assertThat(peer.read()).isEmpty();
         }
         assertThat(log.count(reason)).isEqualTo(1);

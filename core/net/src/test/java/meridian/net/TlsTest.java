@@ -35,7 +35,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("It counts lines in the log of the whole process.")
 class TlsTest {
     private final Nodes nodes = new Nodes();
-    private final Logged log = Logged.by(Complaints.class);
+    private final Logged log = Logged.by(WarningLimiter.class);
     private final TestAuthority authority;
     private final TestAuthority otherAuthority;
     private final NettyTransport a;

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.component.NodeReport;
-import meridian.server.Identity;
+import meridian.server.CertifiedKey;
 import meridian.server.TlsFiles;
 
 /**
@@ -42,7 +42,7 @@ record CertificateLife(Path file, Duration left) {
     private static Optional<NodeReport.Certificate> read(Path file, Disk disk) {
         try {
             X509Certificate own =
-                    Identity.certificates(Bytes.wrap(disk.read(file))).getFirst();
+                    CertifiedKey.certificates(Bytes.wrap(disk.read(file))).getFirst();
             return Optional.of(new NodeReport.Certificate(
                     file.toString(),
                     own.getSubjectX500Principal().getName(),

@@ -9,7 +9,7 @@ import java.util.Optional;
 import meridian.component.Component;
 import meridian.component.NodeReport;
 import meridian.server.config.Description;
-import meridian.server.config.Written;
+import meridian.server.config.RawSettings;
 
 /** The guide to the configuration file, written from the same definitions that the file is read with. */
 public final class ConfigGuide {
@@ -84,12 +84,12 @@ public final class ConfigGuide {
     /** What holds on a node that has read the file, key by key. */
     static List<NodeReport.Setting> settings(NodeConfig config) {
         List<NodeReport.Setting> settings = new ArrayList<>();
-        collect("", schema(config.componentTypes()), Written.in(config.text()), settings);
+        collect("", schema(config.componentTypes()), RawSettings.in(config.text()), settings);
         return settings;
     }
 
     private static void collect(
-            String path, JsonNode group, Map<String, Written> written, List<NodeReport.Setting> settings) {
+            String path, JsonNode group, Map<String, RawSettings> written, List<NodeReport.Setting> settings) {
         group.get("properties").properties().forEach(entry -> {
             String key = path.isEmpty() ? entry.getKey() : path + "." + entry.getKey();
             JsonNode content = entry.getValue();

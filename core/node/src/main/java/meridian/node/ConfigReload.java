@@ -11,8 +11,8 @@ import meridian.component.Problem;
 import meridian.component.Reloadable;
 import meridian.component.RunningComponent;
 import meridian.server.ReloadedFiles;
-import meridian.server.config.BadConfig;
-import meridian.server.config.Written;
+import meridian.server.config.InvalidConfigException;
+import meridian.server.config.RawSettings;
 import meridian.store.GroupControl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +26,7 @@ final class ConfigReload implements RunningComponent {
     private final Path file;
     private final GroupControl store;
     private final Map<String, RunningComponent> components;
-    private final ReloadedFiles<String> trouble;
+    private final ReloadedFiles<String> error;
     private String applied;
 
     ConfigReload(
@@ -36,7 +36,7 @@ final class ConfigReload implements RunningComponent {
         this.store = store;
         this.components = components;
         this.applied = started.text();
-        this.trouble = ReloadedFiles.open("the configuration", List.of(file), disk, contents -> {
+        this.error = ReloadedFiles.open("the configuration", List.of(file), disk, contents -> {
             String found = Optional.ofNullable(contents.byFile().get(file))
                     .map(Bytes::toUtf8)
                     .map(this::apply)
@@ -65,11 +65,11 @@ final class ConfigReload implements RunningComponent {
                                     components.get(each.component().name()))
                             .ifPresent(each::reload));
             applied = text;
-        } catch (BadConfig e) {
+        } catch (InvalidConfigException e) {
             // Its words may quote a secret, and each user sees the status.
             return "not applied, and the next start would fail: meridian config check " + file;
         }
-        List<String> waiting = Written.changed(started.text(), text).stream()
+        List<String> waiting = RawSettings.changed(started.text(), text).stream()
                 .filter(key -> !LIVE.contains(key) && !(components.get(key.split("\\.", 2)[0]) instanceof Reloadable))
                 .toList();
         return waiting.isEmpty() ? "" : "restart the node to apply " + String.join(", ", waiting);
@@ -77,7 +77,7 @@ final class ConfigReload implements RunningComponent {
 
     @Override
     public Optional<ComponentStatus> status() {
-        return Optional.of(trouble.current())
+        return Optional.of(error.current())
                 .filter(text -> !text.isEmpty())
                 .map(text -> new ComponentStatus(ComponentStatus.State.READY, text)
                         .with(Problem.warning(
@@ -86,6 +86,6 @@ final class ConfigReload implements RunningComponent {
 
     @Override
     public void close() {
-        trouble.close();
+        error.close();
     }
 }

@@ -4,18 +4,18 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import meridian.component.HealthCheck;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpPage;
-import meridian.server.HttpQuestion;
+import meridian.server.AdminResponse;
+import meridian.server.AdminHandler;
+import meridian.server.AdminRequest;
 
 /** Whether the node is healthy, worded as etcd does. */
-record HealthPage(HealthCheck check) implements HttpPage {
+record HealthPage(HealthCheck check) implements AdminHandler {
     @Override
-    public HttpAnswer answer(HttpQuestion question) {
-        Optional<String> trouble = check.trouble().join();
+    public AdminResponse answer(AdminRequest question) {
+        Optional<String> error = check.error().join();
         ObjectNode page = JsonNodeFactory.instance.objectNode();
-        trouble.ifPresentOrElse(
+        error.ifPresentOrElse(
                 reason -> page.put("health", "false").put("reason", reason), () -> page.put("health", "true"));
-        return HttpAnswer.json(trouble.isPresent() ? HttpAnswer.UNAVAILABLE : HttpAnswer.OK, page);
+        return AdminResponse.json(error.isPresent() ? AdminResponse.UNAVAILABLE : AdminResponse.OK, page);
     }
 }

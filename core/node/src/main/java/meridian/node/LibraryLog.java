@@ -40,7 +40,7 @@ final class LibraryLog extends TurboFilter {
             Level level,
             @Nullable String format,
             Object @Nullable [] arguments,
-            @Nullable Throwable trouble) {
+            @Nullable Throwable error) {
         boolean isWarning = level.isGreaterOrEqual(Level.WARN) && level.isGreaterOrEqual(logger.getEffectiveLevel());
         // Without a text somebody only asks whether there would be any use in one.
         if (format == null || !isWarning || logger.getName().startsWith(OURS)) {
@@ -49,15 +49,15 @@ final class LibraryLog extends TurboFilter {
         int count = count(logger.getName());
         if (count <= PER_MINUTE) {
             String end = count == PER_MINUTE ? " (and no more of that for a minute)" : "";
-            LOG.warn("{}: {}{}", logger.getName(), text(format, arguments, trouble), end);
+            LOG.warn("{}: {}{}", logger.getName(), text(format, arguments, error), end);
         }
         return FilterReply.DENY;
     }
 
-    private static String text(String format, Object @Nullable [] arguments, @Nullable Throwable trouble) {
+    private static String text(String format, Object @Nullable [] arguments, @Nullable Throwable error) {
         // It takes the trouble from the end of the arguments, where there is none of its own.
         FormattingTuple tuple = MessageFormatter.arrayFormat(format, arguments);
-        Throwable cause = trouble == null ? tuple.getThrowable() : trouble;
+        Throwable cause = error == null ? tuple.getThrowable() : error;
         String text = tuple.getMessage() + (cause == null ? "" : ": " + cause);
         String line = text.replaceAll("\\s*[\\r\\n]+\\s*", " ");
         return line.length() <= LENGTH_MAX ? line : line.substring(0, LENGTH_MAX) + "…";

@@ -7,12 +7,12 @@ import java.time.Duration;
 import meridian.base.NodeId;
 import meridian.net.LinkShape;
 import meridian.net.NettyTransport;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpPage;
-import meridian.server.HttpQuestion;
+import meridian.server.AdminResponse;
+import meridian.server.AdminHandler;
+import meridian.server.AdminRequest;
 
 /** Lets an operator delay or cut the links to other nodes, to try out regions and failures. */
-final class LinkPage implements HttpPage {
+final class LinkPage implements AdminHandler {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long DELAY_MILLIS_MAX = 60_000;
 
@@ -26,33 +26,33 @@ final class LinkPage implements HttpPage {
 
     /** Takes {@code {"to": "n2", "delayMillis": 40, "jitterMillis": 5, "cut": false}}; what is left out is as configured. */
     @Override
-    public HttpAnswer answer(HttpQuestion question) {
+    public AdminResponse answer(AdminRequest question) {
         return shape(question.body().array());
     }
 
-    private HttpAnswer shape(byte[] body) {
+    private AdminResponse shape(byte[] body) {
         if (!config.shapingAllowed()) {
-            return HttpAnswer.text(HttpAnswer.FORBIDDEN, "Links are as they are: links.shaping-allowed is false.");
+            return AdminResponse.text(AdminResponse.FORBIDDEN, "Links are as they are: links.shaping-allowed is false.");
         }
         try {
-            JsonNode wish = JSON.readTree(body);
-            NodeId to = new NodeId(wish.path("to").asText());
+            JsonNode request = JSON.readTree(body);
+            NodeId to = new NodeId(request.path("to").asText());
             LinkShape shape = new LinkShape(
-                    wish.has("delayMillis")
-                            ? millis(wish, "delayMillis")
+                    request.has("delayMillis")
+                            ? millis(request, "delayMillis")
                             : config.delays().getOrDefault(to.name(), Duration.ZERO),
-                    millis(wish, "jitterMillis"),
-                    wish.path("cut").asBoolean());
+                    millis(request, "jitterMillis"),
+                    request.path("cut").asBoolean());
             transport.shape(to, shape);
-            return HttpAnswer.json(
-                    HttpAnswer.OK, JSON.createObjectNode().put("to", to.name()).put("shape", shape.toString()));
+            return AdminResponse.json(
+                    AdminResponse.OK, JSON.createObjectNode().put("to", to.name()).put("shape", shape.toString()));
         } catch (IOException | IllegalArgumentException e) {
-            return HttpAnswer.text(HttpAnswer.BAD_REQUEST, "Not understood: " + e.getMessage());
+            return AdminResponse.text(AdminResponse.BAD_REQUEST, "Not understood: " + e.getMessage());
         }
     }
 
-    private static Duration millis(JsonNode wish, String field) {
-        long millis = wish.path(field).asLong();
+    private static Duration millis(JsonNode request, String field) {
+        long millis = request.path(field).asLong();
         if (millis > DELAY_MILLIS_MAX) {
             throw new IllegalArgumentException(field + " is " + millis + ": at most " + DELAY_MILLIS_MAX + " goes");
         }

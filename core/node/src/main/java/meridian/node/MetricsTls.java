@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import javax.net.ssl.SSLException;
 import meridian.base.Disk;
-import meridian.server.Identity;
+import meridian.server.CertifiedKey;
 import meridian.server.ReloadedFiles;
 import meridian.server.TlsFiles;
 
@@ -25,7 +25,7 @@ final class MetricsTls {
         return files.open("client.tls", disk, MetricsTls::make);
     }
 
-    private static SslContext make(Identity identity, List<X509Certificate> authorities) throws SSLException {
+    private static SslContext make(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
         List<X509Certificate> trusted = new ArrayList<>(authorities);
         trusted.add(identity.chain().getFirst());
         return SslContextBuilder.forServer(identity.key(), identity.chain())

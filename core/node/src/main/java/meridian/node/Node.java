@@ -24,7 +24,7 @@ import meridian.access.RefusalLimit;
 import meridian.base.Bytes;
 import meridian.base.DiskReserve;
 import meridian.base.NodeId;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.cluster.Cluster;
 import meridian.cluster.Job;
 import meridian.cluster.JobScheduler;
@@ -34,10 +34,10 @@ import meridian.component.ComponentStatus;
 import meridian.component.DiskAlarm;
 import meridian.component.HealthCheck;
 import meridian.component.NodeContext;
-import meridian.component.NodePlace;
+import meridian.component.NodeLocality;
 import meridian.component.NodeReport;
 import meridian.component.Operations;
-import meridian.component.PageProblem;
+import meridian.component.HttpException;
 import meridian.component.ResourceKinds;
 import meridian.component.RunningComponent;
 import meridian.net.LinkShape;
@@ -48,7 +48,7 @@ import meridian.raft.DamagedLog;
 import meridian.raft.RaftConfig;
 import meridian.raft.RatisReplicator;
 import meridian.server.EventLoops;
-import meridian.server.HttpPage;
+import meridian.server.AdminHandler;
 import meridian.server.HttpServer;
 import meridian.server.Metrics;
 import meridian.server.PortConfig;
@@ -79,14 +79,14 @@ public final class Node implements AutoCloseable {
     private static final Duration WATCHDOG_INTERVAL = Duration.ofSeconds(1);
 
     private final NodeConfig config;
-    private final Ports ports;
+    private final Environment ports;
     private final BiConsumer<String, Throwable> fatal;
     private final Deque<AutoCloseable> opened = new ArrayDeque<>();
     private volatile Map<String, RunningComponent> running = Map.of();
     private final Map<String, NodeContext> contexts = new ConcurrentHashMap<>();
     private volatile @Nullable NodeContext context;
 
-    private Node(NodeConfig config, Ports ports, BiConsumer<String, Throwable> fatal) {
+    private Node(NodeConfig config, Environment ports, BiConsumer<String, Throwable> fatal) {
         this.config = config;
         this.ports = ports;
         this.fatal = fatal;
@@ -101,7 +101,7 @@ public final class Node implements AutoCloseable {
      * @throws Refusal when it will not start
      */
     public static Node start(
-            NodeConfig config, Optional<Path> file, DataFolder folder, Ports ports, BiConsumer<String, Throwable> fatal)
+            NodeConfig config, Optional<Path> file, DataFolder folder, Environment ports, BiConsumer<String, Throwable> fatal)
             throws InterruptedException {
         Node node = new Node(config, ports, fatal);
         try {
@@ -144,8 +144,8 @@ public final class Node implements AutoCloseable {
         context.offer(NettyTransport.class, transport);
         context.offer(TransportSecurity.class, links.security());
         context.offer(
-                NodePlace.class,
-                new NodePlace(
+                NodeLocality.class,
+                new NodeLocality(
                         config.node().id().name(),
                         config.node().region(),
                         config.node().zone(),
@@ -209,9 +209,9 @@ public final class Node implements AutoCloseable {
                         "GET /health",
                         new HealthPage(new HealthCheck(store)),
                         "GET /status",
-                        HttpPage.of(status::show),
+                        AdminHandler.of(status::show),
                         "GET /metrics",
-                        HttpPage.of(metrics::answer),
+                        AdminHandler.of(metrics::answer),
                         "POST /links",
                         new LinkPage(config.links(), transport)));
         config.openPorts()
@@ -287,12 +287,12 @@ public final class Node implements AutoCloseable {
                 .objectNode()
                 .put(
                         "featureLevel",
-                        PageProblem.unless(store.control().raiseFeatureLevel(FeatureLevel.NEWEST))
+                        HttpException.unless(store.control().raiseFeatureLevel(FeatureLevel.NEWEST))
                                 .value());
     }
 
     /** @param known with the clock that timestamps are made of */
-    private ReplicatedStore openStore(DataFolder folder, NettyTransport transport, Ports known)
+    private ReplicatedStore openStore(DataFolder folder, NettyTransport transport, Environment known)
             throws InterruptedException {
         StoreMachine machine =
                 keep(StoreMachine.open(folder.store(), config.store().storage(), known.disk()));
@@ -308,8 +308,8 @@ public final class Node implements AutoCloseable {
                 known.randomness()));
     }
 
-    private void openOperatorsPort(EventLoops loops, Map<String, HttpPage> pages) {
-        Map<String, HttpPage> all = new HashMap<>(pages);
+    private void openOperatorsPort(EventLoops loops, Map<String, AdminHandler> pages) {
+        Map<String, AdminHandler> all = new HashMap<>(pages);
         running.forEach((name, component) -> {
             component.pages().forEach((request, page) -> all.put(request.replaceFirst(" ", " /api/" + name), page));
             all.putAll(component.pagesByPath());

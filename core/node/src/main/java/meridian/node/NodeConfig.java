@@ -19,7 +19,7 @@ import meridian.component.Component;
 import meridian.net.LinkLimits;
 import meridian.raft.RaftConfig;
 import meridian.server.PortConfig;
-import meridian.server.config.BadConfig;
+import meridian.server.config.InvalidConfigException;
 import meridian.server.config.Checks;
 import meridian.server.config.ConfigFile;
 import meridian.store.StoreConfig;
@@ -63,7 +63,7 @@ public record NodeConfig(
     /**
      * @param folder where relative paths in the file start
      * @param components in the order in which they start
-     * @throws BadConfig with all problems at once
+     * @throws InvalidConfigException with all problems at once
      */
     public static NodeConfig read(String yaml, Path folder, List<Component<?>> components) {
         return ConfigFile.read(yaml, folder, Machine::variable, new ConfigSections(components, yaml)::read);

@@ -16,7 +16,7 @@ import meridian.component.ComponentStatus;
 import meridian.net.LinkStatus;
 import meridian.raft.Role;
 import meridian.server.Metrics;
-import meridian.server.Observed;
+import meridian.server.MetricSource;
 import meridian.store.Store;
 
 /** What Prometheus is told about the node itself: its group, its store, and its links to other nodes. */
@@ -118,13 +118,13 @@ final class NodeMetrics {
 
     /** Peers come and go: each gets its metrics when it is first seen. */
     static void bindLinks(Metrics metrics, Supplier<List<LinkStatus>> source) {
-        Observed<List<LinkStatus>> links = metrics.observe(source);
+        MetricSource<List<LinkStatus>> links = metrics.observe(source);
         Set<NodeId> known = new HashSet<>();
         links.whenLooked(
                 now -> now.stream().map(LinkStatus::peer).filter(known::add).forEach(peer -> bindLink(links, peer)));
     }
 
-    private static void bindLink(Observed<List<LinkStatus>> links, NodeId peer) {
+    private static void bindLink(MetricSource<List<LinkStatus>> links, NodeId peer) {
         links.counter("meridian.link.sent.bytes", "Bytes sent to the peer", of(peer, LinkStatus::bytesSent), tag(peer))
                 .counter(
                         "meridian.link.received.bytes",

@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.base.Version;
 import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
@@ -55,8 +55,8 @@ public final class NodeProcess {
     private int run(Optional<Path> file) {
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(this::stopOrderly));
         Thread.setDefaultUncaughtExceptionHandler(
-                (thread, trouble) -> fail("thread " + thread.getName() + " died", trouble));
-        Ports ports = Ports.ofMachine();
+                (thread, failure) -> fail("thread " + thread.getName() + " died", failure));
+        Environment ports = Environment.ofMachine();
         try {
             requireJava();
             serve(file, ports);
@@ -75,12 +75,12 @@ public final class NodeProcess {
     }
 
     /** A start that is interrupted may also end in a file or a socket that was closed by that. */
-    private void brokeOff(RuntimeException trouble) {
+    private void brokeOff(RuntimeException failure) {
         if (stop.getCount() == 0) {
-            LOG.info("stopped while it was starting ({})", trouble.toString());
+            LOG.info("stopped while it was starting ({})", failure.toString());
         } else {
-            LOG.error("the node failed", trouble);
-            errors.println(config.node().id() + " broke off: " + trouble);
+            LOG.error("the node failed", failure);
+            errors.println(config.node().id() + " broke off: " + failure);
             failed.set(true);
         }
     }
@@ -92,7 +92,7 @@ public final class NodeProcess {
         }
     }
 
-    private void serve(Optional<Path> file, Ports ports) throws InterruptedException {
+    private void serve(Optional<Path> file, Environment ports) throws InterruptedException {
         try (DataFolder folder = DataFolder.open(
                         config.node().data(),
                         config.cluster().name(),
@@ -147,8 +147,8 @@ public final class NodeProcess {
     }
 
     /** The node cannot go on. It gets the usual time to end in order, then it ends at once. */
-    private void fail(String what, Throwable trouble) {
-        LOG.error("{}: the node stops", what, trouble);
+    private void fail(String what, Throwable failure) {
+        LOG.error("{}: the node stops", what, failure);
         if (failed.compareAndSet(false, true)) {
             stop.countDown();
             Thread.ofPlatform().daemon().name("last-resort").start(this::haltAfterTimeout);

@@ -18,7 +18,7 @@ import meridian.component.NodeReport;
 import meridian.net.LinkStatus;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
-import meridian.server.HttpAnswer;
+import meridian.server.AdminResponse;
 import meridian.store.Store;
 import meridian.store.state.FeatureLevel;
 
@@ -35,8 +35,8 @@ record StatusPage(
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final double NANOS_PER_MILLI = 1e6;
 
-    HttpAnswer show() {
-        return HttpAnswer.json(HttpAnswer.OK, status());
+    AdminResponse show() {
+        return AdminResponse.json(AdminResponse.OK, status());
     }
 
     @Override

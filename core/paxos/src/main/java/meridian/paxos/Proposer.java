@@ -31,7 +31,7 @@ public final class Proposer {
 
     private static final Duration UNAVAILABLE_PAUSE = Duration.ofMillis(50);
 
-    private final Environment world;
+    private final ProposerRuntime world;
     private final Limits limits;
     private final long id;
     private final Rounds rounds;
@@ -59,7 +59,7 @@ public final class Proposer {
 
     private record Waiter(Change change, Consumer<Outcome<Change.Applied>> then) {}
 
-    public Proposer(Environment world, Limits limits) {
+    public Proposer(ProposerRuntime world, Limits limits) {
         this.world = world;
         this.limits = limits;
         this.id = world.nextLong();

@@ -13,10 +13,10 @@ final class Rounds {
     private static final long ROUND_TRIP_NANOS_MIN = 1_000_000;
     private static final long ROUND_TRIP_NANOS_MAX = 300_000_000;
 
-    private final Environment world;
+    private final ProposerRuntime world;
     private final Map<NodeId, Long> roundTripNanos = new HashMap<>();
 
-    Rounds(Environment world) {
+    Rounds(ProposerRuntime world) {
         this.world = world;
     }
 

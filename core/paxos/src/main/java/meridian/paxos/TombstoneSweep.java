@@ -19,7 +19,7 @@ import meridian.base.Timestamp;
  * It stays within one epoch. While an acceptor is away it removes nothing.
  */
 public final class TombstoneSweep {
-    private final Environment world;
+    private final ProposerRuntime world;
     private final Rounds rounds;
     private final Configuration configuration;
     private final AcceptorId acceptor;
@@ -29,7 +29,7 @@ public final class TombstoneSweep {
     private long outbid;
 
     /** @param age of the youngest that is removed: with it goes what tells a retry whether it took effect */
-    public TombstoneSweep(Environment world, AcceptorId acceptor, Duration age, Runnable ended) {
+    public TombstoneSweep(ProposerRuntime world, AcceptorId acceptor, Duration age, Runnable ended) {
         this.world = world;
         this.rounds = new Rounds(world);
         this.configuration = world.configuration();

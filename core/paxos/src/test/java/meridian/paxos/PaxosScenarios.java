@@ -66,8 +66,8 @@ public final class PaxosScenarios {
         @Override
         public void play() {
             SimulatedCluster.Network calm = cluster.network;
-            double trouble = random.pick(List.of(0.0, 0.03, 0.15));
-            cluster.network = (from, to, _) -> cuts.contains(List.of(from, to)) ? List.of() : delays(trouble);
+            double error = random.pick(List.of(0.0, 0.03, 0.15));
+            cluster.network = (from, to, _) -> cuts.contains(List.of(from, to)) ? List.of() : delays(error);
             for (int i = 0; i < OPERATIONS; i++) {
                 Ask ask = new Ask(
                         random.pick(List.of(Ask.Kind.values())), random.pick(keys), Character.toString('A' + i));
@@ -99,9 +99,9 @@ public final class PaxosScenarios {
                     last);
         }
 
-        private List<Duration> delays(double trouble) {
+        private List<Duration> delays(double error) {
             Duration usual = random.between(Duration.ZERO, Duration.ofMillis(6));
-            if (!random.chance(trouble)) {
+            if (!random.chance(error)) {
                 return List.of(usual);
             }
             simulation.fault("message lost, late or repeated");

@@ -19,7 +19,7 @@ import meridian.testkit.Simulation;
 
 /** Nodes with the real acceptor, proposer and codec, on a network that a test decides about. */
 final class SimulatedCluster {
-    static final Duration PATIENCE = Duration.ofMillis(400);
+    static final Duration TIMEOUT = Duration.ofMillis(400);
     private static final int PAGE_KEYS = 2;
 
     final Simulation simulation;
@@ -106,7 +106,7 @@ final class SimulatedCluster {
                 Ask::key);
     }
 
-    final class Node implements Environment {
+    final class Node implements ProposerRuntime {
         final int number;
         MemoryStorage storage = new MemoryStorage(mistake);
         Configuration known = catalogue;
@@ -178,7 +178,7 @@ final class SimulatedCluster {
                     answer.accept(response);
                 }
             };
-            after(PATIENCE, () -> once.accept(new Response.Unavailable()));
+            after(TIMEOUT, () -> once.accept(new Response.Unavailable()));
             Request.Envelope envelope = mistake.distort(
                     sent, known.acceptors().get(number % known.acceptors().size()));
             Node target = node(envelope.to());

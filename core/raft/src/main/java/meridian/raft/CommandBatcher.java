@@ -41,7 +41,7 @@ final class CommandBatcher {
     /** Guards the fields below. Never held while a batch is sent or a future completed. */
     private final Object lock = new Object();
 
-    private final ArrayDeque<Waiting> queue = new ArrayDeque<>();
+    private final ArrayDeque<PendingCommand> queue = new ArrayDeque<>();
     private long queuedBytes;
     private int inFlight;
     private boolean pipelines;
@@ -69,7 +69,7 @@ final class CommandBatcher {
         this.sender = sender;
     }
 
-    CompletableFuture<Outcome<Replicator.Applied>> add(Waiting waiting, Urgency urgency) {
+    CompletableFuture<Outcome<Replicator.Applied>> add(PendingCommand waiting, Urgency urgency) {
         Outcome<Replicator.Applied> refused;
         synchronized (lock) {
             refused = enqueue(waiting, urgency);
@@ -82,7 +82,7 @@ final class CommandBatcher {
         return waiting.outcome();
     }
 
-    void addAll(List<Waiting> batch, Urgency urgency) {
+    void addAll(List<PendingCommand> batch, Urgency urgency) {
         List<Outcome<Replicator.Applied>> refused = new ArrayList<>(batch.size());
         synchronized (lock) {
             batch.forEach(waiting -> refused.add(enqueue(waiting, urgency)));
@@ -95,7 +95,7 @@ final class CommandBatcher {
         drain();
     }
 
-    private @Nullable Outcome<Replicator.Applied> enqueue(Waiting waiting, Urgency urgency) {
+    private @Nullable Outcome<Replicator.Applied> enqueue(PendingCommand waiting, Urgency urgency) {
         int bytes = waiting.bytes();
         if (closed) {
             return Outcome.notApplied(Refusal.STOPPED, "this node is stopping");
@@ -127,7 +127,7 @@ final class CommandBatcher {
     }
 
     private void drain() {
-        for (List<Waiting> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
+        for (List<PendingCommand> batch = nextBatch(); !batch.isEmpty(); batch = nextBatch()) {
             int size = batch.size();
             long sent = ticker.nanos();
             sender.send(batch).whenComplete((ignored, failure) -> home(size, ticker.nanos() - sent));
@@ -180,7 +180,7 @@ final class CommandBatcher {
         drain();
     }
 
-    private List<Waiting> nextBatch() {
+    private List<PendingCommand> nextBatch() {
         synchronized (lock) {
             boolean due = (urgent && (inFlight == 0 || (pipelines && spaced)) && queue.size() >= lingerFor)
                     || queue.size() >= WORTHWHILE_COMMANDS;
@@ -193,16 +193,16 @@ final class CommandBatcher {
                 timer.after(lastBatchNanos / limits.entriesInFlight().max(), this::endSpacing);
             }
             lingerFor = 0;
-            List<Waiting> batch = takeBatch();
+            List<PendingCommand> batch = takeBatch();
             urgent = !queue.isEmpty();
             return batch;
         }
     }
 
-    private List<Waiting> takeBatch() {
-        List<Waiting> batch = new ArrayList<>();
+    private List<PendingCommand> takeBatch() {
+        List<PendingCommand> batch = new ArrayList<>();
         long bytes = 0;
-        for (Waiting next = queue.peek(); next != null; next = queue.peek()) {
+        for (PendingCommand next = queue.peek(); next != null; next = queue.peek()) {
             bytes += next.bytes();
             if (!batch.isEmpty()
                     && (!limits.entryCommands().allows(batch.size() + 1)
@@ -228,7 +228,7 @@ final class CommandBatcher {
 
     /** Refuses what waits and what comes. What is under way gets its outcome from whoever has it. */
     void close() {
-        List<Waiting> left;
+        List<PendingCommand> left;
         synchronized (lock) {
             closed = true;
             left = List.copyOf(queue);
@@ -247,6 +247,6 @@ final class CommandBatcher {
     /** Brings a batch on its way. The future completes when every command in it has its outcome. */
     @FunctionalInterface
     interface Sender {
-        CompletableFuture<?> send(List<Waiting> batch);
+        CompletableFuture<?> send(List<PendingCommand> batch);
     }
 }

@@ -44,7 +44,7 @@ final class FastFailover {
     private static final Duration ANSWER_WAIT_MAX = Duration.ofMillis(250);
 
     /** A second: an election whose votes got lost is called again. */
-    private static final int LOOKS_BETWEEN_ELECTIONS = 20;
+    private static final int POLLS_BETWEEN_ELECTIONS = 20;
 
     /** In the place of a leader's name. */
     private static final String NONE = "";
@@ -118,10 +118,10 @@ final class FastFailover {
     }
 
     /** On a voter, regularly: stands for election if the leader's process has ended and nobody has a better claim. */
-    void look() {
+    void poll() {
         RaftPeerId leader = division.getInfo().getLeaderId();
         led |= leader != null;
-        pause.updateAndGet(looks -> Math.max(0, looks - 1));
+        pause.updateAndGet(polls -> Math.max(0, polls - 1));
         if ((leader == null && isLeftToOthers()) || !division.getInfo().isFollower()) {
             return;
         }
@@ -146,7 +146,7 @@ final class FastFailover {
     }
 
     private boolean isGone(RaftPeerId leader) {
-        return brokenLink(leader).filter(LinkStatus::deserted).isPresent();
+        return brokenLink(leader).filter(LinkStatus::connectionRefused).isPresent();
     }
 
     private Optional<LinkStatus> brokenLink(RaftPeerId leader) {
@@ -198,7 +198,7 @@ final class FastFailover {
     /** As if the leader had handed over. */
     private void callElection(@Nullable RaftPeerId leader, Position last) {
         if (leader == null) {
-            pause.set(LOOKS_BETWEEN_ELECTIONS);
+            pause.set(POLLS_BETWEEN_ELECTIONS);
             LOG.info("a majority is there and knows no leader: calling an election");
         } else {
             LOG.info("the leader {} has ended, nobody listens there: calling an election", leader);

@@ -61,11 +61,11 @@ final class LeaderCalls {
     <T> CompletableFuture<T> instruct(
             Service service,
             byte[] request,
-            Duration patience,
+            Duration timeout,
             Function<byte[], T> decode,
             Supplier<CompletableFuture<T>> here) {
         return atLeader(
-                leader -> transport.call(leader, service, request, patience).thenApply(decode), here);
+                leader -> transport.call(leader, service, request, timeout).thenApply(decode), here);
     }
 
     private <T> CompletableFuture<T> atLeader(
@@ -79,7 +79,7 @@ final class LeaderCalls {
     }
 
     private CompletableFuture<byte[]> call(NodeId leader, Service service, byte[] request) {
-        Asked asked = new Asked(leader, transport.call(leader, service, request, patience()));
+        Asked asked = new Asked(leader, transport.call(leader, service, request, timeout()));
         open.add(asked);
         asked.answer().whenComplete((_, _) -> open.remove(asked));
         giveUpOnFormerLeaders();
@@ -96,9 +96,9 @@ final class LeaderCalls {
     }
 
     /** Sends a batch to the leader and settles every command in it. */
-    CompletableFuture<?> forward(List<Waiting> batch, Urgency urgency) {
+    CompletableFuture<?> forward(List<PendingCommand> batch, Urgency urgency) {
         Optional<NodeId> leader = leader().filter(node -> !node.equals(transport.self()));
-        List<Waiting> ours = refuseForeign(batch);
+        List<PendingCommand> ours = refuseForeign(batch);
         if (leader.isEmpty()) {
             settle(ours, Collections.nCopies(ours.size(), Outcome.notApplied(Refusal.NO_LEADER, "no leader is known")));
             return CompletableFuture.completedFuture(null);
@@ -121,9 +121,9 @@ final class LeaderCalls {
     }
 
     /** What another node sent here because it took us for the leader goes back, lest it be passed round in circles. */
-    private static List<Waiting> refuseForeign(List<Waiting> batch) {
-        List<Waiting> ours = new ArrayList<>(batch.size());
-        for (Waiting waiting : batch) {
+    private static List<PendingCommand> refuseForeign(List<PendingCommand> batch) {
+        List<PendingCommand> ours = new ArrayList<>(batch.size());
+        for (PendingCommand waiting : batch) {
             if (waiting.fromHere()) {
                 ours.add(waiting);
             } else {
@@ -141,7 +141,7 @@ final class LeaderCalls {
         return outcomes;
     }
 
-    private static void settle(List<Waiting> batch, List<Outcome<Replicator.Applied>> outcomes) {
+    private static void settle(List<PendingCommand> batch, List<Outcome<Replicator.Applied>> outcomes) {
         for (int i = 0; i < batch.size(); i++) {
             batch.get(i).outcome().complete(outcomes.get(i));
         }
@@ -156,7 +156,7 @@ final class LeaderCalls {
     }
 
     /** By then the others would have elected another leader. */
-    private Duration patience() {
+    private Duration timeout() {
         return config.timeouts().electionMax();
     }
 }

@@ -18,13 +18,13 @@ import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
  */
 final class Proposal implements Message {
     private final Timestamp timestamp;
-    private final List<Waiting> batch;
+    private final List<PendingCommand> batch;
     private final List<Command> commands;
     private final ByteString content;
     private final CompletableFuture<Void> settled = new CompletableFuture<>();
     private volatile boolean inLog;
 
-    Proposal(Timestamp timestamp, List<Waiting> batch) {
+    Proposal(Timestamp timestamp, List<PendingCommand> batch) {
         this.timestamp = timestamp;
         this.batch = batch;
         this.commands = new ArrayList<>(batch.size());

@@ -148,7 +148,7 @@ public final class RatisReplicator implements Replicator {
         this.barriers = new SharedRound<>(() -> retries.on(this::readIndex));
         this.readExpiry = onDemand(EXPIRY_PERIOD, () -> applied.expire(ticker.nanos()));
         this.failoverCheck = onDemand(FastFailover.PERIOD, () -> {
-            failover.look();
+            failover.poll();
             return failover.isNeeded();
         });
         this.removeDisconnectListener = transport.onDisconnect(failoverCheck::start);
@@ -218,7 +218,7 @@ public final class RatisReplicator implements Replicator {
 
     @Override
     public CompletableFuture<Outcome<Applied>> submit(Command command, Urgency urgency) {
-        Waiting waiting = new Waiting(command, true);
+        PendingCommand waiting = new PendingCommand(command, true);
         if (urgency == Urgency.WITH_OTHERS && !leader.isHere()) {
             // Those that it waits for come by at the leader. Here it would only keep the next batch waiting.
             leader.forward(List.of(waiting), urgency);
@@ -235,11 +235,11 @@ public final class RatisReplicator implements Replicator {
         }
     }
 
-    private CompletableFuture<?> send(List<Waiting> batch) {
+    private CompletableFuture<?> send(List<PendingCommand> batch) {
         return leader.isHere() ? propose(batch) : leader.forward(batch, Urgency.AT_ONCE);
     }
 
-    private CompletableFuture<Void> propose(List<Waiting> batch) {
+    private CompletableFuture<Void> propose(List<PendingCommand> batch) {
         Proposal proposal = new Proposal(clock.next(batch.size()), batch);
         RaftClientRequest request = RaftClientRequest.newBuilder()
                 .setServerId(server.getId())
@@ -262,10 +262,10 @@ public final class RatisReplicator implements Replicator {
 
     /** On the leader: commands that another node collected. */
     private CompletableFuture<byte[]> takeBatch(byte[] request, Urgency urgency) {
-        List<Waiting> batch = new ArrayList<>();
-        Codec.batch(request).forEach(command -> batch.add(new Waiting(command, false)));
+        List<PendingCommand> batch = new ArrayList<>();
+        Codec.batch(request).forEach(command -> batch.add(new PendingCommand(command, false)));
         batcher.addAll(batch, urgency);
-        CompletableFuture<?>[] outcomes = batch.stream().map(Waiting::outcome).toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<?>[] outcomes = batch.stream().map(PendingCommand::outcome).toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(outcomes)
                 .thenApply(ignored -> Codec.outcomes(
                         batch.stream().map(waiting -> waiting.outcome().join()).toList()));

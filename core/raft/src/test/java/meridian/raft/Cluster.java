@@ -25,7 +25,7 @@ import meridian.net.Transport;
 
 /** Some nodes of a group in one process, each with its own folder. */
 final class Cluster implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final RaftConfig.Timeouts TIMEOUTS = new RaftConfig.Timeouts(
             Duration.ofMillis(400),
             Duration.ofMillis(800),
@@ -186,7 +186,7 @@ final class Cluster implements AutoCloseable {
         timeouts = new RaftConfig.Timeouts(
                 Duration.ofSeconds(3),
                 Duration.ofSeconds(4),
-                PATIENCE,
+                TIMEOUT,
                 TIMEOUTS.leader(),
                 TIMEOUTS.staging(),
                 TIMEOUTS.lingerMax(),
@@ -261,16 +261,16 @@ final class Cluster implements AutoCloseable {
 
     static <T> T get(CompletableFuture<T> future) {
         try {
-            return future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (TimeoutException e) {
-            throw new AssertionError("nothing came within " + PATIENCE, e);
+            throw new AssertionError("nothing came within " + TIMEOUT, e);
         } catch (InterruptedException | java.util.concurrent.ExecutionException e) {
             throw new IllegalStateException(e);
         }
     }
 
     static void await(String what, BooleanSupplier condition) {
-        long deadline = Machine.ticker().nanos() + PATIENCE.toNanos();
+        long deadline = Machine.ticker().nanos() + TIMEOUT.toNanos();
         while (!condition.getAsBoolean()) {
             assertThat(Machine.ticker().nanos()).as(what).isLessThan(deadline);
             LockSupport.parkNanos(10_000_000);

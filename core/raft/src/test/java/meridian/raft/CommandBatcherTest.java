@@ -18,7 +18,7 @@ class CommandBatcherTest {
     private static final long LINGER_MAX = 1_000;
     private static final long COMPANY_DELAY = 5_000;
 
-    private final List<List<Waiting>> sent = new ArrayList<>();
+    private final List<List<PendingCommand>> sent = new ArrayList<>();
     private final List<CompletableFuture<Void>> underWay = new ArrayList<>();
     private final List<Runnable> timers = new ArrayList<>();
     private final List<Long> timerNanos = new ArrayList<>();
@@ -68,7 +68,7 @@ class CommandBatcherTest {
     }
 
     private CompletableFuture<Outcome<Applied>> add(int bytes, Urgency urgency) {
-        return batcher.add(new Waiting(Command.sessionless(Bytes.wrap(new byte[bytes])), true), urgency);
+        return batcher.add(new PendingCommand(Command.sessionless(Bytes.wrap(new byte[bytes])), true), urgency);
     }
 
     private List<Integer> sizes() {
@@ -207,7 +207,7 @@ class CommandBatcherTest {
         CommandBatcher small = batcher(limits(2, 300, 10_000), batch -> new CompletableFuture<>());
         List<CompletableFuture<Outcome<Applied>>> all = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
-            all.add(small.add(new Waiting(Command.sessionless(Bytes.EMPTY), true), Urgency.AT_ONCE));
+            all.add(small.add(new PendingCommand(Command.sessionless(Bytes.EMPTY), true), Urgency.AT_ONCE));
         }
         assertThat(all.subList(0, 3)).noneMatch(CompletableFuture::isDone);
         assertThat(all.getLast().join()).isInstanceOfSatisfying(Outcome.NotApplied.class, refused -> {

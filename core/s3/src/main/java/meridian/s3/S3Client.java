@@ -28,15 +28,15 @@ import meridian.base.Machine;
 import meridian.command.Failure;
 
 /** As much of a client as commands, backups and tiered storage need: each request is a presigned URL. It tries nothing twice. */
-public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLSocketFactory> tls, Duration patience) {
+public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLSocketFactory> tls, Duration timeout) {
     public static final byte[] NO_BODY = {};
     public static final String TOKEN_HEADER = "x-meridian-token";
     public static final int PART_BYTES = 8 << 20;
     private static final int PARTS_MAX = 10_000;
 
     /** For a provider without regions. */
-    public S3Client(URI endpoint, AccessKey key, Optional<SSLSocketFactory> tls, Duration patience) {
-        this(endpoint, SigV4.ANY_REGION, key, tls, patience);
+    public S3Client(URI endpoint, AccessKey key, Optional<SSLSocketFactory> tls, Duration timeout) {
+        this(endpoint, SigV4.ANY_REGION, key, tls, timeout);
     }
 
     /** @param etag with its quotes; empty if there is none */
@@ -73,7 +73,7 @@ public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLS
                 .orFail(new ObjectName("", ""))
                 .xml();
         return new S3Client(
-                endpoint, region, new AccessKey(key.text("AccessKeyId"), key.text("SecretAccessKey")), tls, patience);
+                endpoint, region, new AccessKey(key.text("AccessKeyId"), key.text("SecretAccessKey")), tls, timeout);
     }
 
     public String url(String method, ObjectName name, Map<String, String> query, Duration expires) {
@@ -101,8 +101,8 @@ public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLS
         try {
             HttpURLConnection http = (HttpURLConnection) URI.create(url).toURL().openConnection();
             tls.ifPresent(sockets -> ((HttpsURLConnection) http).setSSLSocketFactory(sockets));
-            http.setConnectTimeout((int) patience.toMillis());
-            http.setReadTimeout((int) patience.toMillis());
+            http.setConnectTimeout((int) timeout.toMillis());
+            http.setReadTimeout((int) timeout.toMillis());
             http.setRequestMethod(method);
             headers.forEach(http::setRequestProperty);
             if (!method.equals("GET")) {

@@ -22,7 +22,7 @@ import meridian.server.config.Kinds;
  * @param credentials a file; nothing for the environment
  */
 public record StorageLocation(String url, String region, Optional<Path> credentials, Optional<Path> authorities) {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     public StorageLocation {
         if (!url.startsWith("/")
@@ -63,7 +63,7 @@ public record StorageLocation(String url, String region, Optional<Path> credenti
                         region,
                         key,
                         authorities.map(file -> TlsFiles.clientSockets(file, null, null)),
-                        PATIENCE),
+                        TIMEOUT),
                 ObjectName.parse(uri.getPath()),
                 disk);
     }

@@ -17,15 +17,15 @@ public record FileContents(Map<Path, Bytes> byFile) {
         return content;
     }
 
-    public Identity identity(Path certificate, Path key) throws GeneralSecurityException {
+    public CertifiedKey identity(Path certificate, Path key) throws GeneralSecurityException {
         try {
-            return Identity.parse(get(certificate), get(key));
+            return CertifiedKey.parse(get(certificate), get(key));
         } catch (GeneralSecurityException e) {
             throw new GeneralSecurityException(certificate + ", " + key + ": " + e.getMessage(), e);
         }
     }
 
     public List<X509Certificate> certificates(Path file) throws GeneralSecurityException {
-        return Identity.certificates(get(file));
+        return CertifiedKey.certificates(get(file));
     }
 }

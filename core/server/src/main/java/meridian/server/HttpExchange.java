@@ -26,7 +26,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
     private static final String ALL_BELOW = "/*";
 
-    private final Map<String, HttpPage> pages;
+    private final Map<String, AdminHandler> pages;
     private final Listener.Client client;
     private final boolean onLoopback;
     private final Semaphore streams;
@@ -36,7 +36,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
      * @param onLoopback is nobody asked who he is, because only this machine reaches the port?
      * @param streams a permit for each answer that goes on and on
      */
-    HttpExchange(Map<String, HttpPage> pages, Listener.Client client, boolean onLoopback, Semaphore streams) {
+    HttpExchange(Map<String, AdminHandler> pages, Listener.Client client, boolean onLoopback, Semaphore streams) {
         this.pages = pages;
         this.client = client;
         this.onLoopback = onLoopback;
@@ -52,9 +52,9 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
         client.slot().asked();
         HttpResponder responder = new HttpResponder(context, streams);
         if (request.decoderResult().isFailure()) {
-            responder.send(HttpAnswer.text(HttpAnswer.BAD_REQUEST, "This is not HTTP."));
+            responder.send(AdminResponse.text(AdminResponse.BAD_REQUEST, "This is not HTTP."));
         } else if (isFromAnotherSite(request.headers())) {
-            responder.send(HttpAnswer.text(HttpAnswer.FORBIDDEN, "Pages of other sites have no business here."));
+            responder.send(AdminResponse.text(AdminResponse.FORBIDDEN, "Pages of other sites have no business here."));
         } else {
             answer(context.channel(), responder, request);
         }
@@ -62,7 +62,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     private void answer(Channel channel, HttpResponder responder, FullHttpRequest request) {
         QueryStringDecoder uri = new QueryStringDecoder(request.uri());
-        HttpPage page = page(request.method() + " " + uri.path());
+        AdminHandler page = page(request.method() + " " + uri.path());
         if (page == null) {
             responder.send(nothingHere(uri.path()));
             return;
@@ -70,7 +70,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
         Map<String, String> headers = new HashMap<>();
         request.headers()
                 .forEach(header -> headers.putIfAbsent(header.getKey().toLowerCase(Locale.ROOT), header.getValue()));
-        HttpQuestion question = new HttpQuestion(
+        AdminRequest question = new AdminRequest(
                 request.method().name(),
                 uri.path(),
                 uri.rawQuery(),
@@ -88,12 +88,12 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
                 : "";
     }
 
-    private static HttpAnswer answer(HttpPage page, HttpQuestion question) {
+    private static AdminResponse answer(AdminHandler page, AdminRequest question) {
         try {
             return page.answer(question);
         } catch (RuntimeException e) {
             LOG.warn("{} failed", question.path(), e);
-            return HttpAnswer.text(HttpAnswer.UNAVAILABLE, "It failed: " + e.getMessage());
+            return AdminResponse.text(AdminResponse.UNAVAILABLE, "It failed: " + e.getMessage());
         }
     }
 
@@ -125,19 +125,19 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
         }
     }
 
-    private @Nullable HttpPage page(String request) {
-        HttpPage exact = pages.get(request);
+    private @Nullable AdminHandler page(String request) {
+        AdminHandler exact = pages.get(request);
         for (int end = request.lastIndexOf('/'); exact == null && end > 0; end = request.lastIndexOf('/', end - 1)) {
             exact = pages.get(request.substring(0, end) + ALL_BELOW);
         }
         return exact;
     }
 
-    private HttpAnswer nothingHere(String path) {
+    private AdminResponse nothingHere(String path) {
         boolean otherMethod = pages.keySet().stream().anyMatch(known -> known.endsWith(" " + path));
         return otherMethod
-                ? HttpAnswer.text(HttpAnswer.METHOD_NOT_ALLOWED, "Not with this method.")
-                : HttpAnswer.text(HttpAnswer.NOT_FOUND, "Nothing here. There is " + String.join(", ", pages.keySet()));
+                ? AdminResponse.text(AdminResponse.METHOD_NOT_ALLOWED, "Not with this method.")
+                : AdminResponse.text(AdminResponse.NOT_FOUND, "Nothing here. There is " + String.join(", ", pages.keySet()));
     }
 
     @Override

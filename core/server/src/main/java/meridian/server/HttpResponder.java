@@ -32,7 +32,7 @@ record HttpResponder(ChannelHandlerContext context, Semaphore streams) {
     private static final int READER_SECONDS_MAX = 30;
 
     /** Those with a stream keep the thread that calls. */
-    void send(HttpAnswer answer) {
+    void send(AdminResponse answer) {
         if (answer.stream().isEmpty()) {
             sendWhole(answer);
         } else if (streams.tryAcquire()) {
@@ -42,11 +42,11 @@ record HttpResponder(ChannelHandlerContext context, Semaphore streams) {
                 streams.release();
             }
         } else {
-            sendWhole(HttpAnswer.text(HttpAnswer.UNAVAILABLE, "Too many follow already what happens here."));
+            sendWhole(AdminResponse.text(AdminResponse.UNAVAILABLE, "Too many follow already what happens here."));
         }
     }
 
-    private void sendWhole(HttpAnswer answer) {
+    private void sendWhole(AdminResponse answer) {
         DefaultFullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(answer.status()),
@@ -56,7 +56,7 @@ record HttpResponder(ChannelHandlerContext context, Semaphore streams) {
         context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
 
-    private void sendOnAndOn(HttpAnswer answer, HttpStream stream) {
+    private void sendOnAndOn(AdminResponse answer, HttpStream stream) {
         Thread writer = Thread.currentThread();
         context.channel().closeFuture().addListener(_ -> writer.interrupt());
         DefaultHttpResponse head =
@@ -85,7 +85,7 @@ record HttpResponder(ChannelHandlerContext context, Semaphore streams) {
     }
 
     /** What is told here is for this site alone, and is nothing but what it says it is. */
-    private static void describe(HttpAnswer answer, HttpHeaders headers) {
+    private static void describe(AdminResponse answer, HttpHeaders headers) {
         headers.set(HttpHeaderNames.CONTENT_TYPE, answer.contentType())
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE)
                 .set("x-content-type-options", "nosniff")

@@ -27,7 +27,7 @@ public final class HttpServer implements AutoCloseable {
     private final Semaphore streams = new Semaphore(STREAMS_MAX);
     private final Listener listener;
 
-    public HttpServer(Listener listener, Map<String, HttpPage> pages) {
+    public HttpServer(Listener listener, Map<String, AdminHandler> pages) {
         boolean onLoopback = listener.address().isLoopback();
         this.listener = listener;
         listener.accept(client -> client.channel()
@@ -51,7 +51,7 @@ public final class HttpServer implements AutoCloseable {
             String setting,
             Address address,
             Optional<ReloadedFiles<SslContext>> tls,
-            Map<String, HttpPage> pages) {
+            Map<String, AdminHandler> pages) {
         return new HttpServer(
                 Listener.bind(Sockets.on(loops), setting, address, tls, CONNECTIONS_MAX), Map.copyOf(pages));
     }

@@ -152,7 +152,7 @@ public final class Listener implements AutoCloseable {
         return bindError;
     }
 
-    private static SslContext sslContext(Identity identity, List<X509Certificate> authorities) throws SSLException {
+    private static SslContext sslContext(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
         SslContextBuilder builder = SslContextBuilder.forServer(identity.key(), identity.chain());
         if (!authorities.isEmpty()) {
             builder.trustManager(authorities).clientAuth(ClientAuth.REQUIRE);

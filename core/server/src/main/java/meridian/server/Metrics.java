@@ -29,7 +29,7 @@ public final class Metrics implements AutoCloseable {
 
     private final PrometheusMeterRegistry registry = new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
     private final JvmGcMetrics collections = new JvmGcMetrics();
-    private final List<Observed<?>> observed = new CopyOnWriteArrayList<>();
+    private final List<MetricSource<?>> observed = new CopyOnWriteArrayList<>();
     private final Ticker ticker;
     private String page = "";
     private long scraped;
@@ -83,19 +83,19 @@ public final class Metrics implements AutoCloseable {
     }
 
     /** For numbers that are read off something: it is looked at once per scrape, so that they belong together. */
-    public <T> Observed<T> observe(Supplier<T> source) {
-        Observed<T> added = new Observed<>(registry, source);
+    public <T> MetricSource<T> observe(Supplier<T> source) {
+        MetricSource<T> added = new MetricSource<>(registry, source);
         observed.add(added);
         return added;
     }
 
     /** Brings what is read off something up to date, for those who ask the registry. */
-    public synchronized void look() {
-        observed.forEach(Observed::look);
+    public synchronized void poll() {
+        observed.forEach(MetricSource::poll);
     }
 
     public synchronized String scrape() {
-        look();
+        poll();
         page = registry.scrape();
         scraped = ticker.nanos();
         return page;
@@ -107,8 +107,8 @@ public final class Metrics implements AutoCloseable {
     }
 
     /** What Prometheus asks for. */
-    public HttpAnswer answer() {
-        return new HttpAnswer(HttpAnswer.OK, PROMETHEUS, Bytes.utf8(scrape()));
+    public AdminResponse answer() {
+        return new AdminResponse(AdminResponse.OK, PROMETHEUS, Bytes.utf8(scrape()));
     }
 
     @Override

@@ -16,7 +16,7 @@ final class ProcessMetrics {
             return;
         }
         double started = ManagementFactory.getRuntimeMXBean().getStartTime() / MILLIS_PER_SECOND;
-        Observed<OperatingSystemMXBean> observed = metrics.observe(() -> system)
+        MetricSource<OperatingSystemMXBean> observed = metrics.observe(() -> system)
                 .gauge("process.start.time.seconds", "When the process started, in seconds since 1970", _ -> started)
                 .counter(
                         "process.cpu.seconds",

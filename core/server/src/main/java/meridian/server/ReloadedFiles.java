@@ -76,7 +76,7 @@ public final class ReloadedFiles<T> implements AutoCloseable {
     private void watch(long intervalNanos) {
         try {
             while (!closed.await(intervalNanos, TimeUnit.NANOSECONDS)) {
-                look();
+                poll();
             }
         } catch (InterruptedException _) {
             // Nobody but a process that ends interrupts this thread.
@@ -88,7 +88,7 @@ public final class ReloadedFiles<T> implements AutoCloseable {
     }
 
     /** Files that are still being replaced do not belong together yet, so only what is found twice is used. */
-    void look() {
+    void poll() {
         FileContents before = found;
         found = read();
         if (!found.equals(before) || found.equals(used)) {

@@ -13,7 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import meridian.base.Backoff;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -40,7 +40,7 @@ public final class Supervisor implements AutoCloseable {
 
     private final Settings settings;
     private final Program program;
-    private final Ports ports;
+    private final Environment ports;
     private final Thread thread;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Status status = new Status(State.STARTING, "");
@@ -84,7 +84,7 @@ public final class Supervisor implements AutoCloseable {
     /** @param error empty unless it has failed */
     public record Status(State state, String error) {}
 
-    private Supervisor(Settings settings, Program program, Ports ports) {
+    private Supervisor(Settings settings, Program program, Environment ports) {
         this.settings = settings;
         this.program = program;
         this.ports = ports;
@@ -92,7 +92,7 @@ public final class Supervisor implements AutoCloseable {
         this.thread = Thread.ofPlatform().name(settings.name).daemon().unstarted(this::run);
     }
 
-    public static Supervisor start(Settings settings, Program program, Ports ports) {
+    public static Supervisor start(Settings settings, Program program, Environment ports) {
         Supervisor supervisor = new Supervisor(settings, program, ports);
         supervisor.thread.start();
         return supervisor;

@@ -27,7 +27,7 @@ public record TlsFiles(Path certificate, Path key, Optional<Path> authorities) {
     @FunctionalInterface
     public interface Maker<T> {
         /** @param authorities empty where others need not show a certificate */
-        T make(Identity identity, List<X509Certificate> authorities) throws SSLException;
+        T make(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException;
     }
 
     /** @param authorities what stands under that name in the same group, which each kind of port reads for itself */
@@ -60,7 +60,7 @@ public record TlsFiles(Path certificate, Path key, Optional<Path> authorities) {
                 files,
                 disk,
                 contents -> {
-                    Identity identity = contents.identity(certificate, key);
+                    CertifiedKey identity = contents.identity(certificate, key);
                     return maker.make(
                             identity, authorities.isPresent() ? contents.certificates(authorities.get()) : List.of());
                 },

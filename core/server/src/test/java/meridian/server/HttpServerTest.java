@@ -38,21 +38,21 @@ class HttpServerTest {
             Optional.empty(),
             Map.of(
                     "GET /hello",
-                    HttpPage.of(() -> HttpAnswer.text(HttpAnswer.OK, "hello")),
+                    AdminHandler.of(() -> AdminResponse.text(AdminResponse.OK, "hello")),
                     "GET /broken",
-                    HttpPage.of(() -> {
+                    AdminHandler.of(() -> {
                         throw new IllegalStateException("out of order");
                     }),
                     "POST /echo",
-                    question -> HttpAnswer.text(HttpAnswer.OK, question.body().toUtf8()),
+                    question -> AdminResponse.text(AdminResponse.OK, question.body().toUtf8()),
                     "GET /things/*",
-                    question -> HttpAnswer.text(HttpAnswer.OK, question.path() + " " + question.query()),
+                    question -> AdminResponse.text(AdminResponse.OK, question.path() + " " + question.query()),
                     "GET /who",
-                    question -> HttpAnswer.text(
-                                    HttpAnswer.OK, question.token().orElse("nobody") + " from " + question.from())
+                    question -> AdminResponse.text(
+                                    AdminResponse.OK, question.token().orElse("nobody") + " from " + question.from())
                             .with("set-cookie", "a=b"),
                     "GET /news",
-                    _ -> HttpAnswer.events(this::tell)));
+                    _ -> AdminResponse.events(this::tell)));
     private final Semaphore news = new Semaphore(0);
     private final CountDownLatch over = new CountDownLatch(1);
     private final HttpClient client = HttpClient.newHttpClient();
@@ -79,7 +79,7 @@ class HttpServerTest {
     void a_page_is_answered() throws Exception {
         HttpResponse<String> answer = get("/hello?with=query");
 
-        assertThat(answer.statusCode()).isEqualTo(HttpAnswer.OK);
+        assertThat(answer.statusCode()).isEqualTo(AdminResponse.OK);
         assertThat(answer.body()).isEqualTo("hello\n");
     }
 
@@ -90,16 +90,16 @@ class HttpServerTest {
 
     @Test
     void an_unknown_page_is_not_found_and_a_wrong_method_not_allowed() throws Exception {
-        assertThat(get("/nothing").statusCode()).isEqualTo(HttpAnswer.NOT_FOUND);
-        assertThat(get("/echo").statusCode()).isEqualTo(HttpAnswer.METHOD_NOT_ALLOWED);
-        assertThat(post("/hello", "").statusCode()).isEqualTo(HttpAnswer.METHOD_NOT_ALLOWED);
+        assertThat(get("/nothing").statusCode()).isEqualTo(AdminResponse.NOT_FOUND);
+        assertThat(get("/echo").statusCode()).isEqualTo(AdminResponse.METHOD_NOT_ALLOWED);
+        assertThat(post("/hello", "").statusCode()).isEqualTo(AdminResponse.METHOD_NOT_ALLOWED);
     }
 
     @Test
     void a_page_that_fails_says_so() throws Exception {
         HttpResponse<String> answer = get("/broken");
 
-        assertThat(answer.statusCode()).isEqualTo(HttpAnswer.UNAVAILABLE);
+        assertThat(answer.statusCode()).isEqualTo(AdminResponse.UNAVAILABLE);
         assertThat(answer.body()).contains("out of order");
     }
 
@@ -118,13 +118,13 @@ class HttpServerTest {
             assertThat(new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1))
                     .startsWith("HTTP/1.1 400");
         }
-        assertThat(get("/hello").statusCode()).isEqualTo(HttpAnswer.OK);
+        assertThat(get("/hello").statusCode()).isEqualTo(AdminResponse.OK);
     }
 
     @Test
     void a_page_may_stand_for_all_that_lie_below_it() throws Exception {
         assertThat(get("/things/a/b?c=d").body()).isEqualTo("/things/a/b c=d\n");
-        assertThat(get("/things").statusCode()).isEqualTo(HttpAnswer.NOT_FOUND);
+        assertThat(get("/things").statusCode()).isEqualTo(AdminResponse.NOT_FOUND);
     }
 
     @Test
@@ -193,7 +193,7 @@ class HttpServerTest {
             }
             assertThat(first).isEqualTo("HTTP/1.1 503");
             assertThat(readers).hasSizeBetween(2, 100);
-            assertThat(get("/hello").statusCode()).isEqualTo(HttpAnswer.OK);
+            assertThat(get("/hello").statusCode()).isEqualTo(AdminResponse.OK);
         } finally {
             for (Socket socket : readers) {
                 socket.close();
@@ -222,7 +222,7 @@ class HttpServerTest {
                 silent.add(connect());
             }
             for (int i = 0; i < 20; i++) {
-                assertThat(get("/hello").statusCode()).isEqualTo(HttpAnswer.OK);
+                assertThat(get("/hello").statusCode()).isEqualTo(AdminResponse.OK);
             }
         } finally {
             for (Socket socket : silent) {

@@ -27,7 +27,7 @@ class PemKeyTest {
         byte[] key = bundle.getKeyPair().getPrivate().getEncoded();
         String older = pem(name + " ", withoutAlgorithm(key));
         for (String pem : new String[] {bundle.getPrivateKeyPEM(), older}) {
-            Identity identity = Identity.parse(Bytes.utf8(bundle.getCertificatePEM()), Bytes.utf8(pem));
+            CertifiedKey identity = CertifiedKey.parse(Bytes.utf8(bundle.getCertificatePEM()), Bytes.utf8(pem));
             assertThat(identity.key().getAlgorithm()).isEqualTo(name);
         }
     }
@@ -58,7 +58,7 @@ class PemKeyTest {
                 .ecp256()
                 .setIsCertificateAuthority(true)
                 .buildSelfSigned();
-        assertThatThrownBy(() -> Identity.parse(
+        assertThatThrownBy(() -> CertifiedKey.parse(
                         Bytes.utf8(bundle.getCertificatePEM()), Bytes.utf8(pem("ENCRYPTED ", new byte[8]))))
                 .isInstanceOf(GeneralSecurityException.class)
                 .hasMessageContaining("openssl pkey");

@@ -9,7 +9,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.server.Supervisor.State;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -43,7 +43,7 @@ class SupervisorTest {
                         };
                     }
                 },
-                Ports.ofMachine());
+                Environment.ofMachine());
     }
 
     private static void await(Supervisor supervisor, Predicate<Supervisor.Status> condition) {

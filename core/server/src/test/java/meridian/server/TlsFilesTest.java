@@ -67,18 +67,18 @@ class TlsFilesTest {
             lookTwice(files);
             assertThat(files.current()).as("with another certificate's key").isSameAs(first);
             write("node.crt", renewed.getCertificatePathPEM());
-            files.look();
+            files.poll();
             assertThat(files.current())
                     .as("while somebody may still be writing")
                     .isSameAs(first);
-            files.look();
+            files.poll();
             assertThat(files.current()).as("with both").isNotSameAs(first);
         }
     }
 
     private static void lookTwice(ReloadedFiles<?> files) {
-        files.look();
-        files.look();
+        files.poll();
+        files.poll();
     }
 
     @Test

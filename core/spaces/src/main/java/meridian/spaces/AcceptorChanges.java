@@ -26,7 +26,7 @@ final class AcceptorChanges {
 
     private final int number;
     private final CatalogueChanges changes;
-    private final Census census;
+    private final ProgressPoller census;
     private final Migration migration;
     private long epoch;
     private KeyRange left = KeyRange.ALL;
@@ -36,7 +36,7 @@ final class AcceptorChanges {
         CompletableFuture<Outcome<Optional<KeyRange>>> run(Configuration joint, KeyRange range);
     }
 
-    AcceptorChanges(int number, CatalogueChanges changes, Census census, Migration migration) {
+    AcceptorChanges(int number, CatalogueChanges changes, ProgressPoller census, Migration migration) {
         this.number = number;
         this.changes = changes;
         this.census = census;
@@ -47,11 +47,11 @@ final class AcceptorChanges {
         return census.take()
                 .thenCompose(heard -> catalogue
                         .space(number)
-                        .map(space -> step(space, new Survey(catalogue, heard)))
+                        .map(space -> step(space, new SpaceHealth(catalogue, heard)))
                         .orElse(NOTHING));
     }
 
-    private CompletableFuture<Boolean> step(Space space, Survey survey) {
+    private CompletableFuture<Boolean> step(Space space, SpaceHealth survey) {
         Configuration now = space.paxos().orElseThrow();
         if (now.isJoint()) {
             Predicate<AcceptorId> answers = each -> survey.answers(number, each);
@@ -69,7 +69,7 @@ final class AcceptorChanges {
     }
 
     /** Nothing for one that answers, or is merely down. */
-    private Optional<AcceptorId> successor(AcceptorId acceptor, Space space, Survey survey) {
+    private Optional<AcceptorId> successor(AcceptorId acceptor, Space space, SpaceHealth survey) {
         Configuration now = space.paxos().orElseThrow();
         List<Site> sites = changes.first().stayingSites(survey.catalogue());
         List<Site> staying = sites.stream()

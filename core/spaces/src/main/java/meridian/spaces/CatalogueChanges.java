@@ -19,7 +19,7 @@ import meridian.raft.Member;
 import meridian.store.Reply;
 
 /** Checks what is asked for against the newest catalogue, and writes the next one by compare-and-set. */
-record CatalogueChanges(FirstGroup first, SpacesConfig config) {
+record CatalogueChanges(SystemGroup first, SpacesConfig config) {
     private static final int ATTEMPTS_MAX = 10;
     private static final int PORT_MAX = 65_000;
     private static final Pattern NAME = Pattern.compile("[a-z][a-z0-9-]{0,25}");
@@ -29,10 +29,10 @@ record CatalogueChanges(FirstGroup first, SpacesConfig config) {
     }
 
     CompletableFuture<Reply<Boolean>> create(CreateSpaceRequest request, Map<NodeId, NodeState> heard) {
-        return change(catalogue -> catalogue.with(space(request, new Survey(catalogue, heard))), ATTEMPTS_MAX);
+        return change(catalogue -> catalogue.with(space(request, new SpaceHealth(catalogue, heard))), ATTEMPTS_MAX);
     }
 
-    private Space space(CreateSpaceRequest request, Survey survey) {
+    private Space space(CreateSpaceRequest request, SpaceHealth survey) {
         Catalogue catalogue = survey.catalogue();
         check(request, catalogue);
         String home = request.getHome().isEmpty()
@@ -85,14 +85,14 @@ record CatalogueChanges(FirstGroup first, SpacesConfig config) {
                             backup.lastNumber(),
                             sites,
                             backup.spaces().stream()
-                                    .map(each -> restored(each, sites, new Survey(catalogue, heard)))
+                                    .map(each -> restored(each, sites, new SpaceHealth(catalogue, heard)))
                                     .toList());
                 },
                 ATTEMPTS_MAX);
     }
 
     /** Where the regions or zones of old are lacking, it lives on what there is. */
-    private Space restored(Space old, List<Site> sites, Survey survey) {
+    private Space restored(Space old, List<Site> sites, SpaceHealth survey) {
         String home = sites.stream().anyMatch(each -> each.region().equals(old.home()))
                 ? old.home()
                 : sites.getFirst().region();
@@ -163,7 +163,7 @@ record CatalogueChanges(FirstGroup first, SpacesConfig config) {
     }
 
     /** Those that answer, near the home. */
-    private List<NodeId> voters(VoterPlacement placement, Survey survey) {
+    private List<NodeId> voters(VoterPlacement placement, SpaceHealth survey) {
         List<Member> members = first.members();
         Map<String, Double> distances = survey.roundTripMillis(placement.home());
         List<Site> sites = first.stayingSites(survey.catalogue()).stream()

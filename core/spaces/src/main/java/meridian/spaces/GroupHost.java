@@ -39,10 +39,10 @@ final class GroupHost implements AutoCloseable {
     private static final Duration RELEASE_MAX = Duration.ofSeconds(5);
     private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
 
-    private final FirstGroup first;
+    private final SystemGroup first;
     private final SpacesConfig config;
     private final NodeContext node;
-    private final Census census;
+    private final ProgressPoller census;
     private final Map<Integer, Thread> threads = new ConcurrentHashMap<>();
     private final Map<Integer, Thread> opening = new ConcurrentHashMap<>();
     private final Map<Integer, Group> served = new ConcurrentHashMap<>();
@@ -53,11 +53,11 @@ final class GroupHost implements AutoCloseable {
     private volatile long changedAt;
     private volatile boolean severalRegions;
 
-    GroupHost(FirstGroup first, SpacesConfig config, NodeContext node) {
+    GroupHost(SystemGroup first, SpacesConfig config, NodeContext node) {
         this.first = first;
         this.config = config;
         this.node = node;
-        this.census = new Census(node.cluster(), this::progress, SpaceBackup.id(node));
+        this.census = new ProgressPoller(node.cluster(), this::progress, SpaceBackup.id(node));
         this.changedAt = node.ports().ticker().nanos();
     }
 
@@ -93,7 +93,7 @@ final class GroupHost implements AutoCloseable {
         watcher.start();
     }
 
-    Census census() {
+    ProgressPoller census() {
         return census;
     }
 

@@ -30,7 +30,7 @@ final class PaxosSpace implements OpenSpace, Registers {
     private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
 
     private final Space space;
-    private final FirstGroup first;
+    private final SystemGroup first;
     private final SpacesConfig config;
     private final long incarnation;
     private final GroupTransport links;
@@ -44,7 +44,7 @@ final class PaxosSpace implements OpenSpace, Registers {
     private CompletableFuture<?> catchingUp = DONE;
     private CompletableFuture<?> probe = DONE;
 
-    PaxosSpace(Space space, FirstGroup first, SpacesConfig config, NodeContext node, Census census) {
+    PaxosSpace(Space space, SystemGroup first, SpacesConfig config, NodeContext node, ProgressPoller census) {
         this.space = space;
         this.first = first;
         this.config = config;

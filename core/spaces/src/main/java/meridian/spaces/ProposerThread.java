@@ -22,25 +22,25 @@ import meridian.base.ByteWriter;
 import meridian.base.Limit;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.base.SerialTask;
 import meridian.net.Transport;
 import meridian.paxos.AcceptorId;
 import meridian.paxos.Configuration;
-import meridian.paxos.Environment;
+import meridian.paxos.ProposerRuntime;
 import meridian.paxos.PaxosCodec;
 import meridian.paxos.Request;
 import meridian.paxos.Response;
 
 /** Gives a proposer a thread, clocks and links. What it sends to one acceptor at one moment is one message. */
-final class ProposerThread implements Environment, AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMillis(1500);
+final class ProposerThread implements ProposerRuntime, AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofMillis(1500);
     private static final int BATCH_REQUESTS = 128;
     private static final int BATCH_BYTES = 256 << 10;
 
     private final Transport links;
     private final AcceptorThread local;
-    private final Ports ports;
+    private final Environment ports;
     private final Limit requests;
     private final Consumer<Throwable> fatal;
     private final AtomicReference<Configuration> configuration;
@@ -63,7 +63,7 @@ final class ProposerThread implements Environment, AutoCloseable {
             Configuration first,
             Transport links,
             AcceptorThread local,
-            Ports ports,
+            Environment ports,
             int requestsMax,
             Consumer<Throwable> fatal) {
         this.configuration = new AtomicReference<>(first);
@@ -138,8 +138,8 @@ final class ProposerThread implements Environment, AutoCloseable {
         NodeId node = target.acceptor.node();
         List<Consumer<Response>> answers = batch.answers;
         CompletableFuture<byte[]> call = node.equals(links.self())
-                ? local.answer(batch.message.toArray()).orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)
-                : links.call(node, AcceptorThread.SERVICE, batch.message.toArray(), PATIENCE);
+                ? local.answer(batch.message.toArray()).orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                : links.call(node, AcceptorThread.SERVICE, batch.message.toArray(), TIMEOUT);
         call.whenComplete((reply, failure) -> execute(() -> {
             if (failure == null) {
                 ByteReader in = new ByteReader(reply);

@@ -17,7 +17,7 @@ final class RaftSpace implements OpenSpace {
     private CompletableFuture<?> refresh = CompletableFuture.completedFuture(true);
 
     /** @param replica nothing for the first group, which the node opens and closes */
-    RaftSpace(int number, Optional<Replica> replica, FirstGroup first, Census census) {
+    RaftSpace(int number, Optional<Replica> replica, SystemGroup first, ProgressPoller census) {
         this.replica = replica;
         this.self = replica.map(Replica::self).orElse(first.raft().self());
         this.control = replica.map(Replica::control).orElse(first.control());

@@ -29,18 +29,18 @@ final class Reconciler {
     private static final CompletableFuture<?> NOTHING = CompletableFuture.completedFuture(true);
 
     /** A hand-over pauses writes. So its target has to be well for some looks, and one that fails is not tried again at once. */
-    private static final int LOOKS_BEFORE_HAND_OVER = 3;
+    private static final int POLLS_BEFORE_HAND_OVER = 3;
 
-    private static final int LOOKS_AFTER_HAND_OVER = 10;
+    private static final int POLLS_AFTER_HAND_OVER = 10;
 
     private final int number;
     private final GroupControl group;
-    private final FirstGroup first;
-    private final Census census;
+    private final SystemGroup first;
+    private final ProgressPoller census;
     private long lastTerm;
-    private int looksLeft = LOOKS_BEFORE_HAND_OVER;
+    private int pollsLeft = POLLS_BEFORE_HAND_OVER;
 
-    Reconciler(int number, GroupControl group, FirstGroup first, Census census) {
+    Reconciler(int number, GroupControl group, SystemGroup first, ProgressPoller census) {
         this.number = number;
         this.group = group;
         this.first = first;
@@ -51,7 +51,7 @@ final class Reconciler {
     CompletableFuture<?> step(Catalogue catalogue, long term) {
         if (term != lastTerm) {
             lastTerm = term;
-            looksLeft = LOOKS_BEFORE_HAND_OVER;
+            pollsLeft = POLLS_BEFORE_HAND_OVER;
         }
         if (number == 0) {
             return goHome(catalogue.home(), catalogue);
@@ -158,12 +158,12 @@ final class Reconciler {
         return survey(catalogue, (survey, status) -> {
             Optional<Member> target = successor(
                     survey, status, each -> catalogue.region(each.node()).equals(home));
-            looksLeft = Math.max(looksLeft - 1, target.isPresent() ? 0 : LOOKS_BEFORE_HAND_OVER);
-            return looksLeft == 0 ? handOver(target.orElseThrow()) : NOTHING;
+            pollsLeft = Math.max(pollsLeft - 1, target.isPresent() ? 0 : POLLS_BEFORE_HAND_OVER);
+            return pollsLeft == 0 ? handOver(target.orElseThrow()) : NOTHING;
         });
     }
 
-    private Optional<Member> successor(Survey survey, Replicator.Status status, Predicate<Member> wanted) {
+    private Optional<Member> successor(SpaceHealth survey, Replicator.Status status, Predicate<Member> wanted) {
         return status.members().stream()
                 .filter(each -> !each.learner()
                         && wanted.test(each)
@@ -174,14 +174,14 @@ final class Reconciler {
 
     private CompletableFuture<?> handOver(Member target) {
         LOG.info("handing the leadership of group {} to {}", number, target.node());
-        looksLeft = LOOKS_AFTER_HAND_OVER;
+        pollsLeft = POLLS_AFTER_HAND_OVER;
         return group.store().transferLeadership(target.node());
     }
 
     private CompletableFuture<?> survey(
-            Catalogue catalogue, BiFunction<Survey, Replicator.Status, CompletableFuture<?>> next) {
+            Catalogue catalogue, BiFunction<SpaceHealth, Replicator.Status, CompletableFuture<?>> next) {
         Replicator.Status before = group.store().group();
-        return then(census.take(), heard -> next.apply(new Survey(catalogue, heard), before));
+        return then(census.take(), heard -> next.apply(new SpaceHealth(catalogue, heard), before));
     }
 
     /** Not on the event loop that brings the answer: Ratis may keep its caller waiting. */

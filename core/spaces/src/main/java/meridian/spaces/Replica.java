@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.component.NodeContext;
 import meridian.net.GroupTransport;
 import meridian.raft.Member;
@@ -23,8 +23,8 @@ final class Replica implements AutoCloseable {
     private volatile boolean removed;
 
     /** Unless this node is a founder or has a log, it waits until another one has the space. */
-    Replica(Space space, FirstGroup first, SpacesConfig config, NodeContext node) throws InterruptedException {
-        Ports ports = node.ports();
+    Replica(Space space, SystemGroup first, SpacesConfig config, NodeContext node) throws InterruptedException {
+        Environment ports = node.ports();
         Path folder = SpaceFolder.of(node, space.number());
         Member own = first.raft().self();
         self = new Member(

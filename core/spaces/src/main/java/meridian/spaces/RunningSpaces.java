@@ -19,7 +19,7 @@ import meridian.cluster.ClusterMember;
 import meridian.cluster.Site;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
-import meridian.component.PageGuard;
+import meridian.component.AdminAuth;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
 import meridian.paxos.AcceptorId;
@@ -30,8 +30,8 @@ import meridian.protocol.SurveyResponse;
 import meridian.raft.Member;
 import meridian.raft.RaftConfig;
 import meridian.raft.Replicator;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpPage;
+import meridian.server.AdminResponse;
+import meridian.server.AdminHandler;
 import meridian.server.Metrics;
 import meridian.server.Refusal;
 import meridian.store.GroupControl;
@@ -48,14 +48,14 @@ final class RunningSpaces implements Spaces, RunningComponent {
     private static final String RESTORING =
             "the spaces of a backup wait for all members to run, restored from the same one";
 
-    private final FirstGroup first;
+    private final SystemGroup first;
     private final GroupHost host;
     private final CatalogueChanges changes;
-    private final PageGuard guard;
+    private final AdminAuth guard;
     private final NodeContext node;
 
     RunningSpaces(SpacesConfig config, NodeContext node) {
-        this.first = new FirstGroup(
+        this.first = new SystemGroup(
                 node.use(GroupControl.class),
                 node.use(RaftConfig.class),
                 node.use(StoreConfig.class),
@@ -64,7 +64,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
         this.host = new GroupHost(first, config, node);
         this.changes = new CatalogueChanges(first, config);
         this.node = node;
-        this.guard = new PageGuard(node);
+        this.guard = new AdminAuth(node);
     }
 
     void start(Metrics metrics) throws InterruptedException {
@@ -193,7 +193,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
         Map<Space, Optional<Replicator.Status>> groups = new LinkedHashMap<>();
         catalogue.spaces().forEach(space -> groups.put(space, group(space)));
         return host.census().take().thenApply(heard -> {
-            Survey survey = new Survey(catalogue, heard);
+            SpaceHealth survey = new SpaceHealth(catalogue, heard);
             SurveyResponse.Builder all = SurveyResponse.newBuilder()
                     .addSpaces(survey.describe(
                             SpaceStatus.newBuilder().setName(DEFAULT).setHome(catalogue.home()), 0, own));
@@ -311,9 +311,9 @@ final class RunningSpaces implements Spaces, RunningComponent {
     }
 
     @Override
-    public Map<String, HttpPage> pages() {
+    public Map<String, AdminHandler> pages() {
         return Map.of(
-                "GET /survey", guard.forUsers(_ -> HttpAnswer.json(HttpAnswer.OK, SurveyText.json(survey().join()))));
+                "GET /survey", guard.forUsers(_ -> AdminResponse.json(AdminResponse.OK, SpaceHealthText.json(survey().join()))));
     }
 
     @Override

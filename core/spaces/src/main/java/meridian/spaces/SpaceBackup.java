@@ -13,9 +13,9 @@ import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.KeyRange;
 import meridian.base.Outcome;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.component.NodeContext;
-import meridian.component.PageProblem;
+import meridian.component.HttpException;
 import meridian.paxos.Acceptor;
 import meridian.paxos.Content;
 import meridian.paxos.Proposer;
@@ -49,9 +49,9 @@ public final class SpaceBackup {
         return "space-" + space.number() + (space.paxos().isPresent() ? REGISTERS : SNAPSHOT);
     }
 
-    static void export(FirstGroup first, GroupHost host, Path folder, Ports ports) {
+    static void export(SystemGroup first, GroupHost host, Path folder, Environment ports) {
         Disk disk = ports.disk();
-        PageProblem.unless(first.control().catchUp());
+        HttpException.unless(first.control().catchUp());
         Catalogue all = first.catalogue();
         List<Space> spaces = all.ofClients();
         for (Space space : spaces) {
@@ -77,7 +77,7 @@ public final class SpaceBackup {
     }
 
     static void write(GroupControl group, Disk.Appender out, Disk disk) {
-        PageProblem.unless(group.catchUp());
+        HttpException.unless(group.catchUp());
         if (group.store().status().alarms().stream().anyMatch(alarm -> alarm.kind() == Store.Alarm.Kind.CORRUPT)) {
             throw new Refusal("replicas differ: see meridian alarm");
         }

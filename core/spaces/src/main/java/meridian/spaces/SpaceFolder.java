@@ -5,7 +5,7 @@ import java.util.List;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Disk;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.component.NodeContext;
 import meridian.raft.Member;
 
@@ -20,7 +20,7 @@ final class SpaceFolder {
     }
 
     /** Then it opens without anybody else. */
-    static boolean hasData(Space space, FirstGroup first, NodeContext node) {
+    static boolean hasData(Space space, SystemGroup first, NodeContext node) {
         Path folder = of(node, space.number());
         Disk disk = node.ports().disk();
         return disk.exists(folder.resolve(INCARNATION))
@@ -46,7 +46,7 @@ final class SpaceFolder {
     }
 
     /** For a deleted space. After a crash the catalogue may have it again for a while: this node never founds it then. */
-    static void retire(FirstGroup first, NodeContext node, int number) {
+    static void retire(SystemGroup first, NodeContext node, int number) {
         Disk disk = node.ports().disk();
         if (!disk.exists(begun(first, number))) {
             disk.replace(begun(first, number), new byte[0]);
@@ -54,7 +54,7 @@ final class SpaceFolder {
         delete(node, number);
     }
 
-    private static Path begun(FirstGroup first, int number) {
+    private static Path begun(SystemGroup first, int number) {
         return first.raft().folder().resolve("space-" + number);
     }
 
@@ -64,7 +64,7 @@ final class SpaceFolder {
      *
      * @param furnish makes what must be there wherever an incarnation is
      */
-    static long incarnation(Space space, FirstGroup first, Path folder, Ports ports, Runnable furnish) {
+    static long incarnation(Space space, SystemGroup first, Path folder, Environment ports, Runnable furnish) {
         Disk disk = ports.disk();
         Path file = folder.resolve(INCARNATION);
         Path begun = begun(first, space.number());

@@ -10,8 +10,8 @@ import meridian.base.Randomness;
 import meridian.raft.Command;
 import meridian.raft.Replicator;
 import meridian.raft.Replicator.Applied;
-import meridian.store.state.Answer;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.CommandResult;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
 import org.jspecify.annotations.Nullable;
@@ -87,8 +87,8 @@ final class DedupSessionOpener implements AutoCloseable {
 
     private static long opened(@Nullable Outcome<Applied> outcome) {
         if (outcome instanceof Outcome.Applied<Applied>(Applied applied)
-                && AnswerCodec.NUMBER.decode(applied.result())
-                        instanceof Answer.Given<Long>(Reply.Done<Long>(Long id, Reply.Header _))) {
+                && ResultCodec.NUMBER.decode(applied.result())
+                        instanceof CommandResult.Given<Long>(Reply.Done<Long>(Long id, Reply.Header _))) {
             return id;
         }
         return Command.NO_SESSION;

@@ -5,7 +5,7 @@ import java.util.function.Supplier;
 import meridian.access.Access;
 import meridian.base.Bytes;
 import meridian.base.Outcome;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.AppliedListener;
 import meridian.store.state.StoreCommand;
 
@@ -84,7 +84,7 @@ public final class GroupControl {
 
     /** Done with false if it is another one by now. */
     public CompletableFuture<Reply<Boolean>> changeCatalogue(Bytes expected, Bytes next) {
-        return store.submit(new StoreCommand.ChangeCatalogue(expected, next), AnswerCodec.NUMBER)
+        return store.submit(new StoreCommand.ChangeCatalogue(expected, next), ResultCodec.NUMBER)
                 .thenApply(reply -> reply.map(set -> set == 1));
     }
 
@@ -94,7 +94,7 @@ public final class GroupControl {
     }
 
     public CompletableFuture<Reply<Long>> adopt(Access access) {
-        return store.submit(new StoreCommand.AdoptAccess(access), AnswerCodec.NUMBER);
+        return store.submit(new StoreCommand.AdoptAccess(access), ResultCodec.NUMBER);
     }
 
     /** @param spread runs before a change of users or roles is answered; completes with whether all other stores have it */
@@ -121,7 +121,7 @@ public final class GroupControl {
 
     /** One that all members are known to know, such as the first group's. */
     public CompletableFuture<Reply<Long>> adoptFeatureLevel(int level) {
-        return store.submit(new StoreCommand.RaiseFeatureLevel(level), AnswerCodec.NUMBER);
+        return store.submit(new StoreCommand.RaiseFeatureLevel(level), ResultCodec.NUMBER);
     }
 
     public int featureLevel() {

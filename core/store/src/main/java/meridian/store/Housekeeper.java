@@ -7,7 +7,7 @@ import meridian.base.NodeId;
 import meridian.base.Timestamp;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.FeatureLevel;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
@@ -53,7 +53,7 @@ final class Housekeeper implements AutoCloseable {
     }
 
     void start() {
-        threads.later(TICK, this::look);
+        threads.later(TICK, this::poll);
     }
 
     void leaveFeatureLevel() {
@@ -64,11 +64,11 @@ final class Housekeeper implements AutoCloseable {
         config = next;
     }
 
-    private void look() {
+    private void poll() {
         if (closed) {
             return;
         }
-        threads.later(TICK, this::look);
+        threads.later(TICK, this::poll);
         Replicator.Status status = replicator.status();
         if (status.role() == Role.LEADER && proposal.isDone()) {
             try (View view = machine.view()) {
@@ -118,7 +118,7 @@ final class Housekeeper implements AutoCloseable {
     }
 
     private CompletableFuture<?> submit(StoreCommand command) {
-        return submitter.submit(StoreCodec.encode(command), AnswerCodec.NUMBER);
+        return submitter.submit(StoreCodec.encode(command), ResultCodec.NUMBER);
     }
 
     @Override

@@ -127,7 +127,7 @@ final class Logins implements AutoCloseable {
 
     private Reply<Caller> identify(String token, View view) {
         if (!view.access().enabled()) {
-            return new Reply.Done<>(Caller.NOBODY, Reader.header(view));
+            return new Reply.Done<>(Caller.ANONYMOUS, Reader.header(view));
         }
         return read(token, view.access()) instanceof Tokens.Reading.Valid(Caller caller)
                 ? new Reply.Done<>(caller, Reader.header(view))

@@ -11,7 +11,7 @@ import meridian.raft.Replicator;
 import meridian.raft.Replicator.MemberChange;
 import meridian.raft.UnstartedMember;
 import meridian.store.Store.Members;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.StateCounters;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
@@ -59,7 +59,7 @@ final class MemberRequests {
 
     private CompletableFuture<Reply<Members>> submit(StoreCommand command) {
         return submitter
-                .submit(StoreCodec.encode(command), AnswerCodec.UNSTARTED)
+                .submit(StoreCodec.encode(command), ResultCodec.UNSTARTED)
                 .thenApply(reply ->
                         reply.map(unstarted -> new Members(replicator.status().members(), unstarted)));
     }

@@ -5,8 +5,8 @@ import java.util.concurrent.CompletableFuture;
 import meridian.base.Bytes;
 import meridian.base.Outcome.Refusal;
 import meridian.base.Urgency;
-import meridian.store.state.Answer;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.CommandResult;
+import meridian.store.state.ResultCodec;
 
 /**
  * One write on its way, from the first attempt to its outcome: waiting for its (next) attempt, in flight, or ended. It
@@ -15,7 +15,7 @@ import meridian.store.state.AnswerCodec;
  */
 final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
     private final Bytes body;
-    private final AnswerCodec.Of<T> codec;
+    private final ResultCodec.Of<T> codec;
     private final Urgency urgency;
     private final long deadlineNanos;
     private long number;
@@ -25,7 +25,7 @@ final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
     private boolean doubtful;
     private boolean ended;
 
-    PendingWrite(Bytes body, AnswerCodec.Of<T> codec, Urgency urgency, long deadlineNanos) {
+    PendingWrite(Bytes body, ResultCodec.Of<T> codec, Urgency urgency, long deadlineNanos) {
         this.body = body;
         this.codec = codec;
         this.urgency = urgency;
@@ -53,7 +53,7 @@ final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
         return nowNanos - deadlineNanos >= 0;
     }
 
-    Answer<T> decode(Bytes answer) {
+    CommandResult<T> decode(Bytes answer) {
         return codec.decode(answer);
     }
 

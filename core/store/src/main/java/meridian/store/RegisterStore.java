@@ -269,22 +269,22 @@ public final class RegisterStore implements Store {
 
     @Override
     public Watcher watch(WatchQuery query, Watcher.Listener listener) {
-        throw new NeedsLog("watches");
+        throw new LogRequiredException("watches");
     }
 
     @Override
     public KeyBrowser browser() {
-        throw new NeedsLog("history to browse");
+        throw new LogRequiredException("history to browse");
     }
 
     @Override
     public StateMachine.Snapshot snapshot() {
-        throw new NeedsLog("snapshots");
+        throw new LogRequiredException("snapshots");
     }
 
     @Override
     public void defragment() {
-        throw new NeedsLog("history to give back");
+        throw new LogRequiredException("history to give back");
     }
 
     /** The registers are closed by whoever has opened them. */
@@ -292,7 +292,7 @@ public final class RegisterStore implements Store {
     public void close() {}
 
     private static <T> CompletableFuture<Reply<T>> lacks(String what) {
-        return CompletableFuture.completedFuture(Reply.notApplied(Outcome.Refusal.INVALID, NeedsLog.reason(what)));
+        return CompletableFuture.completedFuture(Reply.notApplied(Outcome.Refusal.INVALID, LogRequiredException.reason(what)));
     }
 
     private static <T> CompletableFuture<Reply<T>> refused(StoreError error) {

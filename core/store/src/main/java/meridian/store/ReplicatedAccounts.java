@@ -70,7 +70,7 @@ final class ReplicatedAccounts implements Accounts {
     @Override
     public CompletableFuture<Reply<List<ApiToken>>> tokens(String user) {
         return ask(
-                authorizer -> user.isEmpty() ? authorizer.admin() : authorizer.lookAtUser(user),
+                authorizer -> user.isEmpty() ? authorizer.admin() : authorizer.viewUser(user),
                 access -> access.tokens().values().stream()
                         .map(Access.Token::content)
                         .filter(token -> user.isEmpty() || token.user().equals(user))
@@ -112,7 +112,7 @@ final class ReplicatedAccounts implements Accounts {
     @Override
     public CompletableFuture<Reply<List<String>>> rolesOf(String user) {
         return find(
-                authorizer -> authorizer.lookAtUser(user),
+                authorizer -> authorizer.viewUser(user),
                 access -> access.user(user).map(Access.User::roles),
                 AccessProblem.USER_NOT_FOUND);
     }
@@ -125,7 +125,7 @@ final class ReplicatedAccounts implements Accounts {
     @Override
     public CompletableFuture<Reply<List<Permission>>> permissionsOf(String role) {
         return find(
-                authorizer -> authorizer.lookAtRole(role),
+                authorizer -> authorizer.viewRole(role),
                 access -> access.role(role).map(ReplicatedAccounts::permissions),
                 AccessProblem.ROLE_NOT_FOUND);
     }

@@ -15,14 +15,14 @@ import meridian.base.Clock;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
 import meridian.base.Urgency;
 import meridian.raft.Replicator;
 import meridian.raft.StateMachine;
 import meridian.raft.UnstartedMember;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.FeatureLevel;
 import meridian.store.state.History;
 import meridian.store.state.StoreAuthorizer;
@@ -104,7 +104,7 @@ public final class ReplicatedStore implements Store {
      * level: see {@link GroupControl#adoptFeatureLevel}.
      */
     public static ReplicatedStore openSecondary(
-            StoreMachine machine, Replicator replicator, StoreConfig config, AccessConfig access, Ports ports) {
+            StoreMachine machine, Replicator replicator, StoreConfig config, AccessConfig access, Environment ports) {
         Threads threads = new MachineThreads(config.reads(), Thread.ofVirtual());
         ReplicatedStore store = new ReplicatedStore(
                 machine, replicator, config, access, ports.clock(), ports.ticker(), ports.randomness(), threads);
@@ -130,7 +130,7 @@ public final class ReplicatedStore implements Store {
     /** Does it matter who asks, as far as this node knows? */
     boolean asksWho() {
         return !(caller instanceof Caller.Node)
-                && (engine.machine.access().enabled() || caller instanceof Caller.Stranger);
+                && (engine.machine.access().enabled() || caller instanceof Caller.Unauthenticated);
     }
 
     @Override
@@ -154,7 +154,7 @@ public final class ReplicatedStore implements Store {
         Transaction transaction = seesSystemKeys ? requested : SystemKeys.hide(requested);
         return ReadOnly.is(transaction)
                 ? engine.reader.read(caller, transaction)
-                : submit(new StoreCommand.Transact(transaction), AnswerCodec.TRANSACTION, urgency);
+                : submit(new StoreCommand.Transact(transaction), ResultCodec.TRANSACTION, urgency);
     }
 
     private Optional<String> invalidPut(Transaction transaction) {
@@ -208,7 +208,7 @@ public final class ReplicatedStore implements Store {
     }
 
     CompletableFuture<Reply<Long>> changeAccess(AccessChange change) {
-        return submit(new StoreCommand.ChangeAccess(change), AnswerCodec.NUMBER)
+        return submit(new StoreCommand.ChangeAccess(change), ResultCodec.NUMBER)
                 .thenCompose(reply -> reply instanceof Reply.Done<Long>
                         ? engine.accessChanged
                                 .get()
@@ -226,7 +226,7 @@ public final class ReplicatedStore implements Store {
 
     @Override
     public CompletableFuture<Reply<Long>> compact(long revision) {
-        return submit(new StoreCommand.Compact(revision), AnswerCodec.NUMBER);
+        return submit(new StoreCommand.Compact(revision), ResultCodec.NUMBER);
     }
 
     @Override
@@ -236,7 +236,7 @@ public final class ReplicatedStore implements Store {
 
     @Override
     public CompletableFuture<Reply<Long>> revokeLease(long id) {
-        return submit(new StoreCommand.RevokeLease(id), AnswerCodec.NUMBER);
+        return submit(new StoreCommand.RevokeLease(id), ResultCodec.NUMBER);
     }
 
     @Override
@@ -279,7 +279,7 @@ public final class ReplicatedStore implements Store {
     public CompletableFuture<Reply<List<Alarm>>> alarm(AlarmChange change) {
         return change instanceof AlarmChange.ListAll
                 ? engine.reader.linearizable(true, answer(StoreAuthorizer::login, View::alarms))
-                : submit(new StoreCommand.ChangeAlarm(change), AnswerCodec.ALARMS);
+                : submit(new StoreCommand.ChangeAlarm(change), ResultCodec.ALARMS);
     }
 
     @Override
@@ -400,11 +400,11 @@ public final class ReplicatedStore implements Store {
         return new StoreAuthorizer(engine.machine.access(), caller, _ -> List.of());
     }
 
-    <T> CompletableFuture<Reply<T>> submit(StoreCommand command, AnswerCodec.Of<T> codec) {
+    <T> CompletableFuture<Reply<T>> submit(StoreCommand command, ResultCodec.Of<T> codec) {
         return submit(command, codec, Urgency.AT_ONCE);
     }
 
-    private <T> CompletableFuture<Reply<T>> submit(StoreCommand command, AnswerCodec.Of<T> codec, Urgency urgency) {
+    private <T> CompletableFuture<Reply<T>> submit(StoreCommand command, ResultCodec.Of<T> codec, Urgency urgency) {
         int level = FeatureLevel.of(command);
         if (level > engine.machine.featureLevel()) {
             return refused(new StoreError.FeatureLevelTooLow(level, engine.machine.featureLevel()));

@@ -15,8 +15,8 @@ import meridian.base.Urgency;
 import meridian.raft.Command;
 import meridian.raft.Replicator;
 import meridian.raft.Replicator.Applied;
-import meridian.store.state.Answer;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.CommandResult;
+import meridian.store.state.ResultCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,11 +58,11 @@ public final class Submitter implements AutoCloseable {
     }
 
     /** @param codec reads the answer to this kind of command */
-    public <T> CompletableFuture<Reply<T>> submit(Bytes body, AnswerCodec.Of<T> codec) {
+    public <T> CompletableFuture<Reply<T>> submit(Bytes body, ResultCodec.Of<T> codec) {
         return submit(body, codec, Urgency.AT_ONCE);
     }
 
-    public <T> CompletableFuture<Reply<T>> submit(Bytes body, AnswerCodec.Of<T> codec, Urgency urgency) {
+    public <T> CompletableFuture<Reply<T>> submit(Bytes body, ResultCodec.Of<T> codec, Urgency urgency) {
         PendingWrite<T> write = new PendingWrite<>(body, codec, urgency, ticker.nanos() + timeoutNanos);
         if (closed) {
             return CompletableFuture.completedFuture(stopped());
@@ -107,11 +107,11 @@ public final class Submitter implements AutoCloseable {
 
     private <T> void answered(PendingWrite<T> write, Bytes result) {
         switch (write.decode(result)) {
-            case Answer.Given<T>(Reply<T> reply) -> end(write, reply);
-            case Answer.SessionExpired<T>() -> sessionExpired(write);
-            case Answer.Forgotten<T>() ->
+            case CommandResult.Given<T>(Reply<T> reply) -> end(write, reply);
+            case CommandResult.SessionExpired<T>() -> sessionExpired(write);
+            case CommandResult.Forgotten<T>() ->
                 end(write, Reply.unknown("the write was done, but its result was too large to be kept"));
-            case Answer.Malformed<T>(String reason) ->
+            case CommandResult.Malformed<T>(String reason) ->
                 end(write, Reply.unknown("the leader did not understand the write: " + reason));
         }
     }

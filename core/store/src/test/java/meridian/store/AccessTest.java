@@ -20,8 +20,8 @@ import meridian.base.KeyRange;
 import meridian.raft.Command;
 import meridian.raft.Entry;
 import meridian.raft.StateMachine;
-import meridian.store.state.Answer;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.CommandResult;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
 import org.junit.jupiter.api.AfterEach;
@@ -119,7 +119,7 @@ class AccessTest {
 
     @Test
     void while_access_control_is_off_nobody_may_do_everything() {
-        assertThat(putAs(Caller.NOBODY, "a")).isEmpty();
+        assertThat(putAs(Caller.ANONYMOUS, "a")).isEmpty();
         assertThat(store.get("a")).contains("v");
     }
 
@@ -128,7 +128,7 @@ class AccessTest {
         Caller.User anna = annaMay(Permission.Action.WRITE, "a", "b");
         assertThat(putAs(anna, "a1")).isEmpty();
         assertThat(putAs(anna, "b1")).contains(AccessProblem.PERMISSION_DENIED);
-        assertThat(putAs(Caller.NOBODY, "a2")).contains(AccessProblem.LOGIN_REQUIRED);
+        assertThat(putAs(Caller.ANONYMOUS, "a2")).contains(AccessProblem.LOGIN_REQUIRED);
         done(new AccessChange.RevokePermission("role", Permission.KEYS, bytes("a"), bytes("b")));
         assertThat(putAs(anna, "a3")).contains(AccessProblem.PERMISSION_DENIED);
         assertThat(store.list(RangeQuery.of(KeyRange.ALL))).containsExactly("a1=v");
@@ -141,8 +141,8 @@ class AccessTest {
                 command(put("a1").from(anna)),
                 command(new StoreCommand.ChangeAccess(new AccessChange.RevokeRole("anna", "role"))),
                 command(put("a2").from(anna))));
-        assertThat(given(AnswerCodec.TRANSACTION, answers.get(0))).isInstanceOf(Reply.Done.class);
-        assertThat(given(AnswerCodec.TRANSACTION, answers.get(2)))
+        assertThat(given(ResultCodec.TRANSACTION, answers.get(0))).isInstanceOf(Reply.Done.class);
+        assertThat(given(ResultCodec.TRANSACTION, answers.get(2)))
                 .isEqualTo(new Reply.Refused<>(new StoreError.AccessRefused(AccessProblem.PERMISSION_DENIED)));
     }
 
@@ -296,8 +296,8 @@ class AccessTest {
     private Optional<AccessProblem> problem(StoreCommand command) {
         // A refusal reads the same for all kinds of commands; what the others carry does not matter here.
         Bytes answer = store.apply(command);
-        boolean refused = AnswerCodec.NUMBER.decode(answer) instanceof Answer.Given<Long>(Reply.Refused<Long> _);
-        return refused && error(given(AnswerCodec.NUMBER, answer)) instanceof StoreError.AccessRefused(var problem)
+        boolean refused = ResultCodec.NUMBER.decode(answer) instanceof CommandResult.Given<Long>(Reply.Refused<Long> _);
+        return refused && error(given(ResultCodec.NUMBER, answer)) instanceof StoreError.AccessRefused(var problem)
                 ? Optional.of(problem)
                 : Optional.empty();
     }

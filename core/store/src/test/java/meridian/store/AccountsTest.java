@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Users from their password to what they may do, on one node. */
 class AccountsTest {
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
     private static final String HERE = "127.0.0.1";
     private static final RangeQuery ALL = RangeQuery.of(KeyRange.ALL);
 
@@ -56,7 +56,7 @@ class AccountsTest {
         replicator = SimulatedGroup.immediate(machine, Machine.clock());
         store = ReplicatedStore.open(
                 machine, replicator, StoreConfig.DEFAULT, AccessConfig.DEFAULT, clock, ticker, Machine.randomness());
-        Accounts nobody = store.as(Caller.NOBODY).accounts();
+        Accounts nobody = store.as(Caller.ANONYMOUS).accounts();
         done(nobody.addUser("root", "secret"));
         done(nobody.change(new AccessChange.GrantRole("root", "root")));
         done(nobody.addUser("anna", "annas"));
@@ -72,7 +72,7 @@ class AccountsTest {
     @Test
     void there_is_no_login_while_access_control_is_off() throws Exception {
         assertThat(problem(store.accounts().login("root", "secret", HERE))).isEqualTo(AccessProblem.NOT_ENABLED);
-        assertThat(value(get(store.accounts().identify("any token")))).isEqualTo(Caller.NOBODY);
+        assertThat(value(get(store.accounts().identify("any token")))).isEqualTo(Caller.ANONYMOUS);
     }
 
     @Test
@@ -127,7 +127,7 @@ class AccountsTest {
         assertThat(problem(store.accounts().identify(token))).isEqualTo(AccessProblem.INVALID_TOKEN);
         String another = value(get(store.accounts().login("anna", "annas", HERE)));
         done(store.accounts().change(new AccessChange.Disable()));
-        assertThat(value(get(store.accounts().identify(another)))).isEqualTo(Caller.NOBODY);
+        assertThat(value(get(store.accounts().identify(another)))).isEqualTo(Caller.ANONYMOUS);
         done(store.accounts().enable());
         assertThat(problem(store.accounts().identify(another))).isEqualTo(AccessProblem.INVALID_TOKEN);
     }
@@ -219,7 +219,7 @@ class AccountsTest {
             assertThat(problem(store.accounts().identify(guess))).isEqualTo(AccessProblem.INVALID_TOKEN);
         }
         done(store.accounts().change(new AccessChange.Disable()));
-        assertThat(value(get(store.accounts().identify(secret)))).isEqualTo(Caller.NOBODY);
+        assertThat(value(get(store.accounts().identify(secret)))).isEqualTo(Caller.ANONYMOUS);
         done(store.accounts().enable());
         assertThat(value(get(store.accounts().identify(secret)))).isInstanceOf(Caller.Token.class);
     }
@@ -227,7 +227,7 @@ class AccountsTest {
     @Test
     void everything_the_store_does_is_refused_to_those_who_may_not() throws Exception {
         done(store.accounts().enable());
-        Store nobody = store.as(Caller.NOBODY);
+        Store nobody = store.as(Caller.ANONYMOUS);
         Store anna = store.as(login("anna", "annas"));
         requireNothingAllowed(nobody, AccessProblem.LOGIN_REQUIRED);
         requireNothingAllowed(anna, AccessProblem.PERMISSION_DENIED);
@@ -266,7 +266,7 @@ class AccountsTest {
     @Test
     void leases_and_the_status_are_for_everybody_who_has_logged_in() throws Exception {
         done(store.accounts().enable());
-        Store nobody = store.as(Caller.NOBODY);
+        Store nobody = store.as(Caller.ANONYMOUS);
         assertThat(problem(nobody.grantLease(7, Duration.ofSeconds(60)))).isEqualTo(AccessProblem.LOGIN_REQUIRED);
         assertThat(problem(nobody.revokeLease(7))).isEqualTo(AccessProblem.LOGIN_REQUIRED);
         assertThat(problem(nobody.keepAlive(7))).isEqualTo(AccessProblem.LOGIN_REQUIRED);
@@ -279,7 +279,7 @@ class AccountsTest {
         assertThat(value(get(anna.keepAlive(7))).id()).isEqualTo(7);
         assertThat(value(get(anna.leaseStatus(7, true))).keys()).isEmpty();
         store.transact(Transaction.of(new Operation.Put(bytes("k"), bytes("v"), 7, false, false, false)))
-                .get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         assertThat(problem(anna.leaseStatus(7, true))).isEqualTo(AccessProblem.PERMISSION_DENIED);
         assertThat(problem(anna.revokeLease(7))).isEqualTo(AccessProblem.PERMISSION_DENIED);
         assertThat(value(get(anna.leaseStatus(7, false))).keys()).isEmpty();
@@ -292,7 +292,7 @@ class AccountsTest {
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private static <T> void done(CompletableFuture<Reply<T>> change) throws Exception {

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.raft.Command;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.RangeReader;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
@@ -100,10 +100,10 @@ class AnswerSizeTest {
 
         List<Bytes> answers = store.apply(List.of(large, large, small));
 
-        assertThat(given(AnswerCodec.TRANSACTION, answers.get(0))).isInstanceOf(Reply.Done.class);
-        assertThat(error(given(AnswerCodec.TRANSACTION, answers.get(1))))
+        assertThat(given(ResultCodec.TRANSACTION, answers.get(0))).isInstanceOf(Reply.Done.class);
+        assertThat(error(given(ResultCodec.TRANSACTION, answers.get(1))))
                 .isInstanceOf(StoreError.TooManyRequests.class);
-        assertThat(given(AnswerCodec.TRANSACTION, answers.get(2))).isInstanceOf(Reply.Done.class);
+        assertThat(given(ResultCodec.TRANSACTION, answers.get(2))).isInstanceOf(Reply.Done.class);
     }
 
     private static Command command(Transaction transaction) {

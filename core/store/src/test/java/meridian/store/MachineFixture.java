@@ -12,8 +12,8 @@ import meridian.raft.Command;
 import meridian.raft.Entry;
 import meridian.raft.Position;
 import meridian.store.rocks.StorageConfig;
-import meridian.store.state.Answer;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.CommandResult;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
 import meridian.store.state.StoreMachine;
@@ -62,7 +62,7 @@ public final class MachineFixture implements AutoCloseable {
     }
 
     public Reply<Store.TransactionResult> transact(Transaction transaction) {
-        return given(AnswerCodec.TRANSACTION, apply(new StoreCommand.Transact(transaction)));
+        return given(ResultCodec.TRANSACTION, apply(new StoreCommand.Transact(transaction)));
     }
 
     /** Returns the revision. */
@@ -80,11 +80,11 @@ public final class MachineFixture implements AutoCloseable {
     }
 
     public Reply<Long> number(StoreCommand command) {
-        return given(AnswerCodec.NUMBER, apply(command));
+        return given(ResultCodec.NUMBER, apply(command));
     }
 
     public Reply<Store.Lease> grant(long id, long seconds) {
-        return given(AnswerCodec.LEASE, apply(new StoreCommand.GrantLease(id, seconds)));
+        return given(ResultCodec.LEASE, apply(new StoreCommand.GrantLease(id, seconds)));
     }
 
     /** The key's value as text. */
@@ -127,8 +127,8 @@ public final class MachineFixture implements AutoCloseable {
         return Bytes.utf8(text);
     }
 
-    public static <T> Reply<T> given(AnswerCodec.Of<T> codec, Bytes answer) {
-        if (codec.decode(answer) instanceof Answer.Given<T>(Reply<T> reply)) {
+    public static <T> Reply<T> given(ResultCodec.Of<T> codec, Bytes answer) {
+        if (codec.decode(answer) instanceof CommandResult.Given<T>(Reply<T> reply)) {
             return reply;
         }
         throw new AssertionError("no reply but " + codec.decode(answer));

@@ -6,7 +6,7 @@ import java.util.List;
 import meridian.base.Bytes;
 import meridian.base.Limit;
 import meridian.base.Urgency;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.ResultCodec;
 import org.junit.jupiter.api.Test;
 
 class PendingWritesTest {
@@ -57,6 +57,6 @@ class PendingWritesTest {
     }
 
     private static PendingWrite<Long> write(long deadline) {
-        return new PendingWrite<>(Bytes.EMPTY, AnswerCodec.NUMBER, Urgency.AT_ONCE, deadline);
+        return new PendingWrite<>(Bytes.EMPTY, ResultCodec.NUMBER, Urgency.AT_ONCE, deadline);
     }
 }

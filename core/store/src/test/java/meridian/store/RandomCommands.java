@@ -8,7 +8,7 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.raft.UnstartedMember;
-import meridian.store.state.Codes;
+import meridian.store.state.EnumCodes;
 import meridian.store.state.StoreCommand;
 import meridian.testkit.SeededRandomness;
 
@@ -57,7 +57,7 @@ public final class RandomCommands {
                         : transact();
             case 6 -> new StoreCommand.OpenSession(randomness.nextInt(4));
             case 7 -> randomness.chance(0.2) ? new StoreCommand.CloseSession(session()) : transact();
-            case 8 -> transact().from(Caller.NOBODY);
+            case 8 -> transact().from(Caller.ANONYMOUS);
             case 9 -> randomness.chance(0.3) ? member() : transact();
             default -> transact();
         };
@@ -91,8 +91,8 @@ public final class RandomCommands {
         for (int i = randomness.nextInt(3); i > 0; i--) {
             comparisons.add(new Comparison(
                     range(),
-                    randomness.pick(Codes.TARGET.inOrder()),
-                    randomness.pick(Codes.RELATION.inOrder()),
+                    randomness.pick(EnumCodes.TARGET.inOrder()),
+                    randomness.pick(EnumCodes.RELATION.inOrder()),
                     randomness.chance(0.5) ? revision() : randomness.nextInt(4),
                     value()));
         }
@@ -128,8 +128,8 @@ public final class RandomCommands {
                 range(),
                 randomness.chance(0.5) ? 0 : revision(),
                 randomness.chance(0.5) ? 0 : randomness.between(1, 4),
-                randomness.pick(Codes.SORT_TARGET.inOrder()),
-                randomness.pick(Codes.SORT_ORDER.inOrder()),
+                randomness.pick(EnumCodes.SORT_TARGET.inOrder()),
+                randomness.pick(EnumCodes.SORT_ORDER.inOrder()),
                 randomness.chance(0.2),
                 randomness.chance(0.2),
                 bound(),

@@ -18,7 +18,7 @@ import meridian.paxos.Register;
 import meridian.paxos.RegisterState;
 import meridian.store.rocks.DamagedData;
 import meridian.store.rocks.RocksRegisters;
-import meridian.store.state.Answer;
+import meridian.store.state.CommandResult;
 import meridian.store.state.RegisterTransaction;
 import meridian.store.state.StoreCommand;
 import meridian.store.state.TransactionCheck;
@@ -44,7 +44,7 @@ class RegistersTest {
                 contents.put(change.key(), after);
                 assertThat(value(change.reply(new Change.Applied(before, after))))
                         .as("%s", command)
-                        .isEqualTo(value(((Answer.Given<?>) twin.run(command, 1, revision++)).reply()));
+                        .isEqualTo(value(((CommandResult.Given<?>) twin.run(command, 1, revision++)).reply()));
                 commands.noteRevision();
             }
         }

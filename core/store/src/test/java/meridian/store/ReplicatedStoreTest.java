@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The whole store on one node, with real threads. */
 class ReplicatedStoreTest {
     private static final RangeQuery ALL = RangeQuery.of(KeyRange.ALL);
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     @TempDir
     Path folder;
@@ -136,7 +136,7 @@ class ReplicatedStoreTest {
                 followers.add(new Follower(i % 3 == 0));
             }
         }
-        CompletableFuture.allOf(open.toArray(CompletableFuture[]::new)).get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        CompletableFuture.allOf(open.toArray(CompletableFuture[]::new)).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         List<WatchEvent> truth = history();
         assertThat(truth).hasSize(writes);
         for (Follower follower : followers) {
@@ -177,7 +177,7 @@ class ReplicatedStoreTest {
                 batches.add(new WatchChecker.Batch<>(batch.events(), batch.revision()));
                 upTo = batch.revision();
                 if (batch.events().isEmpty() && upTo < newest) {
-                    assertThat(calls.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS))
+                    assertThat(calls.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS))
                             .as("called again")
                             .isTrue();
                 }
@@ -199,6 +199,6 @@ class ReplicatedStoreTest {
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 }

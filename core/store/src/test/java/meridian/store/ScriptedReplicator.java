@@ -14,8 +14,8 @@ import meridian.raft.Member;
 import meridian.raft.Position;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
-import meridian.store.state.Answer;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.CommandResult;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.FeatureLevel;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
@@ -33,12 +33,12 @@ final class ScriptedReplicator implements Replicator {
             return StoreCodec.decode(command.body());
         }
 
-        void answer(Answer<Long> answer) {
-            outcome.complete(Outcome.applied(new Applied(POSITION, AnswerCodec.NUMBER.encode(answer))));
+        void answer(CommandResult<Long> answer) {
+            outcome.complete(Outcome.applied(new Applied(POSITION, ResultCodec.NUMBER.encode(answer))));
         }
 
         void done(long number) {
-            answer(new Answer.Given<>(new Reply.Done<>(number, new Reply.Header(1, 1))));
+            answer(new CommandResult.Given<>(new Reply.Done<>(number, new Reply.Header(1, 1))));
         }
 
         void unknown() {

@@ -129,7 +129,7 @@ final class SimulatedWatch implements StoreWorld.CrashListener {
     }
 
     /** Looks how far it has come, without having been called. */
-    void look() {
+    void poll() {
         ready(turn);
     }
 

@@ -21,7 +21,7 @@ import meridian.testkit.Simulation;
 
 /** Stores on simulated nodes where nothing goes wrong unless the test wants it to. */
 public final class StoreGroup implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Simulation simulation;
     private final SimulatedGroup group;
@@ -53,7 +53,7 @@ public final class StoreGroup implements AutoCloseable {
             store.start();
             stores.put(node, store);
         });
-        simulation.runUntil(() -> group.leader().isPresent(), PATIENCE);
+        simulation.runUntil(() -> group.leader().isPresent(), TIMEOUT);
         pass(Duration.ofSeconds(2));
     }
 
@@ -91,8 +91,8 @@ public final class StoreGroup implements AutoCloseable {
     }
 
     <T> T await(CompletableFuture<T> future) {
-        if (!simulation.runUntil(future::isDone, PATIENCE)) {
-            throw new AssertionError("no answer within " + PATIENCE);
+        if (!simulation.runUntil(future::isDone, TIMEOUT)) {
+            throw new AssertionError("no answer within " + TIMEOUT);
         }
         return future.join();
     }

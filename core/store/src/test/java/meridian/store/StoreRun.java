@@ -23,7 +23,7 @@ import meridian.testkit.Simulation;
 final class StoreRun implements Scenario.Run {
     private static final int CLIENTS = 5;
     private static final int ANSWERED_MIN = 10;
-    private static final Duration TROUBLE = Duration.ofSeconds(20);
+    private static final Duration FAULT = Duration.ofSeconds(20);
     private static final Duration THINK_MAX = Duration.ofMillis(250);
     private static final Duration CALM_WITHIN = Liveness.WITHIN;
 
@@ -58,16 +58,16 @@ final class StoreRun implements Scenario.Run {
 
     @Override
     public void play() {
-        trouble();
+        error();
         peace();
         check();
     }
 
-    private void trouble() {
+    private void error() {
         clients.forEach(SimulatedClient::begin);
         watches.forEach(SimulatedWatch::begin);
-        world.simulation().after(TROUBLE.dividedBy(2), () -> watches.getLast().move());
-        world.simulation().runUntil(TROUBLE);
+        world.simulation().after(FAULT.dividedBy(2), () -> watches.getLast().move());
+        world.simulation().runUntil(FAULT);
     }
 
     /** Nothing goes wrong any more: in bounded time all nodes agree, serve, and have forgotten all leases. */
@@ -80,7 +80,7 @@ final class StoreRun implements Scenario.Run {
                 CALM_WITHIN,
                 () -> watches.stream().allMatch(it -> it.isUpToDate(world.truth())));
         long last = world.truth().revisions().lastKey();
-        watches.forEach(SimulatedWatch::look);
+        watches.forEach(SimulatedWatch::poll);
         world.await(
                 "the last bookmark of all watches",
                 CALM_WITHIN,

@@ -21,7 +21,7 @@ import meridian.testkit.Simulation;
 final class StoreWorld implements AutoCloseable {
     private static final int NODES = 3;
     private static final double READS_REJECTED = 0.01;
-    private static final Duration TROUBLE_EVERY = Duration.ofMillis(100);
+    private static final Duration FAULT_EVERY = Duration.ofMillis(100);
     private static final double CLOCK_RATE_MIN = 0.25;
     private static final double CLOCK_RATE_MAX = 4;
 
@@ -44,7 +44,7 @@ final class StoreWorld implements AutoCloseable {
         this.config = config(randomness.chance(0.3) ? Duration.ofSeconds(5) : Duration.ZERO);
         group.faults(Faults.harsh());
         group.nodes().forEach(node -> equip(group.replicator(node).orElseThrow()));
-        simulation.after(TROUBLE_EVERY, this::trouble);
+        simulation.after(FAULT_EVERY, this::error);
     }
 
     /** Limits so small that every one of them is met. */
@@ -136,11 +136,11 @@ final class StoreWorld implements AutoCloseable {
     }
 
     /** Now and then something goes wrong, or something broken is mended. */
-    private void trouble() {
+    private void error() {
         if (peace) {
             return;
         }
-        simulation.after(TROUBLE_EVERY, this::trouble);
+        simulation.after(FAULT_EVERY, this::error);
         NodeId node = randomness.pick(group.nodes());
         int choice = randomness.nextInt(200);
         if (choice < 3) {

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import meridian.base.Outcome.Refusal;
 import meridian.raft.Command;
-import meridian.store.state.Answer;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.CommandResult;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
 import meridian.testkit.Simulation;
@@ -112,7 +112,7 @@ class SubmitterTest {
     void a_session_unknown_at_the_first_attempt_is_replaced() {
         open();
         CompletableFuture<Reply<Long>> write = write();
-        replicator.last().answer(new Answer.SessionExpired<>());
+        replicator.last().answer(new CommandResult.SessionExpired<>());
         simulation.runFor(LONGEST_PAUSE);
         assertThat(replicator.last().body()).isInstanceOf(StoreCommand.OpenSession.class);
         replicator.last().done(SESSION + 1);
@@ -127,7 +127,7 @@ class SubmitterTest {
         CompletableFuture<Reply<Long>> write = write();
         replicator.last().unknown();
         simulation.runFor(LONGEST_PAUSE);
-        replicator.last().answer(new Answer.SessionExpired<>());
+        replicator.last().answer(new CommandResult.SessionExpired<>());
         assertThat(write.join()).isInstanceOf(Reply.Unknown.class);
     }
 
@@ -137,7 +137,7 @@ class SubmitterTest {
         CompletableFuture<Reply<Long>> doubtful = write();
         replicator.last().unknown();
         write();
-        replicator.last().answer(new Answer.SessionExpired<>());
+        replicator.last().answer(new CommandResult.SessionExpired<>());
         simulation.runFor(LONGEST_PAUSE);
         replicator.attempts().stream()
                 .filter(it -> it.body() instanceof StoreCommand.OpenSession)
@@ -156,7 +156,7 @@ class SubmitterTest {
         write();
         ScriptedReplicator.Attempt late = replicator.last();
         simulation.runFor(Duration.ofMillis(7_200));
-        late.answer(new Answer.SessionExpired<>());
+        late.answer(new CommandResult.SessionExpired<>());
         write();
         assertThat(replicator.last().command().session()).isEqualTo(SESSION);
     }
@@ -220,7 +220,7 @@ class SubmitterTest {
     }
 
     private CompletableFuture<Reply<Long>> write() {
-        return submitter.submit(StoreCodec.encode(new StoreCommand.Compact(5)), AnswerCodec.NUMBER);
+        return submitter.submit(StoreCodec.encode(new StoreCommand.Compact(5)), ResultCodec.NUMBER);
     }
 
     private void refuseUntilDone(CompletableFuture<?> write, Refusal refusal) {

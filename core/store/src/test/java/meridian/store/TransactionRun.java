@@ -21,8 +21,8 @@ final class TransactionRun implements Scenario.Run {
     /** Less proves little. Trouble lasts longer where so much was not done in time, as in one of 600 worlds. */
     private static final int DONE_MIN = 5;
 
-    private static final Duration TROUBLE = Duration.ofSeconds(20);
-    private static final Duration MORE_TROUBLE_MAX = Duration.ofSeconds(60);
+    private static final Duration FAULT = Duration.ofSeconds(20);
+    private static final Duration MORE_FAULT_MAX = Duration.ofSeconds(60);
     private static final Duration THINK_MAX = Duration.ofMillis(150);
 
     private final StoreWorld world;
@@ -51,8 +51,8 @@ final class TransactionRun implements Scenario.Run {
     @Override
     public void play() {
         clients.forEach(SimulatedCaller::begin);
-        world.simulation().runUntil(TROUBLE);
-        assertThat(world.simulation().runUntil(this::isEnough, MORE_TROUBLE_MAX))
+        world.simulation().runUntil(FAULT);
+        assertThat(world.simulation().runUntil(this::isEnough, MORE_FAULT_MAX))
                 .as("enough was done, with %d audits", records.audits())
                 .isTrue();
         liveness.require(this::readEverything);

@@ -17,7 +17,7 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.raft.UnstartedMember;
-import meridian.store.state.Answer;
+import meridian.store.state.CommandResult;
 import meridian.store.state.State;
 import meridian.store.state.StateCounters;
 import meridian.store.state.StoreCommand;
@@ -53,10 +53,10 @@ public final class Twin {
     private long writing;
 
     /** Answers a command that is applied at the timestamp. */
-    public Answer<?> run(StoreCommand command, long newTerm, long timestamp) {
+    public CommandResult<?> run(StoreCommand command, long newTerm, long timestamp) {
         term = newTerm;
         writing = Math.max(timestamp, revision + 1);
-        return new Answer.Given<>(run(command));
+        return new CommandResult.Given<>(run(command));
     }
 
     private Reply<?> run(StoreCommand command) {

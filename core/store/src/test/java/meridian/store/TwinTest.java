@@ -17,8 +17,8 @@ import meridian.raft.Command;
 import meridian.raft.Entry;
 import meridian.raft.Position;
 import meridian.raft.StateMachine;
-import meridian.store.state.Answer;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.CommandResult;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
 import meridian.store.state.StoreMachine;
@@ -101,7 +101,7 @@ class TwinTest {
             clock += randomness.between(-20, 50);
             clock = Math.max(1, clock);
             List<Command> commands = new ArrayList<>();
-            List<Answer<?>> expected = new ArrayList<>();
+            List<CommandResult<?>> expected = new ArrayList<>();
             for (int i = 1 + randomness.nextInt(COMMANDS_MAX); i > 0; i--) {
                 add(commands, expected);
             }
@@ -125,7 +125,7 @@ class TwinTest {
             return single.apply(entry).getFirst();
         }
 
-        private void add(List<Command> commands, List<Answer<?>> expected) {
+        private void add(List<Command> commands, List<CommandResult<?>> expected) {
             long timestamp = clock + commands.size();
             if (!sent.isEmpty() && randomness.chance(0.1)) {
                 Sent again = randomness.pick(sent);
@@ -145,41 +145,41 @@ class TwinTest {
         }
 
         private void addInSession(
-                StoreCommand command, long timestamp, List<Command> commands, List<Answer<?>> expected) {
+                StoreCommand command, long timestamp, List<Command> commands, List<CommandResult<?>> expected) {
             long session = random.session();
             long number = nextNumbers.merge(session, 1L, Long::sum);
             long settledBelow = Math.max(1, number - randomness.nextInt(20));
             settled.merge(session, settledBelow, Math::max);
             commands.add(new Command(session, number, settledBelow, StoreCodec.encode(command)));
-            expected.add(twin.knows(session) ? run(command, timestamp) : new Answer.SessionExpired<>());
+            expected.add(twin.knows(session) ? run(command, timestamp) : new CommandResult.SessionExpired<>());
         }
 
-        private Answer<?> run(StoreCommand command, long timestamp) {
-            Answer<?> answer = twin.run(command, term, timestamp);
+        private CommandResult<?> run(StoreCommand command, long timestamp) {
+            CommandResult<?> answer = twin.run(command, term, timestamp);
             random.noteRevision();
             return answer;
         }
 
         /** The first answer, unless the session has ended or has settled the number. */
-        private Answer<?> expectedAgain(Sent again) {
+        private CommandResult<?> expectedAgain(Sent again) {
             long session = again.command().session();
             boolean isSettled = again.command().number() < settled.getOrDefault(session, 1L);
             return !twin.knows(session) || isSettled
-                    ? new Answer.SessionExpired<>()
+                    ? new CommandResult.SessionExpired<>()
                     : decode(again.command(), again.answer());
         }
 
-        private static Answer<?> decode(Command command, Bytes answer) {
+        private static CommandResult<?> decode(Command command, Bytes answer) {
             return decode(StoreCodec.decode(command.body()), answer);
         }
 
-        private static Answer<?> decode(StoreCommand command, Bytes answer) {
+        private static CommandResult<?> decode(StoreCommand command, Bytes answer) {
             return switch (command) {
                 case StoreCommand.OnBehalf(Caller _, StoreCommand inner) -> decode(inner, answer);
-                case StoreCommand.Transact _ -> AnswerCodec.TRANSACTION.decode(answer);
-                case StoreCommand.GrantLease _ -> AnswerCodec.LEASE.decode(answer);
-                case StoreCommand.ChangeAlarm _ -> AnswerCodec.ALARMS.decode(answer);
-                case StoreCommand.AddMember _, StoreCommand.ForgetMember _ -> AnswerCodec.UNSTARTED.decode(answer);
+                case StoreCommand.Transact _ -> ResultCodec.TRANSACTION.decode(answer);
+                case StoreCommand.GrantLease _ -> ResultCodec.LEASE.decode(answer);
+                case StoreCommand.ChangeAlarm _ -> ResultCodec.ALARMS.decode(answer);
+                case StoreCommand.AddMember _, StoreCommand.ForgetMember _ -> ResultCodec.UNSTARTED.decode(answer);
                 case StoreCommand.Compact _,
                         StoreCommand.RevokeLease _,
                         StoreCommand.ExpireLeases _,
@@ -189,7 +189,7 @@ class TwinTest {
                         StoreCommand.RaiseFeatureLevel _,
                         StoreCommand.ChangeCatalogue _,
                         StoreCommand.AdoptAccess _,
-                        StoreCommand.SetQuota _ -> AnswerCodec.NUMBER.decode(answer);
+                        StoreCommand.SetQuota _ -> ResultCodec.NUMBER.decode(answer);
             };
         }
 

@@ -18,8 +18,8 @@ import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpQuestion;
+import meridian.server.AdminResponse;
+import meridian.server.AdminRequest;
 import meridian.server.HttpServer;
 import meridian.server.PortConfig;
 import meridian.store.KeyValue;
@@ -55,30 +55,30 @@ final class GreetingService implements RunningComponent {
         node.operations().handle(TotalCommand.OPERATION, _ -> Json.object().put("total", total().toUtf8()));
     }
 
-    private HttpAnswer get(HttpQuestion request) {
+    private AdminResponse get(AdminRequest request) {
         return ifPermitted(request, Permission.Action.READ, key -> {
             node.state().catchUp();
             Optional<KeyValue> greeting = node.state().get(key);
             greeting.ifPresent(_ -> served.increment());
-            return greeting.map(row -> new HttpAnswer(HttpAnswer.OK, "text/plain; charset=utf-8", row.value()))
-                    .orElse(HttpAnswer.text(HttpAnswer.NOT_FOUND, "There is no such greeting."));
+            return greeting.map(row -> new AdminResponse(AdminResponse.OK, "text/plain; charset=utf-8", row.value()))
+                    .orElse(AdminResponse.text(AdminResponse.NOT_FOUND, "There is no such greeting."));
         });
     }
 
-    private HttpAnswer put(HttpQuestion request) {
+    private AdminResponse put(AdminRequest request) {
         return ifPermitted(request, Permission.Action.WRITE, key -> {
             node.state().update(txn -> txn.put(key, request.body()));
-            return HttpAnswer.text(HttpAnswer.OK, "Stored.");
+            return AdminResponse.text(AdminResponse.OK, "Stored.");
         });
     }
 
-    private HttpAnswer ifPermitted(
-            HttpQuestion request, Permission.Action action, Function<Bytes, HttpAnswer> handler) {
+    private AdminResponse ifPermitted(
+            AdminRequest request, Permission.Action action, Function<Bytes, AdminResponse> handler) {
         boolean permitted = node.callers()
                                 .identify(
                                         request.token(),
                                         request.certified(),
-                                        port.listen().isLoopback() ? Caller.NOBODY : Caller.STRANGER)
+                                        port.listen().isLoopback() ? Caller.ANONYMOUS : Caller.UNAUTHENTICATED)
                                 .join()
                         instanceof Reply.Done<Caller> caller
                 && node.access()
@@ -91,9 +91,9 @@ final class GreetingService implements RunningComponent {
         try {
             return permitted
                     ? handler.apply(Bytes.utf8(TEXTS + request.path()))
-                    : HttpAnswer.text(HttpAnswer.FORBIDDEN, "Permission denied.");
+                    : AdminResponse.text(AdminResponse.FORBIDDEN, "Permission denied.");
         } catch (SystemState.Unavailable e) {
-            return HttpAnswer.text(HttpAnswer.UNAVAILABLE, String.valueOf(e.getMessage()));
+            return AdminResponse.text(AdminResponse.UNAVAILABLE, String.valueOf(e.getMessage()));
         }
     }
 

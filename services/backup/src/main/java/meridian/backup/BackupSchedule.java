@@ -14,7 +14,7 @@ import meridian.command.Failure;
 import meridian.command.Json;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
-import meridian.component.NodePlace;
+import meridian.component.NodeLocality;
 import meridian.component.Operations;
 import meridian.component.Problem;
 import meridian.component.Reloadable;
@@ -31,10 +31,10 @@ import org.slf4j.LoggerFactory;
  */
 final class BackupSchedule implements Reloadable<BackupConfig> {
     private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
-    private static final Duration LOOK = Duration.ofMinutes(1);
-    private static final Duration FIRST_LOOK = Duration.ofSeconds(15);
-    private static final int RETRY_LOOKS = 5;
-    private static final int FOLLOWER_LOOKS = 30;
+    private static final Duration POLL_INTERVAL = Duration.ofMinutes(1);
+    private static final Duration FIRST_POLL = Duration.ofSeconds(15);
+    private static final int RETRY_POLLS = 5;
+    private static final int FOLLOWER_POLLS = 30;
     static final String LINEAGE = "lineage";
 
     private final NodeContext node;
@@ -44,9 +44,9 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
 
     private volatile BackupConfig config;
     private volatile Instant lastGood = Instant.EPOCH;
-    private volatile String trouble = "";
+    private volatile String error = "";
     private volatile boolean reloaded;
-    private int looksDue;
+    private int pollsDue;
 
     private record Details(long lastGoodMillis) {}
 
@@ -68,7 +68,7 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
                                 ? each.config.every().toSeconds()
                                 : 0);
         startNanos = node.ports().ticker().nanos();
-        job = node.jobs().every("schedule", FIRST_LOOK, this::look);
+        job = node.jobs().every("schedule", FIRST_POLL, this::poll);
     }
 
     @Override
@@ -106,33 +106,33 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
         return Instant.ofEpochMilli(node.ports().clock().unixMillis());
     }
 
-    private synchronized void look() {
+    private synchronized void poll() {
         if (reloaded) {
             reloaded = false;
-            looksDue = 0;
-        } else if (node.ports().ticker().since(startNanos).compareTo(FIRST_LOOK) < 0) {
+            pollsDue = 0;
+        } else if (node.ports().ticker().since(startNanos).compareTo(FIRST_POLL) < 0) {
             return;
         }
-        job.setInterval(LOOK);
+        job.setInterval(POLL_INTERVAL);
         if (config.to().isEmpty()) {
             return;
         }
         try {
             lastGood = repository().complete().stream()
                     .map(Backup::time)
-                    .filter(now().plus(LOOK)::isAfter)
+                    .filter(now().plus(POLL_INTERVAL)::isAfter)
                     .max(Comparator.naturalOrder())
                     .orElse(Instant.EPOCH);
             if (config.every().isZero() || lastGood.plus(config.every()).isAfter(now())) {
-                looksDue = 0;
-                trouble = "";
-            } else if (looksDue++ % RETRY_LOOKS == 0
-                    && (node.store().group().role() == Role.LEADER || looksDue > FOLLOWER_LOOKS)) {
+                pollsDue = 0;
+                error = "";
+            } else if (pollsDue++ % RETRY_POLLS == 0
+                    && (node.store().group().role() == Role.LEADER || pollsDue > FOLLOWER_POLLS)) {
                 backUp();
             }
         } catch (RuntimeException e) {
-            trouble = String.valueOf(e.getMessage());
-            LOG.warn("no backup was made, and it is tried again: {}", trouble);
+            error = String.valueOf(e.getMessage());
+            LOG.warn("no backup was made, and it is tried again: {}", error);
         }
     }
 
@@ -146,14 +146,14 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
             disk.makeFolders(scratch);
             disk.hide(scratch);
             node.use(Spaces.class).export(scratch);
-            Backup made = repository.add(begin, node.use(NodePlace.class).id(), scratch, file -> {
+            Backup made = repository.add(begin, node.use(NodeLocality.class).id(), scratch, file -> {
                 SpaceBackup.load(file, scratch.resolve("test"), disk);
                 disk.delete(scratch.resolve("test"));
             });
             LOG.info("backup {} has passed its test restore", made.name());
             lastGood = begin;
-            looksDue = 0;
-            trouble = "";
+            pollsDue = 0;
+            error = "";
             repository.prune(made, config.keep());
             return made;
         } finally {
@@ -178,7 +178,7 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
         ComponentStatus status = config.to()
                 .map(to -> new ComponentStatus(
                         ComponentStatus.State.READY,
-                        to.url() + ": " + last + (trouble.isEmpty() ? "" : "; " + trouble)))
+                        to.url() + ": " + last + (error.isEmpty() ? "" : "; " + error)))
                 .orElse(new ComponentStatus(ComponentStatus.State.DISABLED, ""))
                 .withDetails(new Details(lastGood.toEpochMilli()));
         if (lastGood.equals(Instant.EPOCH)) {
@@ -186,10 +186,10 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
                     "There is no backup", "Set backup.to in the nodes' configuration; that needs no restart."));
         }
         return Optional.of(
-                trouble.isEmpty()
+                error.isEmpty()
                         ? status
                         : status.with(Problem.warning(
-                                "Backups fail on " + node.links().self(), trouble)));
+                                "Backups fail on " + node.links().self(), error)));
     }
 
     @Override

@@ -48,7 +48,7 @@ final class CacheAccess implements AccessRules {
     }
 
     private Authorizer authorizer(Caller caller, boolean local) {
-        return access.authorizer(!ready || (!local && caller instanceof Caller.Nobody) ? Caller.STRANGER : caller);
+        return access.authorizer(!ready || (!local && caller instanceof Caller.Anonymous) ? Caller.UNAUTHENTICATED : caller);
     }
 
     @Override
@@ -57,7 +57,7 @@ final class CacheAccess implements AccessRules {
     }
 
     @Override
-    public Optional<String> refusal(Client client, Command command, byte[][] words) {
+    public Optional<String> refusal(Client client, Command command, byte[][] args) {
         Authorizer authorizer = authorizer(client.caller(), client.outlet().isLocal());
         if (command.is(Flag.NO_AUTH) || authorizer.isUnlimited()) {
             return Optional.empty();
@@ -65,7 +65,7 @@ final class CacheAccess implements AccessRules {
         if (authorizer.login().isPresent()) {
             return Optional.of("NOAUTH Authentication required.");
         }
-        Optional<RequiredPermission> missing = missing(authorizer, command, words);
+        Optional<RequiredPermission> missing = missing(authorizer, command, args);
         if (missing.isPresent()) {
             return Optional.of(deny(client, command, missing.get().label()));
         }
@@ -76,13 +76,13 @@ final class CacheAccess implements AccessRules {
     }
 
     @Override
-    public boolean allows(Client client, Command command, byte[][] words) {
+    public boolean allows(Client client, Command command, byte[][] args) {
         Authorizer authorizer = authorizer(client.caller(), client.outlet().isLocal());
-        return authorizer.isUnlimited() || missing(authorizer, command, words).isEmpty();
+        return authorizer.isUnlimited() || missing(authorizer, command, args).isEmpty();
     }
 
-    private static Optional<RequiredPermission> missing(Authorizer authorizer, Command command, byte[][] words) {
-        return RequiredPermission.of(command, words).stream()
+    private static Optional<RequiredPermission> missing(Authorizer authorizer, Command command, byte[][] args) {
+        return RequiredPermission.of(command, args).stream()
                 .filter(each ->
                         authorizer.use(each.kind(), each.action(), each.names()).isPresent())
                 .findFirst();

@@ -7,8 +7,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import meridian.base.NodeId;
 import meridian.cache.command.RequiredPermission;
 import meridian.cache.durable.DurableKeys;
-import meridian.cache.spread.Spread;
-import meridian.cache.tool.CacheCommands;
+import meridian.cache.cluster.CacheCluster;
+import meridian.cache.cli.CacheCommands;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.Chart;
@@ -18,7 +18,7 @@ import meridian.component.ConsolePage;
 import meridian.component.Formats;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
-import meridian.component.NodePlace;
+import meridian.component.NodeLocality;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
@@ -100,11 +100,11 @@ public final class CacheComponent implements Component<CacheConfig> {
                     rules.catchUp();
                     return rules;
                 },
-                (loop, listener, around, caches) -> Spread.over(
+                (loop, listener, around, caches) -> CacheCluster.over(
                         around,
                         caches,
-                        config.layout(node.use(NodePlace.class)),
-                        new Spread.Surroundings(
+                        config.layout(node.use(NodeLocality.class)),
+                        new CacheCluster.Surroundings(
                                 node.store(),
                                 node.state(),
                                 node.cluster(),

@@ -5,8 +5,8 @@ import java.util.List;
 import meridian.base.Address;
 import meridian.cache.engine.Eviction;
 import meridian.cache.region.Regions;
-import meridian.cache.spread.Spread;
-import meridian.component.NodePlace;
+import meridian.cache.cluster.CacheCluster;
+import meridian.component.NodeLocality;
 import meridian.component.PortSpec;
 import meridian.component.Startup;
 import meridian.server.PortConfig;
@@ -33,7 +33,7 @@ public record CacheConfig(
         Eviction eviction,
         int requestMax,
         long clientMemory,
-        Spread.Mode mode,
+        CacheCluster.Mode mode,
         int shards,
         int copies,
         Regions regions,
@@ -50,8 +50,8 @@ public record CacheConfig(
         }
     }
 
-    Spread.Layout layout(NodePlace node) {
-        return new Spread.Layout(
+    CacheCluster.Layout layout(NodeLocality node) {
+        return new CacheCluster.Layout(
                 new Address(node.host(), listen().port()), node.region(), mode, copies, regions, durable, warmStart);
     }
 
@@ -84,7 +84,7 @@ public record CacheConfig(
                         "What all clients may hold besides keys: unfinished and queued commands, subscriptions, watched keys. Then the one that holds most is disconnected. It is at least six times `request-bytes-max`."),
                 fields.value(
                         "mode",
-                        Kind.oneOf(Spread.Mode.class),
+                        Kind.oneOf(CacheCluster.Mode.class),
                         "plain",
                         "What a node does about a key that another one owns: it passes the command on (`plain`), or answers `MOVED` (`cluster`). Clients in cluster mode work with both."),
                 fields.value(

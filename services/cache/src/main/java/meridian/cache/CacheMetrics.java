@@ -4,29 +4,29 @@ import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 import meridian.cache.engine.Cache;
-import meridian.cache.spread.ClientMemory;
-import meridian.cache.spread.Spread;
+import meridian.cache.cluster.ClientMemory;
+import meridian.cache.cluster.CacheCluster;
 import meridian.server.Metrics;
-import meridian.server.Observed;
+import meridian.server.MetricSource;
 
 /** What Prometheus is told of the cache. */
 final class CacheMetrics {
     private CacheMetrics() {}
 
-    static void register(Metrics metrics, Spread spread) {
+    static void register(Metrics metrics, CacheCluster spread) {
         metrics.observe(spread::lag)
                 .gauge(
                         "meridian.cache.unconfirmed.writes",
                         "Writes to the cache that no copy has confirmed; a fail-over would lose them",
-                        Spread.Lag::writes)
+                        CacheCluster.Lag::writes)
                 .gauge(
                         "meridian.cache.region.backlog.keys",
                         "Keys of the cache that another region has not confirmed",
-                        Spread.Lag::keys)
+                        CacheCluster.Lag::keys)
                 .counter(
                         "meridian.cache.region.forgotten",
                         "Deletions that were forgotten for want of memory before all regions had confirmed them",
-                        Spread.Lag::forgotten);
+                        CacheCluster.Lag::forgotten);
         metrics.observe(spread.around()::clientMemory)
                 .gauge(
                         "meridian.cache.client.bytes",
@@ -36,7 +36,7 @@ final class CacheMetrics {
                         "meridian.cache.client.evictions",
                         "Clients of the cache that were disconnected because cache.client-memory was used up",
                         ClientMemory::evictions);
-        Observed<List<Cache>> observed = metrics.observe(spread::caches);
+        MetricSource<List<Cache>> observed = metrics.observe(spread::caches);
         observed.gauge("meridian.cache.keys", "Keys in the cache that this node holds", CacheMetrics::keys)
                 .gauge("meridian.cache.bytes", "What the cache's keys and values take in memory", sum(Cache::usedBytes))
                 .gauge(

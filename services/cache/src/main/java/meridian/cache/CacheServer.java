@@ -6,26 +6,26 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.base.Address;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Settings;
-import meridian.cache.spread.ClientMemory;
-import meridian.cache.spread.Spread;
+import meridian.cache.cluster.ClientMemory;
+import meridian.cache.cluster.CacheCluster;
 import meridian.server.EventLoops;
 import meridian.server.Listener;
 import meridian.server.Sockets;
 
 /** The port of a cache, and the thread that runs all of its commands. */
 final class CacheServer implements AutoCloseable {
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     static final int CONNECTIONS_MAX = 10_000;
 
     private final Sockets sockets = Sockets.alone(1, EventLoops.Io.AUTO);
     private final EventLoop loop = sockets.loops().next();
     private final SlowReaders slow = new SlowReaders();
-    private final Spread spread;
+    private final CacheCluster spread;
     private final Listener listener;
 
     /** Says where the shards are. */
@@ -34,17 +34,17 @@ final class CacheServer implements AutoCloseable {
          * @param loop the thread that runs commands
          * @param caches one for each shard
          */
-        Spread spread(EventLoop loop, Listener listener, Spread.Around around, List<Cache> caches);
+        CacheCluster spread(EventLoop loop, Listener listener, CacheCluster.Around around, List<Cache> caches);
     }
 
     private CacheServer(
             CacheConfig config,
-            Ports ports,
+            Environment ports,
             Function<Sockets, Listener> listen,
             Function<EventLoop, AccessRules> rules,
             Spreading spreading) {
         this.listener = listen.apply(sockets);
-        Spread.Around around = new Spread.Around(
+        CacheCluster.Around around = new CacheCluster.Around(
                 Commands.table(), rules.apply(loop), config.requestMax(), new ClientMemory(config.clientLimit()));
         this.spread = spreading.spread(
                 loop,
@@ -64,8 +64,8 @@ final class CacheServer implements AutoCloseable {
         });
         spread.onFirstUse(
                 () -> {
-                    sockets.every(loop, LOOK, spread::look);
-                    spread.look();
+                    sockets.every(loop, POLL_INTERVAL, spread::poll);
+                    spread.poll();
                 },
                 loop);
     }
@@ -77,7 +77,7 @@ final class CacheServer implements AutoCloseable {
      */
     static CacheServer start(
             CacheConfig config,
-            Ports ports,
+            Environment ports,
             Function<Sockets, Listener> listen,
             Function<EventLoop, AccessRules> rules,
             Spreading spreading) {
@@ -85,13 +85,13 @@ final class CacheServer implements AutoCloseable {
     }
 
     /** As above, for a cache that is here alone and asks nobody who they are. */
-    static CacheServer start(CacheConfig config, Ports ports) {
+    static CacheServer start(CacheConfig config, Environment ports) {
         return start(
                 config,
                 ports,
                 sockets -> Listener.bindOrRetry(sockets, "cache", config.port(), CONNECTIONS_MAX, ports.disk()),
                 _ -> AccessRules.NONE,
-                (_, _, around, caches) -> Spread.alone(around, caches));
+                (_, _, around, caches) -> CacheCluster.alone(around, caches));
     }
 
     Address address() {
@@ -103,7 +103,7 @@ final class CacheServer implements AutoCloseable {
         return loop;
     }
 
-    Spread spread() {
+    CacheCluster spread() {
         return spread;
     }
 

@@ -6,8 +6,8 @@ import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import meridian.base.NodeId;
 import meridian.cache.engine.Cache;
-import meridian.cache.engine.Counts;
-import meridian.cache.spread.Spread;
+import meridian.cache.engine.CacheStats;
+import meridian.cache.cluster.CacheCluster;
 import meridian.component.ComponentStatus;
 import meridian.component.ConsolePage;
 import meridian.component.Formats;
@@ -30,15 +30,15 @@ record CacheStatus(
     record Shard(String owner, int copies) {}
 
     static ComponentStatus of(CacheServer server, long memory) {
-        Spread spread = server.spread();
+        CacheCluster spread = server.spread();
         List<Cache> caches = spread.caches();
         CacheStatus details = new CacheStatus(
                 server.address().toString(),
                 CacheMetrics.keys(caches),
                 caches.stream().mapToLong(Cache::usedBytes).sum(),
-                sum(caches, Counts::hits),
-                sum(caches, Counts::misses),
-                sum(caches, Counts::evicted),
+                sum(caches, CacheStats::hits),
+                sum(caches, CacheStats::misses),
+                sum(caches, CacheStats::evicted),
                 spread.lag().writes(),
                 spread.lag().keys(),
                 !spread.isInUse(),
@@ -50,21 +50,21 @@ record CacheStatus(
         return details.summarize(spread, memory).withDetails(details);
     }
 
-    private ComponentStatus summarize(Spread spread, long memory) {
+    private ComponentStatus summarize(CacheCluster spread, long memory) {
         if (idle) {
             return new ComponentStatus(ComponentStatus.State.IDLE, listen + ": waiting for its first client");
         }
         String role = shards.size() == 1
                 ? spread.owned() == 1 ? "owner" : "copy"
                 : "owns " + spread.owned() + " of " + shards.size() + " shards";
-        Spread.Health health = spread.health();
+        CacheCluster.Health health = spread.health();
         return new ComponentStatus(
                 health.state(),
                 listen + ": " + role + ", " + keys + " keys, " + bytes / MEBIBYTE + " of " + memory / MEBIBYTE + " MiB"
                         + (health.reason().isEmpty() ? "" : "; " + health.reason()));
     }
 
-    private static long sum(List<Cache> caches, ToLongFunction<Counts> count) {
+    private static long sum(List<Cache> caches, ToLongFunction<CacheStats> count) {
         return caches.stream()
                 .mapToLong(cache -> count.applyAsLong(cache.counts()))
                 .sum();

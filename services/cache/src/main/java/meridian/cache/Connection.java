@@ -11,36 +11,36 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import meridian.access.Caller;
-import meridian.cache.spread.Conversation;
-import meridian.cache.spread.Session;
-import meridian.cache.spread.Spread;
+import meridian.cache.cluster.ClientHandler;
+import meridian.cache.cluster.Session;
+import meridian.cache.cluster.CacheCluster;
 import meridian.server.Listener;
 import org.jspecify.annotations.Nullable;
 
 /** A client's connection. */
 final class Connection extends ChannelInboundHandlerAdapter implements Session.Line {
 
-    private static final long LOOK_AGAIN_MILLIS = 50;
+    private static final long POLL_AGAIN_MILLIS = 50;
 
     private final Channel channel;
-    private final Spread spread;
+    private final CacheCluster spread;
     private final SlowReaders slow;
     private final Caller caller;
 
     /** What arrived before there was a primary: TLS decrypts all of a read, also after reading was turned off. */
     private final List<ByteBuf> early = new ArrayList<>();
 
-    private @Nullable Conversation conversation;
+    private @Nullable ClientHandler conversation;
 
-    private Connection(Listener.Client client, Spread spread, SlowReaders slow) {
+    private Connection(Listener.Client client, CacheCluster spread, SlowReaders slow) {
         this.slow = slow;
         this.channel = client.channel();
         this.spread = spread;
         this.caller =
-                client.certificateName().<Caller>map(Caller.Certified::new).orElse(Caller.NOBODY);
+                client.certificateName().<Caller>map(Caller.Certified::new).orElse(Caller.ANONYMOUS);
     }
 
-    static void open(Listener.Client client, Spread spread, SlowReaders slow) {
+    static void open(Listener.Client client, CacheCluster spread, SlowReaders slow) {
         Connection connection = new Connection(client, spread, slow);
         client.channel().config().setAutoRead(false);
         client.channel().pipeline().addLast(connection);
@@ -54,7 +54,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
         }
         conversation = spread.open(this, caller).orElse(null);
         if (conversation == null) {
-            later(LOOK_AGAIN_MILLIS, this::open);
+            later(POLL_AGAIN_MILLIS, this::open);
             return;
         }
         channel.config().setAutoRead(true);

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Set;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.Command;
-import meridian.cache.tool.RespClient;
+import meridian.cache.cli.RespClient;
 import meridian.store.Reply;
 import meridian.terminal.ClusterCommands;
 import org.junit.jupiter.api.AutoClose;
@@ -92,9 +92,9 @@ class AccessControlTest {
         try (RespClient client = login("idle", "secret")) {
             for (Command command : Commands.table().all()) {
                 if (!allowed.contains(command.name())) {
-                    List<String> words = new ArrayList<>(Collections.nCopies(Math.abs(command.arity()), "1"));
-                    words.set(0, command.name());
-                    assertThat(client.ask(words.toArray(String[]::new)))
+                    List<String> args = new ArrayList<>(Collections.nCopies(Math.abs(command.arity()), "1"));
+                    args.set(0, command.name());
+                    assertThat(client.ask(args.toArray(String[]::new)))
                             .as(command.name())
                             .asString()
                             .startsWith("-NOPERM");

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.Optional;
 import meridian.base.Bytes;
-import meridian.cache.tool.RespClient;
+import meridian.cache.cli.RespClient;
 import meridian.component.Component;
 import meridian.terminal.ComponentContract;
 

@@ -2,7 +2,7 @@ package meridian.cache;
 
 import java.io.UncheckedIOException;
 import java.util.Optional;
-import meridian.cache.tool.RespClient;
+import meridian.cache.cli.RespClient;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.Await;
 import meridian.testcluster.TestCluster;

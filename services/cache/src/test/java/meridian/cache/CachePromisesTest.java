@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
-import meridian.cache.tool.RespClient;
+import meridian.cache.cli.RespClient;
 import meridian.cluster.SystemState;
 import meridian.store.GroupControl;
 import meridian.testcluster.Http;

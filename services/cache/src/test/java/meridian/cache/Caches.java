@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import meridian.base.Address;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.cache.engine.Eviction;
 import meridian.cache.region.Regions;
-import meridian.cache.spread.Spread;
+import meridian.cache.cluster.CacheCluster;
 import meridian.component.Startup;
 import meridian.server.PortConfig;
 
@@ -24,7 +24,7 @@ final class Caches {
 
     /** @param requestMax the longest command, in bytes */
     static CacheServer start(long memory, Eviction eviction, int shards, int requestMax) {
-        return start(memory, eviction, shards, requestMax, Ports.ofMachine());
+        return start(memory, eviction, shards, requestMax, Environment.ofMachine());
     }
 
     /** Its clock stands still, so times to live are exact. */
@@ -34,10 +34,10 @@ final class Caches {
                 Eviction.NOEVICTION,
                 shards,
                 4 << 20,
-                Ports.ofMachine().with(() -> 1_800_000_000_000L));
+                Environment.ofMachine().with(() -> 1_800_000_000_000L));
     }
 
-    private static CacheServer start(long memory, Eviction eviction, int shards, int requestMax, Ports ports) {
+    private static CacheServer start(long memory, Eviction eviction, int shards, int requestMax, Environment ports) {
         return CacheServer.start(
                 new CacheConfig(
                         Startup.FIRST_USE,
@@ -46,7 +46,7 @@ final class Caches {
                         eviction,
                         requestMax,
                         CLIENT_MEMORY,
-                        Spread.Mode.PLAIN,
+                        CacheCluster.Mode.PLAIN,
                         shards,
                         1,
                         Regions.GLOBAL,

@@ -11,7 +11,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import meridian.cache.engine.Eviction;
-import meridian.cache.tool.RespClient;
+import meridian.cache.cli.RespClient;
 import meridian.testkit.SeededRandomness;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

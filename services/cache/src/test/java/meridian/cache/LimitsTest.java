@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import meridian.cache.engine.Eviction;
-import meridian.cache.tool.RespClient;
+import meridian.cache.cli.RespClient;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -77,10 +77,10 @@ class LimitsTest {
     }
 
     private static String[] timesK(int count) {
-        String[] words = new String[count + 1];
-        Arrays.fill(words, "k");
-        words[0] = "mget";
-        return words;
+        String[] args = new String[count + 1];
+        Arrays.fill(args, "k");
+        args[0] = "mget";
+        return args;
     }
 
     @Test

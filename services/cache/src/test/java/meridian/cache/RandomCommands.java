@@ -81,11 +81,11 @@ public final class RandomCommands {
 
     public String[] next() {
         String form = FORM_LIST.get(random.nextInt(FORM_LIST.size()));
-        List<String> words = new ArrayList<>();
+        List<String> args = new ArrayList<>();
         for (String part : form.split(" ", -1)) {
-            words.add(words.isEmpty() ? part : word(part));
+            args.add(args.isEmpty() ? part : word(part));
         }
-        return words.toArray(String[]::new);
+        return args.toArray(String[]::new);
     }
 
     private String word(String part) {

@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
-import meridian.cache.tool.RespClient;
+import meridian.cache.cli.RespClient;
 import meridian.testkit.FreePorts;
 
 /** Redis itself, as Debian has it, with nothing on the disk. */

@@ -10,7 +10,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import meridian.cache.tool.RespClient;
+import meridian.cache.cli.RespClient;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Seeds;
 import org.junit.jupiter.api.AfterEach;

@@ -15,8 +15,8 @@ import meridian.cache.command.Commands;
 import meridian.cache.command.RequiredPermission;
 import meridian.cache.engine.CommandTable;
 import meridian.cache.engine.Eviction;
-import meridian.cache.engine.Words;
-import meridian.cache.tool.RespClient;
+import meridian.cache.engine.Args;
+import meridian.cache.cli.RespClient;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Seeds;
 import org.assertj.core.api.SoftAssertions;
@@ -163,7 +163,7 @@ class SameAsRedisTest {
                         .toArray(String[]::new);
                 if (theirs.ask(question) instanceof List<?> keys) {
                     var required =
-                            RequiredPermission.of(table.find(command[0]).orElseThrow(), Words.of((Object[]) command));
+                            RequiredPermission.of(table.find(command[0]).orElseThrow(), Args.of((Object[]) command));
                     keys.stream()
                             .filter(key -> !covers(required, (List<?>) key))
                             .forEach(key -> missing.add(command[0] + " " + ((List<?>) key).get(1)));

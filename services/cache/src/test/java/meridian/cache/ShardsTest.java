@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import meridian.cache.tool.RespClient;
+import meridian.cache.cli.RespClient;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -157,7 +157,7 @@ class ShardsTest {
         await(NODES - 1, () -> owners(0).size());
     }
 
-    private String ask(String... words) {
-        return nodes.ask(0, words);
+    private String ask(String... args) {
+        return nodes.ask(0, args);
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.stream.IntStream;
-import meridian.cache.tool.RespClient;
+import meridian.cache.cli.RespClient;
 import meridian.terminal.ClusterCommands;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Tag;

@@ -58,12 +58,12 @@ sealed interface AcquireMode {
 
     /** The same, asked of the store. */
     default Comparison isMetAt(Bytes key) {
-        return Steps.isThere(key);
+        return TxnOps.isThere(key);
     }
 
     /** Gives back what was got, or what waits, at a place. */
     default Transaction letGo(Ticket ticket) {
-        return new Transaction(List.of(ticket.isThere()), List.of(Steps.delete(ticket.key())), List.of());
+        return new Transaction(List.of(ticket.isThere()), List.of(TxnOps.delete(ticket.key())), List.of());
     }
 
     /**
@@ -73,9 +73,9 @@ sealed interface AcquireMode {
      */
     default Transaction takeBack(Ticket ticket, long asked) {
         return new Transaction(
-                List.of(Steps.isUnchanged(ticket.key(), asked)),
+                List.of(TxnOps.isUnchanged(ticket.key(), asked)),
                 List.of(new Operation.Nested(letGo(ticket))),
-                List.of(Steps.read(ticket.key())));
+                List.of(TxnOps.read(ticket.key())));
     }
 
     /** To lead: nobody stands before it, and its key says what it wants to be known by. */
@@ -132,12 +132,12 @@ sealed interface AcquireMode {
 
         @Override
         public Comparison isMetAt(Bytes key) {
-            return Steps.says(key, Relation.NOT_EQUAL, SHARED);
+            return TxnOps.says(key, Relation.NOT_EQUAL, SHARED);
         }
 
         @Override
         public Transaction letGo(Ticket ticket) {
-            return letGoOfSide(ticket, SHARED, Steps.says(ticket.key(), Relation.NOT_EQUAL, SHARED));
+            return letGoOfSide(ticket, SHARED, TxnOps.says(ticket.key(), Relation.NOT_EQUAL, SHARED));
         }
     }
 
@@ -166,7 +166,7 @@ sealed interface AcquireMode {
         /** Who holds the exclusive side gets this one at once, so nobody ever waits with a key that has both. */
         @Override
         public List<Comparison> mayJoin(Keys keys, Ticket ticket) {
-            return List.of(Steps.isFirst(keys.ofSessions(), ticket));
+            return List.of(TxnOps.isFirst(keys.ofSessions(), ticket));
         }
 
         @Override
@@ -181,12 +181,12 @@ sealed interface AcquireMode {
 
         @Override
         public Comparison isMetAt(Bytes key) {
-            return Steps.says(key, Relation.NOT_EQUAL, EXCLUSIVE);
+            return TxnOps.says(key, Relation.NOT_EQUAL, EXCLUSIVE);
         }
 
         @Override
         public Transaction letGo(Ticket ticket) {
-            return letGoOfSide(ticket, EXCLUSIVE, Steps.says(ticket.key(), Relation.EQUAL, SHARED));
+            return letGoOfSide(ticket, EXCLUSIVE, TxnOps.says(ticket.key(), Relation.EQUAL, SHARED));
         }
     }
 
@@ -227,7 +227,7 @@ sealed interface AcquireMode {
 
         @Override
         public Comparison isMetAt(Bytes key) {
-            return Steps.says(key, Relation.EQUAL, value());
+            return TxnOps.says(key, Relation.EQUAL, value());
         }
 
         @Override
@@ -266,10 +266,10 @@ sealed interface AcquireMode {
     /** @param other what the key says from then on if it has both sides now */
     private static Transaction letGoOfSide(Ticket ticket, Bytes other, Comparison hasOnlyThis) {
         Operation end =
-                Steps.nested(List.of(ticket.isThere(), hasOnlyThis), List.of(Steps.delete(ticket.key())), List.of());
+                TxnOps.nested(List.of(ticket.isThere(), hasOnlyThis), List.of(TxnOps.delete(ticket.key())), List.of());
         return new Transaction(
-                List.of(ticket.isThere(), Steps.says(ticket.key(), Relation.EQUAL, BOTH)),
-                List.of(Steps.rewrite(ticket.key(), other)),
+                List.of(ticket.isThere(), TxnOps.says(ticket.key(), Relation.EQUAL, BOTH)),
+                List.of(TxnOps.rewrite(ticket.key(), other)),
                 List.of(end));
     }
 }

@@ -7,9 +7,9 @@ import meridian.store.Store.TransactionResult;
 import meridian.store.Transaction;
 
 /** An attempt to hold something. */
-abstract class Acquiring extends Entering<Acquisition> {
-    Acquiring(Claim<Acquisition> claim, QueuedResource resource, Keys keys, Wish wish) {
-        super(claim, resource, keys, wish);
+abstract class Acquiring extends AcquireAttempt<Acquisition> {
+    Acquiring(Claim<Acquisition> claim, QueuedResource resource, Keys keys, AcquireRequest request) {
+        super(claim, resource, keys, request);
     }
 
     final void winAtOnce(Reply.Header header) {
@@ -32,7 +32,7 @@ abstract class Acquiring extends Entering<Acquisition> {
 
     private void takeOver() {
         store().transact(new Transaction(
-                        List.of(ticket().isThere(), mode().isMetAt(key())), List.of(Steps.rewrite(key())), List.of()))
+                        List.of(ticket().isThere(), mode().isMetAt(key())), List.of(TxnOps.rewrite(key())), List.of()))
                 .thenAccept(outcome -> {
                     if (!(outcome
                             instanceof Reply.Done<TransactionResult>(TransactionResult result, Reply.Header header))) {

@@ -22,21 +22,21 @@ public final class Barrier {
     }
 
     /** Waits as long as the lease lives. */
-    public Claim<Passage> await(long lease, int parties) {
+    public Claim<BarrierResult> await(long lease, int parties) {
         return arrive(lease, parties, true);
     }
 
     /** Waits no longer than that. */
-    public Claim<Passage> await(long lease, int parties, Duration patience) {
-        return resource.within(patience, await(lease, parties));
+    public Claim<BarrierResult> await(long lease, int parties, Duration timeout) {
+        return resource.within(timeout, await(lease, parties));
     }
 
     /** Does not wait: passes if all others have arrived. */
-    public Claim<Passage> tryPass(long lease, int parties) {
+    public Claim<BarrierResult> tryPass(long lease, int parties) {
         return arrive(lease, parties, false);
     }
 
-    private Claim<Passage> arrive(long lease, int parties, boolean isPatient) {
+    private Claim<BarrierResult> arrive(long lease, int parties, boolean isPatient) {
         if (parties < 1) {
             throw new IllegalArgumentException(
                     "a barrier with " + parties + " parties has nobody to wait for: give at least 1");

@@ -9,10 +9,10 @@ import meridian.command.CommandEntry;
 import meridian.component.Component;
 import meridian.component.ConsolePage;
 import meridian.component.NodeContext;
-import meridian.component.PageGuard;
+import meridian.component.AdminAuth;
 import meridian.component.RunningComponent;
 import meridian.coordination.command.CoordinationCommands;
-import meridian.server.HttpPage;
+import meridian.server.AdminHandler;
 import meridian.server.config.Fields;
 
 /** Locks, elections and other coordination. Offers them to whoever has a protocol for them. */
@@ -38,10 +38,10 @@ public final class CoordinationComponent implements Component<CoordinationConfig
                 Coordination.open(node.store(), config, node.ports().randomness());
         node.offer(Coordination.class, coordination);
         node.offer(CoordinationConfig.class, config);
-        HttpPage locks = new PageGuard(node).forUsers(new LocksPage(node.store())::list);
+        AdminHandler locks = new AdminAuth(node).forUsers(new LocksPage(node.store())::list);
         return new RunningComponent() {
             @Override
-            public Map<String, HttpPage> pagesByPath() {
+            public Map<String, AdminHandler> pagesByPath() {
                 return Map.of("GET /api/locks", locks);
             }
 

@@ -23,7 +23,7 @@ public final class Election {
 
     /** Stands for election with a session; ends when it leads, or never will. */
     public Claim<Acquisition> campaign(long lease, Bytes value) {
-        return resource.enter(keys, QueuedResource.wish(keys, lease, new AcquireMode.Leading(value), true));
+        return resource.enter(keys, QueuedResource.request(keys, lease, new AcquireMode.Leading(value), true));
     }
 
     /** The leader says something else. Says whether it still led. */

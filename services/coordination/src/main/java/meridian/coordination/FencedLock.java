@@ -32,12 +32,12 @@ public final class FencedLock {
 
     /** Waits as long as the lease lives. First come, first served. */
     public Claim<Acquisition> acquire(long lease) {
-        return resource.enter(keys, QueuedResource.wish(keys, lease, EXCLUSIVE, true));
+        return resource.enter(keys, QueuedResource.request(keys, lease, EXCLUSIVE, true));
     }
 
     /** Waits no longer than that. */
-    public Claim<Acquisition> acquire(long lease, Duration patience) {
-        return resource.within(patience, acquire(lease));
+    public Claim<Acquisition> acquire(long lease, Duration timeout) {
+        return resource.within(timeout, acquire(lease));
     }
 
     /** Does not stand in the queue: gets the lock, or has given up. */
@@ -47,17 +47,17 @@ public final class FencedLock {
 
     /** Waits as long as the lease lives, for those before it who do not share. */
     public Claim<Acquisition> acquireShared(long lease) {
-        return resource.enter(keys, QueuedResource.wish(keys, lease, SHARED, true));
+        return resource.enter(keys, QueuedResource.request(keys, lease, SHARED, true));
     }
 
     /** Waits no longer than that. */
-    public Claim<Acquisition> acquireShared(long lease, Duration patience) {
-        return resource.within(patience, acquireShared(lease));
+    public Claim<Acquisition> acquireShared(long lease, Duration timeout) {
+        return resource.within(timeout, acquireShared(lease));
     }
 
     /** Does not wait. */
     public Claim<Acquisition> tryAcquireShared(long lease) {
-        return resource.enterIfFree(keys, QueuedResource.wish(keys, lease, SHARED, false));
+        return resource.enterIfFree(keys, QueuedResource.request(keys, lease, SHARED, false));
     }
 
     /** Lets go of both sides, if the session has both. Says whether one was still held. */

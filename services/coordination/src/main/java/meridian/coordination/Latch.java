@@ -50,7 +50,7 @@ public final class Latch {
     }
 
     private static int count(Optional<Bytes> digits) {
-        return digits.map(it -> Math.clamp(Steps.number(it, 0), 0, Integer.MAX_VALUE))
+        return digits.map(it -> Math.clamp(TxnOps.number(it, 0), 0, Integer.MAX_VALUE))
                 .orElse(0);
     }
 
@@ -62,7 +62,7 @@ public final class Latch {
     public Claim<Boolean> await() {
         Claim<Boolean> claim = Claim.lookingOn();
         if (resource.admit(claim)) {
-            Steps.read(resource.store(), KeyRange.single(key)).thenAccept(outcome -> {
+            TxnOps.read(resource.store(), KeyRange.single(key)).thenAccept(outcome -> {
                 if (outcome instanceof Reply.Done<Result.Read>(Result.Read read, Reply.Header header)
                         && !read.keyValues().isEmpty()) {
                     new Watching(claim, header.revision()).begin();
@@ -75,8 +75,8 @@ public final class Latch {
     }
 
     /** Waits no longer than that. */
-    public Claim<Boolean> await(Duration patience) {
-        return resource.within(patience, await());
+    public Claim<Boolean> await(Duration timeout) {
+        return resource.within(timeout, await());
     }
 
     /** All who wait here on this node look at one copy of the count, which one watch keeps up to date. */

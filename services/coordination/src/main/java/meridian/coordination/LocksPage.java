@@ -12,9 +12,9 @@ import meridian.base.Bytes;
 import meridian.base.Timestamp;
 import meridian.command.Json;
 import meridian.component.KeyJson;
-import meridian.component.PageProblem;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpQuestion;
+import meridian.component.HttpException;
+import meridian.server.AdminResponse;
+import meridian.server.AdminRequest;
 import meridian.store.Store;
 
 /**
@@ -26,7 +26,7 @@ final class LocksPage {
     private static final int WAITERS_SHOWN_MAX = 10;
 
     private static final int HOLDERS_SHOWN_MAX = 100;
-    private static final long PATIENCE_SECONDS = 5;
+    private static final long TIMEOUT_SECONDS = 5;
     private static final int TOO_MANY = 429;
 
     private final Store store;
@@ -36,26 +36,26 @@ final class LocksPage {
         this.store = store;
     }
 
-    HttpAnswer list(HttpQuestion question, Caller caller) {
+    AdminResponse list(AdminRequest question, Caller caller) {
         try {
-            if (!turn.tryAcquire(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
-                throw new PageProblem(TOO_MANY, "Others look at locks, too: try again in a moment.");
+            if (!turn.tryAcquire(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                throw new HttpException(TOO_MANY, "Others look at locks, too: try again in a moment.");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new PageProblem(HttpAnswer.UNAVAILABLE, "The node is stopping.");
+            throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
         }
         try {
-            return look(question, caller);
+            return page(question, caller);
         } finally {
             turn.release();
         }
     }
 
-    private HttpAnswer look(HttpQuestion question, Caller caller) {
+    private AdminResponse page(AdminRequest question, Caller caller) {
         Bytes prefix = Bytes.utf8(question.parameter("prefix").orElse(""));
         int limit = KeyJson.limit(question);
-        QueueOverview overview = QueueOverview.look(store.as(caller));
+        QueueOverview overview = QueueOverview.read(store.as(caller));
         NavigableSet<Bytes> left = KeyJson.after(question)
                 .map(after -> overview.names().tailSet(after, false))
                 .orElseGet(overview::names);
@@ -70,7 +70,7 @@ final class LocksPage {
         if (wanted.size() > limit) {
             page.put("next", KeyJson.cursor(shown.getLast()));
         }
-        return HttpAnswer.json(HttpAnswer.OK, page);
+        return AdminResponse.json(AdminResponse.OK, page);
     }
 
     private static ObjectNode describe(QueueOverview.Queue queue) {

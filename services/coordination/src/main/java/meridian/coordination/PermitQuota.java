@@ -40,7 +40,7 @@ final class PermitQuota {
 
     /** Holds when there are at least so many. Never holds when nobody has said how many there are. */
     static Comparison isAtLeast(Bytes key, int permits) {
-        return Steps.says(key, Relation.GREATER, Bytes.utf8(digits(permits)));
+        return TxnOps.says(key, Relation.GREATER, Bytes.utf8(digits(permits)));
     }
 
     private static String digits(int permits) {
@@ -51,8 +51,8 @@ final class PermitQuota {
     void say(Optional<KeyValue> what) {
         record = what;
         String[] parts = what.map(it -> it.value().toUtf8()).orElse("").split(" ", 2);
-        permits = Math.clamp(Steps.number(Bytes.utf8(parts[0]), 0), 0, Integer.MAX_VALUE);
-        through = parts.length < 2 ? 0 : Steps.number(Bytes.utf8(parts[1]), 0);
+        permits = Math.clamp(TxnOps.number(Bytes.utf8(parts[0]), 0), 0, Integer.MAX_VALUE);
+        through = parts.length < 2 ? 0 : TxnOps.number(Bytes.utf8(parts[1]), 0);
     }
 
     /** Somebody came, or asks for another number. */
@@ -70,7 +70,7 @@ final class PermitQuota {
 
     /** A key that is not ours and says no number is taken to want one permit. */
     private static long need(KeyValue keyValue) {
-        return Math.max(1, Steps.number(keyValue.value(), 1));
+        return Math.max(1, TxnOps.number(keyValue.value(), 1));
     }
 
     private void advance() {

@@ -58,7 +58,7 @@ public final class QueueOverview {
      *
      * @param store as whoever looks may use it: what they may not read is left out
      */
-    public static QueueOverview look(Store store) {
+    public static QueueOverview read(Store store) {
         QueueOverview overview = new QueueOverview(store);
         if (store.leases().join() instanceof Reply.Done<List<Long>>(List<Long> all, Reply.Header _)) {
             List<Long> asked = all.subList(0, Math.min(all.size(), LEASES_MAX));
@@ -87,7 +87,7 @@ public final class QueueOverview {
 
     /** Nothing if nobody stands there any more, or whoever looks may not know. */
     public Optional<Queue> queue(Bytes name) {
-        return QueueSnapshot.look(store, Keys.of(name)).join()
+        return QueueSnapshot.read(store, Keys.of(name)).join()
                                 instanceof Reply.Done<QueueSnapshot>(QueueSnapshot snapshot, Reply.Header _)
                         && !snapshot.isEmpty()
                 ? Optional.of(describe(name, snapshot))
@@ -117,7 +117,7 @@ public final class QueueOverview {
         if (values.equals(List.of(AcquireMode.EXCLUSIVE))) {
             return Kind.LOCK;
         }
-        boolean isParty = values.size() == 1 && Steps.number(values.getFirst(), 0) > 0;
+        boolean isParty = values.size() == 1 && TxnOps.number(values.getFirst(), 0) > 0;
         return isParty && snapshot.rounds().parties().isPresent() ? Kind.BARRIER : Kind.ELECTION;
     }
 

@@ -24,20 +24,20 @@ final class QueueSnapshot {
     private final Map<Bytes, Ticket> places = new HashMap<>();
     private final NavigableSet<Ticket> exclusive = new TreeSet<>();
     private final PermitQuota quota = new PermitQuota(inOrder);
-    private final Rounds rounds;
+    private final BarrierGenerations rounds;
     private long saidAt;
     private long bytes;
 
     QueueSnapshot(Keys keys, List<KeyValue> keyValues) {
         this.keys = keys;
-        this.rounds = new Rounds(keys.round(), inOrder);
+        this.rounds = new BarrierGenerations(keys.round(), inOrder);
         keyValues.stream().filter(it -> !isSaid(it.key())).forEach(this::put);
         keyValues.stream().filter(it -> isSaid(it.key())).forEach(it -> say(it.key(), Optional.of(it)));
     }
 
     /** Who holds and who waits, linearizably. */
-    static CompletableFuture<Reply<QueueSnapshot>> look(Store store, Keys keys) {
-        return Steps.read(store, keys.all())
+    static CompletableFuture<Reply<QueueSnapshot>> read(Store store, Keys keys) {
+        return TxnOps.read(store, keys.all())
                 .thenApply(outcome -> outcome.map(read -> new QueueSnapshot(keys, read.keyValues())));
     }
 
@@ -159,7 +159,7 @@ final class QueueSnapshot {
         return quota;
     }
 
-    Rounds rounds() {
+    BarrierGenerations rounds() {
         return rounds;
     }
 

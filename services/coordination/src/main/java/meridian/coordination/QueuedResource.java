@@ -10,7 +10,7 @@ import meridian.base.Bytes;
 import meridian.base.Limit;
 import meridian.base.Outcome.Refusal;
 import meridian.base.Randomness;
-import meridian.coordination.Entering.Wish;
+import meridian.coordination.AcquireAttempt.AcquireRequest;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
 import meridian.store.Reply;
@@ -72,47 +72,47 @@ final class QueuedResource {
     }
 
     /** With the session's only key here. */
-    static Wish wish(Keys keys, long lease, AcquireMode mode, boolean isPatient) {
-        return new Wish(mode, lease, keys.of(lease), isPatient);
+    static AcquireRequest request(Keys keys, long lease, AcquireMode mode, boolean isPatient) {
+        return new AcquireRequest(mode, lease, keys.of(lease), isPatient);
     }
 
     /** @param attempt tells the attempts of a session apart; 0 for one that is not repeated */
-    Wish wish(Keys keys, long lease, AcquireMode.Permits mode, long attempt, boolean isPatient) {
+    AcquireRequest request(Keys keys, long lease, AcquireMode.Permits mode, long attempt, boolean isPatient) {
         long number = attempt == 0 ? randomness.nextLong() : attempt;
-        return new Wish(mode, lease, keys.of(lease, number), isPatient);
+        return new AcquireRequest(mode, lease, keys.of(lease, number), isPatient);
     }
 
     /** Waits as long as the lease lives. */
-    Claim<Acquisition> enter(Keys keys, Wish wish) {
+    Claim<Acquisition> enter(Keys keys, AcquireRequest request) {
         Claim<Acquisition> claim = Claim.queued();
         if (admit(claim)) {
-            entering(claim, keys, wish).begin();
+            entering(claim, keys, request).begin();
         }
         return claim;
     }
 
-    private Acquiring entering(Claim<Acquisition> claim, Keys keys, Wish wish) {
-        return wish.mode() instanceof AcquireMode.Permits permits
-                ? new PermitEntering(claim, this, keys, wish, permits)
-                : new KeyEntering(claim, this, keys, wish);
+    private Acquiring entering(Claim<Acquisition> claim, Keys keys, AcquireRequest request) {
+        return request.mode() instanceof AcquireMode.Permits permits
+                ? new PermitAttempt(claim, this, keys, request, permits)
+                : new KeyAcquireAttempt(claim, this, keys, request);
     }
 
     /** Has the claim cancelled when it has not ended by then. */
-    <T> Claim<T> within(Duration patience, Claim<T> claim) {
+    <T> Claim<T> within(Duration timeout, Claim<T> claim) {
         if (!claim.outcome().isDone()) {
-            Runnable callOff = threads.later(patience, claim::cancel);
+            Runnable callOff = threads.later(timeout, claim::cancel);
             claim.outcome().whenComplete((_, _) -> callOff.run());
         }
         return claim;
     }
 
     /** Looks first, so that nobody stands in the queue, and in others' way, who cannot have it at once anyway. */
-    Claim<Acquisition> enterIfFree(Keys keys, Wish wish) {
+    Claim<Acquisition> enterIfFree(Keys keys, AcquireRequest request) {
         Claim<Acquisition> claim = Claim.queued();
         if (admit(claim)) {
-            QueueSnapshot.look(store, keys).thenAccept(outcome -> {
+            QueueSnapshot.read(store, keys).thenAccept(outcome -> {
                 if (outcome instanceof Reply.Done<QueueSnapshot>(QueueSnapshot found, Reply.Header _)) {
-                    enterIfFree(claim, keys, wish, found);
+                    enterIfFree(claim, keys, request, found);
                 } else {
                     claim.end(outcome.failure());
                 }
@@ -121,15 +121,15 @@ final class QueuedResource {
         return claim;
     }
 
-    private void enterIfFree(Claim<Acquisition> claim, Keys keys, Wish wish, QueueSnapshot snapshot) {
-        Ticket behindAll = new Ticket(Long.MAX_VALUE, wish.key());
-        Optional<KeyValue> own = snapshot.find(wish.key());
+    private void enterIfFree(Claim<Acquisition> claim, Keys keys, AcquireRequest request, QueueSnapshot snapshot) {
+        Ticket behindAll = new Ticket(Long.MAX_VALUE, request.key());
+        Optional<KeyValue> own = snapshot.find(request.key());
         if (own.isPresent()
-                ? !waits(own.get(), wish.mode(), snapshot)
-                : wish.mode().fits(snapshot)) {
-            entering(claim, keys, wish).begin();
+                ? !waits(own.get(), request.mode(), snapshot)
+                : request.mode().fits(snapshot)) {
+            entering(claim, keys, request).begin();
         } else {
-            claim.end(wish.mode()
+            claim.end(request.mode()
                     .objection(behindAll, snapshot)
                     .<Reply<Acquisition>>map(why -> Reply.notApplied(Refusal.INVALID, why))
                     .orElseGet(QueuedResource::givenUp));
@@ -142,10 +142,10 @@ final class QueuedResource {
     }
 
     /** Goes through a barrier. */
-    Claim<Passage> arrive(Keys keys, long lease, int parties, boolean isPatient) {
-        Claim<Passage> claim = Claim.queued();
+    Claim<BarrierResult> arrive(Keys keys, long lease, int parties, boolean isPatient) {
+        Claim<BarrierResult> claim = Claim.queued();
         if (admit(claim)) {
-            new PartyEntering(claim, this, keys, wish(keys, lease, new AcquireMode.Party(parties), isPatient)).begin();
+            new BarrierAttempt(claim, this, keys, request(keys, lease, new AcquireMode.Party(parties), isPatient)).begin();
         }
         return claim;
     }
@@ -168,16 +168,16 @@ final class QueuedResource {
         AcquireMode mode = new AcquireMode.Exclusive();
         Bytes key = keys.of(lease);
         Transaction transaction = new Transaction(
-                List.of(Steps.isEmpty(keys.all())),
-                List.of(Steps.put(key, mode.value(), lease)),
-                List.of(Steps.read(key)));
+                List.of(TxnOps.isEmpty(keys.all())),
+                List.of(TxnOps.put(key, mode.value(), lease)),
+                List.of(TxnOps.read(key)));
         return store.transact(transaction).thenCompose(outcome -> {
             if (outcome instanceof Reply.Done<TransactionResult>(TransactionResult result, Reply.Header header)) {
                 if (result.succeeded()) {
                     Hold hold = hold(new Ticket(header.revision(), key), lease, mode);
                     return done(new Reply.Done<>(new Acquisition.Held(hold), header));
                 }
-                return Steps.found(result.results().getFirst()).stream()
+                return TxnOps.found(result.results().getFirst()).stream()
                         .findFirst()
                         .map(own -> mode.isMetBy(own.value())
                                 ? holdIfFirst(keys, Ticket.of(own), lease, mode)
@@ -194,8 +194,8 @@ final class QueuedResource {
      */
     private CompletableFuture<Reply<Acquisition>> holdIfFirst(Keys keys, Ticket ticket, long lease, AcquireMode mode) {
         Transaction transaction = new Transaction(
-                List.of(ticket.isThere(), mode.isMetAt(ticket.key()), Steps.isFirst(keys.all(), ticket)),
-                List.of(Steps.rewrite(ticket.key())),
+                List.of(ticket.isThere(), mode.isMetAt(ticket.key()), TxnOps.isFirst(keys.all(), ticket)),
+                List.of(TxnOps.rewrite(ticket.key())),
                 List.of());
         return store.transact(transaction)
                 .thenApply(reply -> reply.map(result -> result.succeeded()
@@ -213,13 +213,13 @@ final class QueuedResource {
 
     /** Who still holds lets go; whoever does not changes nothing. Says which of both it was. */
     CompletableFuture<Reply<Boolean>> release(Hold hold, AcquireMode mode) {
-        return Steps.perform(store, mode.letGo(Ticket.of(hold)));
+        return TxnOps.perform(store, mode.letGo(Ticket.of(hold)));
     }
 
     /** A holder gives its key another value. Says whether it still held. */
     CompletableFuture<Reply<Boolean>> write(Hold hold, Bytes value) {
-        Operation put = Steps.put(hold.key(), value, hold.lease());
-        return Steps.perform(store, new Transaction(List.of(Ticket.of(hold).isThere()), List.of(put), List.of()));
+        Operation put = TxnOps.put(hold.key(), value, hold.lease());
+        return TxnOps.perform(store, new Transaction(List.of(Ticket.of(hold).isThere()), List.of(put), List.of()));
     }
 
     /** Whoever waits hears that it does not wait here any more; its key stays in the queue as long as its lease. */

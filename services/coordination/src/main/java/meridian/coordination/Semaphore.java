@@ -39,17 +39,17 @@ public final class Semaphore {
      *     not known, goes on from where it stood. 0 is a new one, which cannot be repeated
      */
     public Claim<Acquisition> acquire(long lease, int count, long attempt) {
-        return resource.enter(keys, resource.wish(keys, lease, mode(count), attempt, true));
+        return resource.enter(keys, resource.request(keys, lease, mode(count), attempt, true));
     }
 
     /** Waits no longer than that. */
-    public Claim<Acquisition> acquire(long lease, int count, long attempt, Duration patience) {
-        return resource.within(patience, acquire(lease, count, attempt));
+    public Claim<Acquisition> acquire(long lease, int count, long attempt, Duration timeout) {
+        return resource.within(timeout, acquire(lease, count, attempt));
     }
 
     /** Does not wait. */
     public Claim<Acquisition> tryAcquire(long lease, int count, long attempt) {
-        return resource.enterIfFree(keys, resource.wish(keys, lease, mode(count), attempt, false));
+        return resource.enterIfFree(keys, resource.request(keys, lease, mode(count), attempt, false));
     }
 
     private static AcquireMode.Permits mode(int count) {
@@ -65,7 +65,7 @@ public final class Semaphore {
     }
 
     private CompletableFuture<Reply<Acquisition>> drain(long lease, int attempt) {
-        return QueueSnapshot.look(resource.store(), keys).thenCompose(outcome -> {
+        return QueueSnapshot.read(resource.store(), keys).thenCompose(outcome -> {
             if (!(outcome instanceof Reply.Done<QueueSnapshot>(QueueSnapshot found, Reply.Header _))) {
                 return CompletableFuture.completedFuture(outcome.failure());
             }
@@ -88,7 +88,7 @@ public final class Semaphore {
     }
 
     public CompletableFuture<Reply<Permits>> permits() {
-        return QueueSnapshot.look(resource.store(), keys)
+        return QueueSnapshot.read(resource.store(), keys)
                 .thenApply(outcome -> outcome.map(snapshot ->
                         new Permits(snapshot.quota().permits(), snapshot.quota().available())));
     }
@@ -105,7 +105,7 @@ public final class Semaphore {
      * there are.
      */
     private CompletableFuture<Reply<Boolean>> setPermits(int permits, int attempt) {
-        return QueueSnapshot.look(resource.store(), keys).thenCompose(outcome -> {
+        return QueueSnapshot.read(resource.store(), keys).thenCompose(outcome -> {
             if (!(outcome instanceof Reply.Done<QueueSnapshot>(QueueSnapshot found, Reply.Header _))) {
                 return CompletableFuture.completedFuture(outcome.failure());
             }
@@ -131,11 +131,11 @@ public final class Semaphore {
 
     private CompletableFuture<Reply<Boolean>> say(int permits, long saidAt, long heldThrough) {
         Bytes key = keys.permits();
-        return Steps.perform(
+        return TxnOps.perform(
                 resource.store(),
                 new Transaction(
-                        List.of(Steps.isUnchanged(key, saidAt)),
-                        List.of(Steps.put(key, PermitQuota.value(permits, heldThrough), 0)),
+                        List.of(TxnOps.isUnchanged(key, saidAt)),
+                        List.of(TxnOps.put(key, PermitQuota.value(permits, heldThrough), 0)),
                         List.of()));
     }
 

@@ -69,6 +69,6 @@ public final class SharedLong {
 
     /** Of what was changed it is known that it is a number. */
     private static long known(Optional<Bytes> value) {
-        return value.map(it -> Steps.number(it, 0)).orElse(0L);
+        return value.map(it -> TxnOps.number(it, 0)).orElse(0L);
     }
 }

@@ -117,7 +117,7 @@ final class SharedValue {
         }
 
         void read() {
-            Steps.read(store, KeyRange.single(key)).thenAccept(outcome -> {
+            TxnOps.read(store, KeyRange.single(key)).thenAccept(outcome -> {
                 if (outcome instanceof Reply.Done<Result.Read>(Result.Read read, Reply.Header header)) {
                     apply(Found.of(read), true, header);
                 } else {
@@ -158,9 +158,9 @@ final class SharedValue {
                         key + " was changed by others again and again: " + attempts.exceeded(number)));
                 return;
             }
-            Operation write = value.map(it -> Steps.put(key, it, 0)).orElseGet(() -> Steps.delete(key));
+            Operation write = value.map(it -> TxnOps.put(key, it, 0)).orElseGet(() -> TxnOps.delete(key));
             store.transact(new Transaction(
-                            List.of(Steps.isUnchanged(key, found.revision)), List.of(write), List.of(Steps.read(key))))
+                            List.of(TxnOps.isUnchanged(key, found.revision)), List.of(write), List.of(TxnOps.read(key))))
                     .thenAccept(outcome -> written(outcome, value, ends));
         }
 
@@ -171,7 +171,7 @@ final class SharedValue {
                         known = new Found(value, value.isPresent() ? header.revision() : 0);
                         end(ends, header);
                     } else {
-                        List<KeyValue> found = Steps.found(result.results().getFirst());
+                        List<KeyValue> found = TxnOps.found(result.results().getFirst());
                         apply(Found.of(new Result.Read(found, found.size(), false)), true, header);
                     }
                 }

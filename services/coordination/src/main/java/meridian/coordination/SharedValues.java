@@ -15,13 +15,13 @@ import meridian.store.StoreError;
 final class SharedValues {
     private final Store store;
     private final Limit changes;
-    private final Counted<Bytes, SharedValue> open;
+    private final ReferenceCounted<Bytes, SharedValue> open;
     private final AtomicInteger underWay = new AtomicInteger();
 
     SharedValues(Store store, CoordinationConfig config) {
         this.store = store;
         this.changes = config.waiters();
-        this.open = new Counted<>(key -> new SharedValue(key, store, config.attempts()), _ -> {});
+        this.open = new ReferenceCounted<>(key -> new SharedValue(key, store, config.attempts()), _ -> {});
     }
 
     CompletableFuture<Reply<SharedValue.Changed>> change(Bytes key, SharedValue.Change change) {
@@ -40,7 +40,7 @@ final class SharedValues {
 
     /** Linearizable. Not applied when nobody leads. */
     CompletableFuture<Reply<Optional<Bytes>>> get(Bytes key) {
-        return Steps.read(store, KeyRange.single(key))
+        return TxnOps.read(store, KeyRange.single(key))
                 .thenApply(outcome -> outcome.map(
                         read -> read.keyValues().stream().findFirst().map(KeyValue::value)));
     }

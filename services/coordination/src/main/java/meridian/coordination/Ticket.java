@@ -22,7 +22,7 @@ public record Ticket(long revision, Bytes key) implements Comparable<Ticket> {
     }
 
     Comparison isThere() {
-        return Steps.wasMadeAt(key, revision);
+        return TxnOps.wasMadeAt(key, revision);
     }
 
     @Override

@@ -183,7 +183,7 @@ final class WaitQueue {
     private void beginReading() {
         if (!reading) {
             reading = true;
-            Steps.answered(store.read(RangeQuery.of(range).asSerializable()))
+            TxnOps.answered(store.read(RangeQuery.of(range).asSerializable()))
                     .thenAccept(reply -> tell(() -> beginFollowing(reply)));
         }
     }
@@ -343,7 +343,7 @@ final class WaitQueue {
 
     private void check(Ticket ticket, int order) {
         if (checking.add(ticket)) {
-            Steps.answered(store.read(RangeQuery.of(KeyRange.single(ticket.key())), config.lagMax()))
+            TxnOps.answered(store.read(RangeQuery.of(KeyRange.single(ticket.key())), config.lagMax()))
                     .thenAccept(reply -> tell(() -> checked(ticket, order, reply)));
         }
     }

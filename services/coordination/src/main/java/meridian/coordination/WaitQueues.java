@@ -4,10 +4,10 @@ import meridian.store.Store;
 
 /** The queues that somebody of this node stands in or looks at. */
 final class WaitQueues {
-    private final Counted<Keys, WaitQueue> open;
+    private final ReferenceCounted<Keys, WaitQueue> open;
 
     WaitQueues(Store store, CoordinationConfig config, Threads threads) {
-        this.open = new Counted<>(keys -> new WaitQueue(keys, store, config, threads), WaitQueue::close);
+        this.open = new ReferenceCounted<>(keys -> new WaitQueue(keys, store, config, threads), WaitQueue::close);
     }
 
     /** Whoever enters leaves again, once. */

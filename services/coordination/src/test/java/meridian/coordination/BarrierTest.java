@@ -51,7 +51,7 @@ class BarrierTest {
         fixture.close();
     }
 
-    private Claim<Passage> arrive(int parties) {
+    private Claim<BarrierResult> arrive(int parties) {
         return barrier.await(fixture.session(), parties);
     }
 
@@ -60,7 +60,7 @@ class BarrierTest {
         List<KeyValue> keys = fixture.keys("start/");
         Optional<KeyValue> record = keys.stream().filter(BarrierTest::isRecord).findFirst();
         return keys.stream()
-                .filter(key -> !isRecord(key) && !Rounds.isPassed(Ticket.of(key), record))
+                .filter(key -> !isRecord(key) && !BarrierGenerations.isPassed(Ticket.of(key), record))
                 .count();
     }
 
@@ -72,8 +72,8 @@ class BarrierTest {
         Await.until(count + " wait", () -> waiting() == count);
     }
 
-    private static int passed(Claim<Passage> claim) {
-        if (ended(claim) instanceof Passage.Passed(int arrival)) {
+    private static int passed(Claim<BarrierResult> claim) {
+        if (ended(claim) instanceof BarrierResult.Passed(int arrival)) {
             return arrival;
         }
         throw new AssertionError("did not pass: " + ended(claim));
@@ -81,12 +81,12 @@ class BarrierTest {
 
     @Test
     void all_go_on_when_the_last_one_has_come_and_know_their_order() {
-        Claim<Passage> first = arrive(3);
+        Claim<BarrierResult> first = arrive(3);
         awaitWaiting(1);
-        Claim<Passage> second = arrive(3);
+        Claim<BarrierResult> second = arrive(3);
         awaitWaiting(2);
         assertThat(first.outcome()).isNotDone();
-        Claim<Passage> third = arrive(3);
+        Claim<BarrierResult> third = arrive(3);
         assertThat(List.of(passed(first), passed(second), passed(third))).containsExactly(0, 1, 2);
         awaitWaiting(0);
     }
@@ -94,7 +94,7 @@ class BarrierTest {
     @Test
     void the_next_round_begins_by_itself() {
         for (int round = 0; round < 10; round++) {
-            List<Claim<Passage>> claims =
+            List<Claim<BarrierResult>> claims =
                     IntStream.range(0, 4).mapToObj(_ -> arrive(4)).toList();
             assertThat(claims.stream().map(BarrierTest::passed)).containsExactlyInAnyOrder(0, 1, 2, 3);
         }
@@ -102,7 +102,7 @@ class BarrierTest {
 
     @Test
     void who_comes_while_others_go_on_is_of_the_next_rounds() {
-        List<Claim<Passage>> claims = new ArrayList<>();
+        List<Claim<BarrierResult>> claims = new ArrayList<>();
         for (int i = 0; i < MANY; i++) {
             claims.add(arrive(3));
         }
@@ -116,34 +116,34 @@ class BarrierTest {
     @Test
     void a_party_whose_session_has_ended_is_not_counted() {
         long session = fixture.session();
-        Claim<Passage> gone = barrier.await(session, 2);
+        Claim<BarrierResult> gone = barrier.await(session, 2);
         awaitWaiting(1);
         fixture.end(session);
-        assertThat(ended(gone)).isEqualTo(new Passage.SessionEnded());
-        Claim<Passage> first = arrive(2);
+        assertThat(ended(gone)).isEqualTo(new BarrierResult.SessionEnded());
+        Claim<BarrierResult> first = arrive(2);
         awaitWaiting(1);
         assertThat(first.outcome()).isNotDone();
-        Claim<Passage> second = arrive(2);
+        Claim<BarrierResult> second = arrive(2);
         assertThat(List.of(passed(first), passed(second))).containsExactly(0, 1);
     }
 
     @Test
     void who_gives_up_is_not_counted() {
-        Claim<Passage> gone = barrier.await(fixture.session(), 2, Duration.ofMillis(30));
-        assertThat(ended(gone)).isEqualTo(new Passage.GivenUp());
+        Claim<BarrierResult> gone = barrier.await(fixture.session(), 2, Duration.ofMillis(30));
+        assertThat(ended(gone)).isEqualTo(new BarrierResult.GivenUp());
         awaitWaiting(0);
-        Claim<Passage> first = arrive(2);
+        Claim<BarrierResult> first = arrive(2);
         awaitWaiting(1);
         assertThat(first.outcome()).isNotDone();
         first.cancel();
-        assertThat(ended(first)).isEqualTo(new Passage.GivenUp());
+        assertThat(ended(first)).isEqualTo(new BarrierResult.GivenUp());
     }
 
     @Test
     void without_patience_only_the_last_one_passes() {
-        assertThat(ended(barrier.tryPass(fixture.session(), 2))).isEqualTo(new Passage.GivenUp());
+        assertThat(ended(barrier.tryPass(fixture.session(), 2))).isEqualTo(new BarrierResult.GivenUp());
         awaitWaiting(0);
-        Claim<Passage> first = arrive(2);
+        Claim<BarrierResult> first = arrive(2);
         awaitWaiting(1);
         assertThat(passed(barrier.tryPass(fixture.session(), 2))).isEqualTo(1);
         assertThat(passed(first)).isZero();
@@ -157,7 +157,7 @@ class BarrierTest {
 
     @Test
     void who_says_another_number_than_those_who_wait_is_refused() {
-        Claim<Passage> first = arrive(2);
+        Claim<BarrierResult> first = arrive(2);
         awaitWaiting(1);
         assertThat(await(arrive(3).outcome())).isInstanceOfSatisfying(Reply.NotApplied.class, refused -> {
             assertThat(refused.refusal()).isEqualTo(Refusal.INVALID);
@@ -173,8 +173,8 @@ class BarrierTest {
         try (Coordination elsewhere =
                 Coordination.open(fixture.store(), CoordinationConfig.DEFAULT, Machine.randomness())) {
             for (int round = 0; round < 20; round++) {
-                Claim<Passage> here = arrive(2);
-                Claim<Passage> there = elsewhere.barrier(bytes("start")).await(fixture.session(), 2);
+                Claim<BarrierResult> here = arrive(2);
+                Claim<BarrierResult> there = elsewhere.barrier(bytes("start")).await(fixture.session(), 2);
                 assertThat(List.of(passed(here), passed(there))).containsExactlyInAnyOrder(0, 1);
             }
         }
@@ -186,9 +186,9 @@ class BarrierTest {
         try (Coordination elsewhere =
                 Coordination.open(fixture.store(), CoordinationConfig.DEFAULT, Machine.randomness())) {
             long session = fixture.session();
-            Claim<Passage> first = barrier.await(session, 2);
+            Claim<BarrierResult> first = barrier.await(session, 2);
             awaitWaiting(1);
-            Claim<Passage> second = elsewhere.barrier(bytes("start")).await(session, 2);
+            Claim<BarrierResult> second = elsewhere.barrier(bytes("start")).await(session, 2);
             fixture.awaitAskedAgain("start/");
             first.cancel();
             assertThat(await(first.outcome())).isInstanceOf(Reply.Unknown.class);
@@ -219,9 +219,9 @@ class BarrierTest {
         };
         long lost = fixture.session();
         try (Coordination node = Coordination.open(dying, CoordinationConfig.DEFAULT, Machine.randomness())) {
-            Claim<Passage> first = node.barrier(bytes("start")).await(fixture.session(), 2);
+            Claim<BarrierResult> first = node.barrier(bytes("start")).await(fixture.session(), 2);
             awaitWaiting(1);
-            Claim<Passage> last = node.barrier(bytes("start")).await(lost, 2);
+            Claim<BarrierResult> last = node.barrier(bytes("start")).await(lost, 2);
             Await.until(
                     "the round is written down",
                     () -> fixture.keys("start/").stream()
@@ -237,12 +237,12 @@ class BarrierTest {
     @Test
     void who_asks_again_hears_the_same_and_is_not_counted_for_the_next_round() {
         long session = fixture.session();
-        Claim<Passage> first = barrier.await(session, 2);
+        Claim<BarrierResult> first = barrier.await(session, 2);
         awaitWaiting(1);
         assertThat(passed(arrive(2))).isEqualTo(1);
         assertThat(passed(first)).isZero();
         assertThat(passed(barrier.await(session, 2))).isZero();
-        Claim<Passage> next = arrive(2);
+        Claim<BarrierResult> next = arrive(2);
         awaitWaiting(1);
         assertThat(next.outcome()).isNotDone();
         assertThat(passed(barrier.await(session, 2))).isZero();
@@ -264,7 +264,7 @@ class BarrierTest {
         assertThat(passed(barrier.await(sessions.get(0), 3))).isZero();
         fixture.end(sessions.get(0));
         for (int round = 0; round < 2; round++) {
-            Claim<Passage> other = arrive(2);
+            Claim<BarrierResult> other = arrive(2);
             awaitWaiting(1);
             assertThat(passed(arrive(2))).isEqualTo(1);
             assertThat(passed(other)).isZero();
@@ -284,11 +284,11 @@ class BarrierTest {
                         : super.transact(transaction, urgency);
             }
         };
-        Claim<Passage> here = arrive(2);
+        Claim<BarrierResult> here = arrive(2);
         awaitWaiting(1);
         try (Coordination node = Coordination.open(dying, CoordinationConfig.DEFAULT, Machine.randomness())) {
             long session = fixture.session();
-            Claim<Passage> there = node.barrier(bytes("start")).await(session, 2);
+            Claim<BarrierResult> there = node.barrier(bytes("start")).await(session, 2);
             assertThat(List.of(passed(here), passed(there))).containsExactly(0, 1);
         }
     }
@@ -310,12 +310,12 @@ class BarrierTest {
             }
         };
         try (Coordination node = Coordination.open(slow, CoordinationConfig.DEFAULT, Machine.randomness())) {
-            Claim<Passage> leaves = node.barrier(bytes("start")).await(fixture.session(), 2);
+            Claim<BarrierResult> leaves = node.barrier(bytes("start")).await(fixture.session(), 2);
             awaitWaiting(1);
-            Claim<Passage> stays = node.barrier(bytes("start")).await(fixture.session(), 2);
+            Claim<BarrierResult> stays = node.barrier(bytes("start")).await(fixture.session(), 2);
             await(full);
             leaves.cancel();
-            assertThat(ended(leaves)).isEqualTo(new Passage.GivenUp());
+            assertThat(ended(leaves)).isEqualTo(new BarrierResult.GivenUp());
             goOn.complete(null);
             awaitWaiting(1);
             assertThat(stays.outcome()).isNotDone();
@@ -343,13 +343,13 @@ class BarrierTest {
         };
         CoordinationConfig once = new CoordinationConfig(10, 1 << 20, 1, 1, Duration.ofMillis(10), Duration.ZERO);
         try (Coordination node = Coordination.open(together, once, Machine.randomness())) {
-            List<Claim<Passage>> claims = new ArrayList<>();
+            List<Claim<BarrierResult>> claims = new ArrayList<>();
             for (int i = 0; i < parties; i++) {
                 claims.add(node.barrier(bytes("start")).await(fixture.session(), parties + 1));
             }
             awaitWaiting(parties);
             claims.forEach(Claim::cancel);
-            claims.forEach(claim -> assertThat(ended(claim)).isEqualTo(new Passage.GivenUp()));
+            claims.forEach(claim -> assertThat(ended(claim)).isEqualTo(new BarrierResult.GivenUp()));
             awaitWaiting(0);
         }
     }
@@ -376,9 +376,9 @@ class BarrierTest {
         };
         try (Coordination node = Coordination.open(slow, CoordinationConfig.DEFAULT, Machine.randomness())) {
             long session = fixture.session();
-            Claim<Passage> first = barrier.await(session, 2);
+            Claim<BarrierResult> first = barrier.await(session, 2);
             awaitWaiting(1);
-            Claim<Passage> last = node.barrier(bytes("start")).await(fixture.session(), 2);
+            Claim<BarrierResult> last = node.barrier(bytes("start")).await(fixture.session(), 2);
             assertThat(passed(first)).isEqualTo(0);
             fixture.end(session);
             last.cancel();
@@ -405,14 +405,14 @@ class BarrierTest {
         };
         try (Coordination node = Coordination.open(slow, CoordinationConfig.DEFAULT, Machine.randomness())) {
             long session = fixture.session();
-            Claim<Passage> leaves = node.barrier(bytes("start")).await(session, 2);
+            Claim<BarrierResult> leaves = node.barrier(bytes("start")).await(session, 2);
             awaitWaiting(1);
             leaves.cancel();
             await(leaving);
             assertThat(passed(arrive(2))).isEqualTo(1);
             fixture.end(session);
             goOn.complete(null);
-            assertThat(ended(leaves)).isEqualTo(new Passage.SessionEnded());
+            assertThat(ended(leaves)).isEqualTo(new BarrierResult.SessionEnded());
         }
     }
 
@@ -432,8 +432,8 @@ class BarrierTest {
         };
         try (Coordination node = Coordination.open(full, CoordinationConfig.DEFAULT, Machine.randomness())) {
             Barrier there = node.barrier(bytes("start"));
-            Claim<Passage> first = there.await(fixture.session(), 2);
-            Claim<Passage> second = there.await(fixture.session(), 2);
+            Claim<BarrierResult> first = there.await(fixture.session(), 2);
+            Claim<BarrierResult> second = there.await(fixture.session(), 2);
             assertThat(List.of(await(first.outcome()), await(second.outcome()))).containsOnly(new Reply.Refused<>(why));
             awaitWaiting(0);
         }

@@ -30,7 +30,7 @@ import meridian.testkit.SimulatedGroup;
 final class CoordinationFixture implements AutoCloseable {
     private static final StorageConfig SMALL = new StorageConfig(4 << 20, 4 << 20, 4 << 20, 1);
     private static final Duration LEASE = Duration.ofHours(1);
-    private static final long PATIENCE_SECONDS = 30;
+    private static final long TIMEOUT_SECONDS = 30;
 
     private final StoreMachine machine;
     private final Replicator replicator;
@@ -82,7 +82,7 @@ final class CoordinationFixture implements AutoCloseable {
 
     static <T> T await(CompletableFuture<T> future) {
         try {
-            return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+            return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new AssertionError("interrupted", e);

@@ -13,7 +13,7 @@ import meridian.testkit.History;
 
 /** A simulated client that changes shared numbers, and sets latches, counts them down and waits for them. */
 final class CountUser extends SimulatedUser {
-    private static final Duration PATIENCE_MAX = Duration.ofSeconds(12);
+    private static final Duration TIMEOUT_MAX = Duration.ofSeconds(12);
     private static final int NAMES = 2;
     private static final int VALUE_MAX = 3;
     private static final int COUNT = 2;
@@ -76,7 +76,7 @@ final class CountUser extends SimulatedUser {
             case LatchModel.Ask.Set(String _, int count) -> answer(latch.set(count), set -> set ? 0 : 1);
             case LatchModel.Ask.CountDown _ -> latch.countDown();
             case LatchModel.Ask.Await _ ->
-                latch.await(randomness().between(Duration.ZERO, PATIENCE_MAX))
+                latch.await(randomness().between(Duration.ZERO, TIMEOUT_MAX))
                         .outcome()
                         .thenApply(CountUser::seen);
         };

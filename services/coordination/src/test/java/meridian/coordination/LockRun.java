@@ -25,7 +25,7 @@ final class LockRun implements Scenario.Run {
     static final Bytes GUARDED = bytes("guarded");
 
     private static final int USERS = 5;
-    private static final Duration TROUBLE = Duration.ofSeconds(60);
+    private static final Duration FAULT = Duration.ofSeconds(60);
     private static final Duration PEACE_MAX = Duration.ofSeconds(60);
     private static final int HOLDS_MIN = 5;
 
@@ -74,7 +74,7 @@ final class LockRun implements Scenario.Run {
     /** With a majority that is well the lock goes round again, and everybody has its turn once all are. */
     private void run() {
         users.forEach(LockUser::begin);
-        simulation().runFor(TROUBLE);
+        simulation().runFor(FAULT);
         List<NodeId> core = world.stores().healCore();
         int inTrouble = holds.size();
         if (!simulation().runUntil(() -> holds.size() > inTrouble, PEACE_MAX)) {

@@ -19,7 +19,7 @@ import meridian.testkit.LockChecker;
  */
 final class LockUser extends SimulatedUser {
     private static final Duration ASLEEP = Duration.ofSeconds(7);
-    private static final Duration PATIENCE_MAX = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT_MAX = Duration.ofSeconds(15);
 
     private static final double ENDS_ANOTHERS_SESSION = 0.5;
     private static final Duration SHORTLY = Duration.ofMillis(40);
@@ -54,7 +54,7 @@ final class LockUser extends SimulatedUser {
         note("asks " + node.get() + " for the lock with lease " + Long.toHexString(lease));
         Claim<Acquisition> claim = world.at(node.get())
                 .lock(LockRun.LOCK)
-                .acquire(lease, randomness().between(Duration.ofSeconds(1), PATIENCE_MAX));
+                .acquire(lease, randomness().between(Duration.ofSeconds(1), TIMEOUT_MAX));
         claim.outcome().thenAccept(outcome -> {
             if (outcome instanceof Reply.Done<Acquisition>(Acquisition.Held(Hold hold), Reply.Header header)) {
                 run.note(new LockRun.Held(

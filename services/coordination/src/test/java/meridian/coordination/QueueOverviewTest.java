@@ -33,7 +33,7 @@ class QueueOverviewTest {
     }
 
     private QueueOverview.Queue queue(String name) {
-        return QueueOverview.look(fixture.store()).queue(bytes(name)).orElseThrow();
+        return QueueOverview.read(fixture.store()).queue(bytes(name)).orElseThrow();
     }
 
     private void awaitQueued(String name, int count) {
@@ -54,7 +54,7 @@ class QueueOverviewTest {
         awaitQueued("pool", 3);
         held(fixture.coordination().election(bytes("chief")).campaign(fixture.session(), bytes("n1")));
 
-        assertThat(QueueOverview.look(fixture.store()).names())
+        assertThat(QueueOverview.read(fixture.store()).names())
                 .containsExactly(bytes("book"), bytes("chief"), bytes("jobs/nightly"), bytes("pool"));
         assertIs("jobs/nightly", Kind.LOCK, 1, 1);
         assertIs("book", Kind.RW, 2, 0);
@@ -79,6 +79,6 @@ class QueueOverviewTest {
         await(fixture.store()
                 .transact(Transaction.of(new Operation.Put(bytes("services/a"), value, lease, false, false, false))));
 
-        assertThat(QueueOverview.look(fixture.store()).names()).isEmpty();
+        assertThat(QueueOverview.read(fixture.store()).names()).isEmpty();
     }
 }

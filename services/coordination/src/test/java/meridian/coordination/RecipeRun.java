@@ -33,7 +33,7 @@ final class RecipeRun implements Scenario.Run {
     private static final int PERMITS_MIN = 2;
     private static final int PERMITS_MAX = 5;
     private static final Duration RESIZE_EVERY = Duration.ofSeconds(2);
-    private static final Duration TROUBLE = Duration.ofSeconds(60);
+    private static final Duration FAULT = Duration.ofSeconds(60);
     private static final Duration PEACE_MAX = Duration.ofMinutes(2);
 
     private final SimulatedCoordination world;
@@ -92,7 +92,7 @@ final class RecipeRun implements Scenario.Run {
     private void run() {
         resize();
         users().forEach(SimulatedUser::begin);
-        simulation().runFor(TROUBLE);
+        simulation().runFor(FAULT);
         List<NodeId> core = world.stores().healCore();
         int inTrouble = notes.had.size();
         if (!simulation().runUntil(() -> kindsSince(inTrouble).size() == Kind.values().length, PEACE_MAX)) {

@@ -22,8 +22,8 @@ import meridian.store.Transaction;
  */
 final class RecipeUser extends SimulatedUser {
     private static final Duration ASLEEP = Duration.ofSeconds(6);
-    private static final Duration PATIENCE_MIN = Duration.ofMillis(100);
-    private static final Duration PATIENCE_MAX = Duration.ofSeconds(12);
+    private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
+    private static final Duration TIMEOUT_MAX = Duration.ofSeconds(12);
     private static final Duration SHORTLY = Duration.ofMillis(40);
     private static final Bytes PROOF = Bytes.utf8("proof");
     private static final int ASKS_MAX = 3;
@@ -69,13 +69,13 @@ final class RecipeUser extends SimulatedUser {
         return world.at(node).semaphore(RecipeRun.POOL);
     }
 
-    private Duration patience() {
-        return randomness().between(PATIENCE_MIN, PATIENCE_MAX);
+    private Duration timeout() {
+        return randomness().between(TIMEOUT_MIN, TIMEOUT_MAX);
     }
 
     private void alone(long lease, int mine) {
         note("wants it alone");
-        get(Kind.ALONE, node -> lock(node).acquire(lease, patience()), mine, (hold, own) -> {
+        get(Kind.ALONE, node -> lock(node).acquire(lease, timeout()), mine, (hold, own) -> {
             if (randomness().chance(GOES_DOWN)) {
                 down(hold, own);
             } else {
@@ -98,7 +98,7 @@ final class RecipeUser extends SimulatedUser {
         note(tries ? "tries to share" : "wants to share");
         get(
                 Kind.SHARED,
-                node -> tries ? lock(node).tryAcquireShared(lease) : lock(node).acquireShared(lease, patience()),
+                node -> tries ? lock(node).tryAcquireShared(lease) : lock(node).acquireShared(lease, timeout()),
                 mine,
                 this::letGo);
     }
@@ -111,7 +111,7 @@ final class RecipeUser extends SimulatedUser {
                 Kind.PERMITS,
                 node -> tries
                         ? pool(node).tryAcquire(lease, count, 1)
-                        : pool(node).acquire(lease, count, 1, patience()),
+                        : pool(node).acquire(lease, count, 1, timeout()),
                 mine,
                 this::letGo);
     }
@@ -162,7 +162,7 @@ final class RecipeUser extends SimulatedUser {
     private void checkEnded(long lease) {
         anyNode()
                 .ifPresent(node -> world.store(node)
-                        .transact(Transaction.of(Steps.put(PROOF, Bytes.EMPTY, lease)))
+                        .transact(Transaction.of(TxnOps.put(PROOF, Bytes.EMPTY, lease)))
                         .thenAccept(outcome -> {
                             if (outcome instanceof Reply.Done<TransactionResult> _) {
                                 run.noteWronged(
@@ -267,14 +267,14 @@ final class RecipeUser extends SimulatedUser {
         note("wants to pass with " + Long.toHexString(lease));
         ask(
                 node -> listen(
-                        world.at(node).barrier(RecipeRun.BARRIER).await(lease, RecipeRun.PARTIES, patience()),
+                        world.at(node).barrier(RecipeRun.BARRIER).await(lease, RecipeRun.PARTIES, timeout()),
                         mine,
                         () -> pass(lease, mine, asks + 1)),
                 mine,
                 outcome -> {
-                    if (outcome instanceof Reply.Done<Passage>(Passage how, Reply.Header _)) {
+                    if (outcome instanceof Reply.Done<BarrierResult>(BarrierResult how, Reply.Header _)) {
                         passed(how, lease, asks > 1);
-                    } else if (outcome instanceof Reply.Unknown<Passage> && isCurrent(mine) && asks < ASKS_MAX) {
+                    } else if (outcome instanceof Reply.Unknown<BarrierResult> && isCurrent(mine) && asks < ASKS_MAX) {
                         pass(lease, mine, asks + 1);
                         return;
                     }
@@ -284,19 +284,19 @@ final class RecipeUser extends SimulatedUser {
     }
 
     /** Who asked twice may give up one attempt only, so it says nothing about the key. */
-    private void passed(Passage how, long lease, boolean again) {
+    private void passed(BarrierResult how, long lease, boolean again) {
         Bytes key = Keys.of(RecipeRun.BARRIER).of(lease);
         switch (how) {
-            case Passage.Passed(int arrival) -> {
+            case BarrierResult.Passed(int arrival) -> {
                 run.note(new RecipeNotes.Pass(key, arrival));
                 run.had(this, Kind.BARRIER);
             }
-            case Passage.GivenUp() -> {
+            case BarrierResult.GivenUp() -> {
                 if (!again) {
                     run.noteLeaver(key);
                 }
             }
-            case Passage.SessionEnded _ -> checkEnded(lease);
+            case BarrierResult.SessionEnded _ -> checkEnded(lease);
         }
     }
 }

@@ -33,7 +33,7 @@ import meridian.testkit.Simulation;
 public final class SimulatedStores implements AutoCloseable {
     private static final int NODES = 3;
     private static final StorageConfig SMALL = new StorageConfig(1 << 20, 1 << 20, 1 << 20, 1);
-    private static final Duration TROUBLE_EVERY = Duration.ofMillis(200);
+    private static final Duration FAULT_EVERY = Duration.ofMillis(200);
     private static final long CLOCK_JUMP_MILLIS_MAX = Duration.ofHours(1).toMillis();
     private static final int HISTORY_BYTES_AT_ONCE = 1 << 20;
 
@@ -54,7 +54,7 @@ public final class SimulatedStores implements AutoCloseable {
         group.faults(Faults.harsh());
         asked.addAll(group.nodes());
         group.nodes().forEach(node -> equip(group.replicator(node).orElseThrow()));
-        simulation.after(TROUBLE_EVERY, this::trouble);
+        simulation.after(FAULT_EVERY, this::error);
     }
 
     /** A node from its start to its crash. */
@@ -148,11 +148,11 @@ public final class SimulatedStores implements AutoCloseable {
         }
     }
 
-    private void trouble() {
+    private void error() {
         if (peace) {
             return;
         }
-        simulation.after(TROUBLE_EVERY, this::trouble);
+        simulation.after(FAULT_EVERY, this::error);
         NodeId node = randomness.pick(group.nodes());
         switch ((int) randomness.between(0, 60)) {
             case 0 -> crash(node);

@@ -7,8 +7,8 @@ import java.util.Optional;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.edge.socket.Loops;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpPage;
+import meridian.server.AdminResponse;
+import meridian.server.AdminHandler;
 import meridian.server.HttpServer;
 import meridian.server.Metrics;
 
@@ -17,7 +17,7 @@ import meridian.server.Metrics;
  * so it listens on loopback only.
  */
 final class Admin implements AutoCloseable {
-    private static final int OK = HttpAnswer.OK;
+    private static final int OK = AdminResponse.OK;
     private static final String JSON = "application/json";
 
     private final Address wanted;
@@ -29,13 +29,13 @@ final class Admin implements AutoCloseable {
         this.wanted = address;
         this.gateway = gateway;
         GatewayControl control = gateway.control();
-        Map<String, HttpPage> pages = Map.of(
-                "GET /health", HttpPage.of(this::health),
-                "GET /metrics", HttpPage.of(metrics::answer),
+        Map<String, AdminHandler> pages = Map.of(
+                "GET /health", AdminHandler.of(this::health),
+                "GET /metrics", AdminHandler.of(metrics::answer),
                 "GET /status",
-                        HttpPage.of(() -> new HttpAnswer(
+                        AdminHandler.of(() -> new AdminResponse(
                                 OK, JSON, Bytes.utf8(control.status().toPrettyString() + "\n"))),
-                "POST /drain", HttpPage.of(this::drain),
+                "POST /drain", AdminHandler.of(this::drain),
                 "POST /services/*", question -> control.change(question.path(), question.query()));
         try {
             server = HttpServer.start(loops.shared(), "admin", address, Optional.empty(), pages);
@@ -44,13 +44,13 @@ final class Admin implements AutoCloseable {
         }
     }
 
-    private HttpAnswer health() {
-        return gateway.isDraining() ? HttpAnswer.text(HttpAnswer.UNAVAILABLE, "draining") : HttpAnswer.text(OK, "ok");
+    private AdminResponse health() {
+        return gateway.isDraining() ? AdminResponse.text(AdminResponse.UNAVAILABLE, "draining") : AdminResponse.text(OK, "ok");
     }
 
-    private HttpAnswer drain() {
+    private AdminResponse drain() {
         gateway.drain();
-        return HttpAnswer.text(OK, "accepts no new connections");
+        return AdminResponse.text(OK, "accepts no new connections");
     }
 
     /** The address it was asked to have. */

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.edge.proxy.ConfigSnapshot;
 import meridian.edge.proxy.Proxy;
 import meridian.edge.service.Service;
@@ -29,12 +29,12 @@ public final class Gateway implements AutoCloseable {
     private static final Duration LAST_ANSWERS_MAX = Duration.ofSeconds(5);
 
     private final GatewayContext context;
-    private final Ports ports;
+    private final Environment ports;
     private final Planner planner;
     private final Loops loops;
     private final Proxy proxy;
     private final ServiceMetrics serviceMetrics;
-    private final Map<String, Entrance> entrances = new LinkedHashMap<>();
+    private final Map<String, GatewayListener> entrances = new LinkedHashMap<>();
     /** Connections and clients of datagrams that are being relayed. */
     private final LongAdder relayed = new LongAdder();
 
@@ -102,11 +102,11 @@ public final class Gateway implements AutoCloseable {
             throw new IllegalArgumentException("there are no listeners, so nobody could come in: add one");
         }
         makeRoom(wanted.listeners());
-        Map<String, Entrance> next = new LinkedHashMap<>();
-        List<Entrance> added = new ArrayList<>();
+        Map<String, GatewayListener> next = new LinkedHashMap<>();
+        List<GatewayListener> added = new ArrayList<>();
         try {
             wanted.listeners().forEach((name, each) -> {
-                Entrance known = entrances.get(name);
+                GatewayListener known = entrances.get(name);
                 if (known == null || !known.canBecome(each)) {
                     known = open(name, each);
                     added.add(known);
@@ -116,22 +116,22 @@ public final class Gateway implements AutoCloseable {
                 next.put(name, known);
             });
         } catch (IllegalArgumentException e) {
-            added.forEach(Entrance::close);
+            added.forEach(GatewayListener::close);
             throw e;
         }
-        entrances.values().stream().filter(open -> !next.containsValue(open)).forEach(Entrance::close);
+        entrances.values().stream().filter(open -> !next.containsValue(open)).forEach(GatewayListener::close);
         entrances.clear();
         entrances.putAll(next);
     }
 
     /** Who goes leaves his port before those come who may want it. If they cannot come he is let in again. */
-    private void makeRoom(Map<String, EntranceConfig> wanted) {
+    private void makeRoom(Map<String, GatewayListenerConfig> wanted) {
         Set<Integer> ports = wanted.values().stream()
                 .map(each -> each.listener().address().port())
                 .collect(Collectors.toSet());
         entrances.entrySet().removeIf(open -> {
-            EntranceConfig now = open.getValue().config();
-            EntranceConfig next = wanted.get(open.getKey());
+            GatewayListenerConfig now = open.getValue().config();
+            GatewayListenerConfig next = wanted.get(open.getKey());
             boolean isGoing = next == null || !open.getValue().canBecome(next);
             boolean isInTheWay =
                     isGoing && ports.contains(now.listener().address().port());
@@ -142,24 +142,24 @@ public final class Gateway implements AutoCloseable {
         });
     }
 
-    private Entrance open(String name, EntranceConfig wanted) {
+    private GatewayListener open(String name, GatewayListenerConfig wanted) {
         return switch (wanted.protocol()) {
-            case HTTP -> new ConnectionEntrance(wanted, _ -> proxy.newHost(name), loops, ports.disk());
-            case TCP -> new ConnectionEntrance(wanted, now -> relay(name, now), loops, ports.disk());
+            case HTTP -> new TcpGatewayListener(wanted, _ -> proxy.newHost(name), loops, ports.disk());
+            case TCP -> new TcpGatewayListener(wanted, now -> relay(name, now), loops, ports.disk());
             case UDP ->
-                new DatagramEntrance(
+                new UdpGatewayListener(
                         wanted,
                         now -> UdpRelay.open(loops, now.listener().address(), now.udp(), destinations(name, now)));
         };
     }
 
-    private TcpRelay relay(String name, EntranceConfig wanted) {
+    private TcpRelay relay(String name, GatewayListenerConfig wanted) {
         ServiceDestinations destinations = destinations(name, wanted);
         return new TcpRelay(
                 loops, wanted.tcp(), destinations, Optional.ofNullable(planner.tlsTo(destinations.service())));
     }
 
-    private ServiceDestinations destinations(String name, EntranceConfig wanted) {
+    private ServiceDestinations destinations(String name, GatewayListenerConfig wanted) {
         return new ServiceDestinations(
                 name,
                 planner.service(wanted.service().orElseThrow()),
@@ -200,7 +200,7 @@ public final class Gateway implements AutoCloseable {
     /** Accepts no new connections, and lets clients go after the request that they are at. */
     public synchronized void drain() {
         draining = true;
-        entrances.values().forEach(Entrance::close);
+        entrances.values().forEach(GatewayListener::close);
         proxy.drain();
     }
 

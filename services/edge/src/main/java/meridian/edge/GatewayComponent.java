@@ -15,13 +15,13 @@ import meridian.component.ConsolePage;
 import meridian.component.Formats;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
-import meridian.component.PageGuard;
-import meridian.component.PageProblem;
+import meridian.component.AdminAuth;
+import meridian.component.HttpException;
 import meridian.component.RunningComponent;
 import meridian.edge.command.EdgeCommands;
 import meridian.edge.service.Discovery;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpPage;
+import meridian.server.AdminResponse;
+import meridian.server.AdminHandler;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
@@ -82,11 +82,11 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                 node.find(Tracer.class));
         try {
             if (config.file.isPresent()) {
-                return new OfFile(GatewayFile.follow(config.file.get(), context), new PageGuard(node));
+                return new OfFile(GatewayFile.follow(config.file.get(), context), new AdminAuth(node));
             }
             if (config.key.isPresent()) {
                 return new OfKey(
-                        new StoredGateway(node.store(), config.key.get(), node.folder(), context), new PageGuard(node));
+                        new StoredGateway(node.store(), config.key.get(), node.folder(), context), new AdminAuth(node));
             }
             return RunningComponent.disabled("");
         } catch (IllegalArgumentException | UncheckedIOException e) {
@@ -138,21 +138,21 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
     }
 
     /** As at the gateway's own port for operators, for whoever may. */
-    private static Map<String, HttpPage> pages(PageGuard guard, Supplier<Optional<Gateway>> gateway) {
+    private static Map<String, AdminHandler> pages(AdminAuth guard, Supplier<Optional<Gateway>> gateway) {
         Supplier<GatewayControl> control = () -> gateway.get()
                 .map(Gateway::control)
-                .orElseThrow(() -> new PageProblem(HttpAnswer.NOT_FOUND, "No gateway runs here yet."));
+                .orElseThrow(() -> new HttpException(AdminResponse.NOT_FOUND, "No gateway runs here yet."));
         return Map.of(
                 "GET /status",
-                guard.forUsers(_ -> HttpAnswer.json(HttpAnswer.OK, control.get().status())),
+                guard.forUsers(_ -> AdminResponse.json(AdminResponse.OK, control.get().status())),
                 "POST /services/*",
                 guard.forRoot(question ->
                         control.get().change(question.path().substring("/api/edge".length()), question.query())));
     }
 
-    private record OfFile(GatewayFile followed, PageGuard guard) implements RunningComponent {
+    private record OfFile(GatewayFile followed, AdminAuth guard) implements RunningComponent {
         @Override
-        public Map<String, HttpPage> pages() {
+        public Map<String, AdminHandler> pages() {
             return GatewayComponent.pages(guard, () -> Optional.of(followed.gateway()));
         }
 
@@ -167,9 +167,9 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
         }
     }
 
-    private record OfKey(StoredGateway stored, PageGuard guard) implements RunningComponent {
+    private record OfKey(StoredGateway stored, AdminAuth guard) implements RunningComponent {
         @Override
-        public Map<String, HttpPage> pages() {
+        public Map<String, AdminHandler> pages() {
             return GatewayComponent.pages(guard, stored::gateway);
         }
 

@@ -17,7 +17,7 @@ import meridian.server.config.Kind;
 
 /** All that stands in a gateway's configuration. */
 public record GatewayConfig(
-        Map<String, EntranceConfig> listeners,
+        Map<String, GatewayListenerConfig> listeners,
         Map<String, ServiceConfig> services,
         List<RouteConfig> routes,
         GuardConfig guard,
@@ -38,7 +38,7 @@ public record GatewayConfig(
 
     public static GatewayConfig read(Fields fields) {
         return new GatewayConfig(
-                fields.named("listeners", EntranceConfig::read, "Where clients come in, by names of your choice."),
+                fields.named("listeners", GatewayListenerConfig::read, "Where clients come in, by names of your choice."),
                 fields.named("services", ServiceConfig::read, "Services by name; routes refer to them."),
                 fields.groups("routes", RouteConfig::read, "What becomes of requests: the first route that matches."),
                 fields.group("guard", GuardConfig::read, "Access rules for all routes."),

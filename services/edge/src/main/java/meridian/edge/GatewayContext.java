@@ -2,7 +2,7 @@ package meridian.edge;
 
 import java.util.Map;
 import java.util.Optional;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.edge.service.Discovery;
 import meridian.edge.service.EndpointResolver;
 import meridian.server.EventLoops;
@@ -17,14 +17,14 @@ import meridian.server.trace.TracingConfig;
  * @param loops those that the process has already
  */
 public record GatewayContext(
-        Ports ports,
+        Environment ports,
         Map<Discovery.By, EndpointResolver> directories,
         Metrics metrics,
         Optional<EventLoops> loops,
         Optional<Tracer> tracer) {
     /** For a gateway that is all there is in a process. */
     public static GatewayContext alone() {
-        Ports ports = Ports.ofMachine();
+        Environment ports = Environment.ofMachine();
         return new GatewayContext(ports, Map.of(), new Metrics(ports.ticker()), Optional.empty(), Optional.empty());
     }
 

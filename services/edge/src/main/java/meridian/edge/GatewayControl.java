@@ -12,35 +12,35 @@ import meridian.edge.service.Service;
 import meridian.edge.service.ServiceStatus;
 import meridian.edge.service.ServiceStatus.EndpointStatus;
 import meridian.edge.telemetry.GatewayMetrics;
-import meridian.server.HttpAnswer;
+import meridian.server.AdminResponse;
 
 /** How a gateway does, and what operators may do with its endpoints. */
 record GatewayControl(Gateway gateway, GatewayMetrics counted) {
     private static final Pattern SLASH = Pattern.compile("/");
 
     /** As in {@code /services/api/10.0.0.1:80/drain}. */
-    HttpAnswer change(String path, String value) {
+    AdminResponse change(String path, String value) {
         try {
             return change(SLASH.splitAsStream(path).toList(), value);
         } catch (IllegalArgumentException e) {
-            return HttpAnswer.text(HttpAnswer.BAD_REQUEST, String.valueOf(e.getMessage()));
+            return AdminResponse.text(AdminResponse.BAD_REQUEST, String.valueOf(e.getMessage()));
         }
     }
 
-    private static HttpAnswer unknown() {
-        return HttpAnswer.text(
-                HttpAnswer.NOT_FOUND,
+    private static AdminResponse unknown() {
+        return AdminResponse.text(
+                AdminResponse.NOT_FOUND,
                 "known here: POST /services/NAME/HOST:PORT/drain, …/admit, …/eject?30s and …/weigh?5");
     }
 
-    private HttpAnswer change(List<String> parts, String value) {
+    private AdminResponse change(List<String> parts, String value) {
         if (parts.size() != 5 || !parts.get(1).equals("services")) {
             return unknown();
         }
         Service service = gateway.services().get(parts.get(2));
         if (service == null) {
-            return HttpAnswer.text(
-                    HttpAnswer.NOT_FOUND,
+            return AdminResponse.text(
+                    AdminResponse.NOT_FOUND,
                     "no service " + parts.get(2) + "; there are "
                             + gateway.services().keySet());
         }
@@ -55,7 +55,7 @@ record GatewayControl(Gateway gateway, GatewayMetrics counted) {
                 return unknown();
             }
         }
-        return HttpAnswer.text(HttpAnswer.OK, "done");
+        return AdminResponse.text(AdminResponse.OK, "done");
     }
 
     private static <T> T parse(Function<String, T> parser, String value, String example) {

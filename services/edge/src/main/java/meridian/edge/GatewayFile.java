@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class GatewayFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayFile.class);
-    private static final long LOOK_SECONDS = 1;
+    private static final long POLL_SECONDS = 1;
 
     private final Path file;
     private final Disk disk;
@@ -46,7 +46,7 @@ public final class GatewayFile implements AutoCloseable {
         Disk disk = context.ports().disk();
         Bytes content = Bytes.wrap(disk.read(file));
         GatewayFile followed = new GatewayFile(file, content, Gateway.start(parse(file, content), context), disk);
-        followed.looking.scheduleWithFixedDelay(followed::look, LOOK_SECONDS, LOOK_SECONDS, TimeUnit.SECONDS);
+        followed.looking.scheduleWithFixedDelay(followed::poll, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
         return followed;
     }
 
@@ -68,7 +68,7 @@ public final class GatewayFile implements AutoCloseable {
     }
 
     /** A file that is being written may be read half, so only what is found twice counts. */
-    synchronized void look() {
+    synchronized void poll() {
         Bytes before = found;
         found = find();
         if (found.equals(before) && !found.equals(used)) {

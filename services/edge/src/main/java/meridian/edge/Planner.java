@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.edge.guard.Guard;
 import meridian.edge.guard.GuardConfig;
 import meridian.edge.proxy.ConfigSnapshot;
@@ -54,7 +54,7 @@ final class Planner implements AutoCloseable {
     /** Lets everybody in. */
     private static final GuardConfig OPEN = ConfigFile.read("", Path.of(""), GuardConfig::read);
 
-    private final Ports ports;
+    private final Environment ports;
     private final Optional<Tracer> tracer;
     private final meridian.edge.guard.Ports guardPorts;
     private final Map<Discovery.By, EndpointResolver> directories;

@@ -77,16 +77,16 @@ record ServiceDestinations(
         @Override
         public void ended(Ending ending, Passed passed) {
             switch (ending) {
-                case COMPLETE -> over(meridian.edge.service.Ending.COMPLETE, REACHED, passed, Result.COMPLETE);
+                case COMPLETE -> over(meridian.edge.service.AttemptOutcome.COMPLETE, REACHED, passed, Result.COMPLETE);
                 case CLIENT_LEFT ->
-                    over(meridian.edge.service.Ending.CLIENT_LEFT, UNANSWERED, passed, Result.CLIENT_LEFT);
+                    over(meridian.edge.service.AttemptOutcome.CLIENT_LEFT, UNANSWERED, passed, Result.CLIENT_LEFT);
                 case CONNECT_FAILED ->
-                    over(meridian.edge.service.Ending.CONNECT_FAILED, UNREACHABLE, passed, Result.COMPLETE);
-                case BROKEN -> over(meridian.edge.service.Ending.BROKEN, REACHED, passed, Result.BROKEN);
+                    over(meridian.edge.service.AttemptOutcome.CONNECT_FAILED, UNREACHABLE, passed, Result.COMPLETE);
+                case BROKEN -> over(meridian.edge.service.AttemptOutcome.BROKEN, REACHED, passed, Result.BROKEN);
             }
         }
 
-        private void over(meridian.edge.service.Ending ending, int status, Passed passed, Result result) {
+        private void over(meridian.edge.service.AttemptOutcome ending, int status, Passed passed, Result result) {
             underWay.decrement();
             attempt.ended(ending);
             tell(client, endpoint(), status, passed, ticker.nanos() - begun, result);

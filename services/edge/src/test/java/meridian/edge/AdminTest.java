@@ -68,7 +68,7 @@ class AdminTest {
     void or_for_a_while() throws Exception {
         gateway.steer("/services/api/" + address(two) + "/eject?1h");
         assertThat(whoAnswers()).containsExactly("one");
-        JsonNode status = new ObjectMapper().readTree(gateway.look("/status").body());
+        JsonNode status = new ObjectMapper().readTree(gateway.poll("/status").body());
         assertThat(status.at("/services/0/endpoints/1/ejectedSeconds").asDouble())
                 .isBetween(3_000.0, 3_600.0);
     }
@@ -96,7 +96,7 @@ class AdminTest {
             gateway.get("/lost");
         }
         String route = "route=\"a \\\"route\\\"\"";
-        assertThat(gateway.look("/metrics").body().lines())
+        assertThat(gateway.poll("/metrics").body().lines())
                 .contains(
                         "# TYPE meridian_edge_request_seconds histogram",
                         "meridian_edge_requests_total{answer=\"4xx\"," + route + "} 4.0",
@@ -121,14 +121,14 @@ class AdminTest {
         }
         String counter = "meridian_edge_endpoint_requests_total{answer=\"2xx\",endpoint=\"" + address(one)
                 + "\",service=\"api\"}";
-        assertThat(gateway.look("/metrics").body().lines().filter(line -> line.startsWith(counter)))
+        assertThat(gateway.poll("/metrics").body().lines().filter(line -> line.startsWith(counter)))
                 .containsExactly(counter + " 2.0");
     }
 
     @Test
     void whoever_drains_it_is_seen_by_those_in_front() throws Exception {
-        assertThat(gateway.look("/health").statusCode()).isEqualTo(200);
+        assertThat(gateway.poll("/health").statusCode()).isEqualTo(200);
         gateway.steer("/drain");
-        assertThat(gateway.look("/health").statusCode()).isEqualTo(503);
+        assertThat(gateway.poll("/health").statusCode()).isEqualTo(503);
     }
 }

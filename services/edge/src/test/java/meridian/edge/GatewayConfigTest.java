@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.nio.file.Path;
-import meridian.server.config.BadConfig;
+import meridian.server.config.InvalidConfigException;
 import meridian.server.config.ConfigFile;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class GatewayConfigTest {
     private static String problems(String yaml) {
         return String.valueOf(catchThrowableOfType(
-                        BadConfig.class, () -> ConfigFile.read(yaml, Path.of("/etc/edge"), GatewayConfig::read))
+                        InvalidConfigException.class, () -> ConfigFile.read(yaml, Path.of("/etc/edge"), GatewayConfig::read))
                 .getMessage());
     }
 

@@ -70,12 +70,12 @@ class GatewayFileTest {
     @Test
     void until_it_can_be_used_again_what_it_said_before_holds() throws Exception {
         Files.delete(file);
-        followed.look();
-        followed.look();
+        followed.poll();
+        followed.poll();
         assertThat(ask()).isEqualTo("one");
         Files.writeString(file, "listeners: none");
-        followed.look();
-        followed.look();
+        followed.poll();
+        followed.poll();
         assertThat(ask()).isEqualTo("one");
         Files.writeString(file, saying("two"));
         awaitAnswer("two");

@@ -55,7 +55,7 @@ final class RunningGateway implements AutoCloseable {
     }
 
     /** As an operator. */
-    HttpResponse<String> look(String path) throws IOException, InterruptedException {
+    HttpResponse<String> poll(String path) throws IOException, InterruptedException {
         return send(HttpRequest.newBuilder(uri(gateway.adminAddress().orElseThrow(), path)));
     }
 

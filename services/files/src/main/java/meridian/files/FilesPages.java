@@ -21,11 +21,11 @@ import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.command.Json;
 import meridian.component.NodeContext;
-import meridian.component.NodePlace;
-import meridian.component.PageGuard;
-import meridian.component.PageProblem;
+import meridian.component.NodeLocality;
+import meridian.component.AdminAuth;
+import meridian.component.HttpException;
 import meridian.files.meta.Bucket;
-import meridian.files.meta.Labels;
+import meridian.files.meta.ObjectMetadata;
 import meridian.files.meta.Listings;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.ObjectVersion;
@@ -36,9 +36,9 @@ import meridian.s3.ObjectName;
 import meridian.s3.S3Client;
 import meridian.s3.S3Error;
 import meridian.s3.SigV4;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpPage;
-import meridian.server.HttpQuestion;
+import meridian.server.AdminResponse;
+import meridian.server.AdminHandler;
+import meridian.server.AdminRequest;
 import meridian.server.PortConfig;
 
 /** What the console asks, with the permissions of its user. */
@@ -53,7 +53,7 @@ record FilesPages(
     private static final int PREVIEW_BYTES = 4 << 10;
     private static final Duration LINK = Duration.ofHours(1);
 
-    Map<String, HttpPage> all() {
+    Map<String, AdminHandler> all() {
         return Map.of(
                 "GET /list",
                 page(this::list),
@@ -66,25 +66,25 @@ record FilesPages(
     }
 
     private interface Page {
-        ObjectNode answer(ObjectName name, HttpQuestion question, Caller caller);
+        ObjectNode answer(ObjectName name, AdminRequest question, Caller caller);
     }
 
-    private HttpPage page(Page page) {
-        return new PageGuard(node).forUsers((question, caller) -> {
+    private AdminHandler page(Page page) {
+        return new AdminAuth(node).forUsers((question, caller) -> {
             try {
                 if (metadata.exists()) {
                     objects.meta().catchUp();
                 }
-                return HttpAnswer.json(
-                        HttpAnswer.OK,
+                return AdminResponse.json(
+                        AdminResponse.OK,
                         page.answer(ObjectName.parse(question.parameter("path").orElse("")), question, caller));
             } catch (S3Error.Raised e) {
-                throw new PageProblem(e.error().status(), String.valueOf(e.getMessage()));
+                throw new HttpException(e.error().status(), String.valueOf(e.getMessage()));
             }
         });
     }
 
-    private ObjectNode list(ObjectName prefix, HttpQuestion question, Caller caller) {
+    private ObjectNode list(ObjectName prefix, AdminRequest question, Caller caller) {
         ObjectNode json = Json.object();
         ArrayNode rows = json.putArray("rows");
         if (prefix.bucket().isEmpty()) {
@@ -118,7 +118,7 @@ record FilesPages(
         return json.put("next", items.size() > ROWS ? items.get(ROWS - 1).key() : "");
     }
 
-    private ObjectNode preview(ObjectName name, HttpQuestion question, Caller caller) {
+    private ObjectNode preview(ObjectName name, AdminRequest question, Caller caller) {
         S3Access.require(access.may(caller, Permission.Action.READ, name));
         ObjectStore.Opened opened = objects.open(
                 name, "", (version, _) -> new ObjectStore.Span(0, Math.min(PREVIEW_BYTES, version.size())));
@@ -130,7 +130,7 @@ record FilesPages(
     }
 
     /** In pieces, since bodies on this port are small. The last one makes the object, unless there is one of that name. */
-    private ObjectNode upload(ObjectName name, HttpQuestion question, Caller caller) {
+    private ObjectNode upload(ObjectName name, AdminRequest question, Caller caller) {
         S3Access.require(access.may(caller, Permission.Action.WRITE, name));
         S3Error.InvalidArgument.unless(!name.key().isEmpty(), "An object needs a name.");
         new Quotas(objects.buckets(), config.userQuota(), node.diskAlarm()::refusal).requireRoom(name.bucket());
@@ -148,7 +148,7 @@ record FilesPages(
                 objects.put(
                         name,
                         HashedPayload.of(whole.get()),
-                        new Labels(Map.of("content-type", S3Client.contentType(name.key())), Map.of()),
+                        new ObjectMetadata(Map.of("content-type", S3Client.contentType(name.key())), Map.of()),
                         there -> S3Error.PreconditionFailed.unless(
                                 there.map(ObjectVersion::isMarker).orElse(true), name + " is there already."));
             }
@@ -161,11 +161,11 @@ record FilesPages(
     }
 
     /** Signed with a token of the user's that ends with the link. */
-    private ObjectNode share(ObjectName name, HttpQuestion question, Caller caller) {
+    private ObjectNode share(ObjectName name, AdminRequest question, Caller caller) {
         S3Access.require(access.may(caller, Permission.Action.READ, name));
         AccessKey key = access.users().known().enabled()
                 ? access.underMasterKey()
-                        .apply(AccessKey.of(PageProblem.unless(node.store()
+                        .apply(AccessKey.of(HttpException.unless(node.store()
                                         .as(caller)
                                         .accounts()
                                         .createToken(Caller.nameOf(caller), "link to a file", LINK))
@@ -185,7 +185,7 @@ record FilesPages(
                 ? port
                 : new PortConfig(
                         new Address(
-                                node.use(NodePlace.class).host(), port.listen().port()),
+                                node.use(NodeLocality.class).host(), port.listen().port()),
                         port.tls());
         return Json.object()
                 .put(

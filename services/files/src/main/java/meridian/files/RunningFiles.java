@@ -28,11 +28,11 @@ import meridian.files.s3.Quotas;
 import meridian.files.s3.RequestLimits;
 import meridian.files.s3.S3Access;
 import meridian.files.s3.S3Handler;
-import meridian.files.upkeep.ChunkUpkeep;
-import meridian.files.upkeep.Upkeep;
+import meridian.files.maintenance.ChunkRepair;
+import meridian.files.maintenance.Maintenance;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
-import meridian.server.HttpPage;
+import meridian.server.AdminHandler;
 import meridian.server.Refusal;
 import meridian.server.streaming.StreamingServer;
 import meridian.spaces.Spaces;
@@ -50,7 +50,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     private final MetadataSpace metadata;
     private final MetaStore meta;
     private final Volumes volumes;
-    private final Upkeep upkeep;
+    private final Maintenance upkeep;
     private final FilesPages pages;
     private final Optional<StreamingServer> server;
     private final LongAdder requests = new LongAdder();
@@ -84,7 +84,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 new WriterEpochs(meta, node.links().self(), node.ports()),
                 node.ports());
         S3Access access = new S3Access(this, node.ports().clock(), key -> key.under(masterKey));
-        upkeep = new Upkeep(objects, volumes, node, config.upkeep(), config.grace());
+        upkeep = new Maintenance(objects, volumes, node, config.upkeep(), config.grace());
         pages = new FilesPages(
                 objects,
                 access,
@@ -119,11 +119,11 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 .gauge(
                         "meridian.files.bytes",
                         "Of the chunks on this node, at the last pass of the upkeep",
-                        ChunkUpkeep.Report::liveBytes)
+                        ChunkRepair.Report::liveBytes)
                 .gauge(
                         "meridian.files.chunks.missing",
                         "Chunks that this node should have, and could not get",
-                        ChunkUpkeep.Report::missing);
+                        ChunkRepair.Report::missing);
     }
 
     /** The cluster may need long for its first leader. */
@@ -200,7 +200,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
         for (ClusterMember member : members()) {
             Xml entry = result.child("Node").add("Name", member.node());
             try {
-                ChunkUpkeep.Report report = upkeep.repair(member).get();
+                ChunkRepair.Report report = upkeep.repair(member).get();
                 entry.add("Restored", report.restored())
                         .add("Missing", report.missing())
                         .add("Collected", report.collected())
@@ -266,7 +266,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     }
 
     @Override
-    public Map<String, HttpPage> pages() {
+    public Map<String, AdminHandler> pages() {
         return pages.all();
     }
 

@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import meridian.base.Machine;
-import meridian.files.upkeep.BucketUpkeep;
+import meridian.files.maintenance.BucketMaintenance;
 import meridian.store.Outbox;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -263,7 +263,7 @@ class AwsSdkTest extends WithFiles {
     }
 
     private void afterDays(int days) {
-        new BucketUpkeep(files.objects())
+        new BucketMaintenance(files.objects())
                 .expireAndCount(
                         Instant.ofEpochMilli(Machine.clock().unixMillis()).plus(Duration.ofDays(days)));
     }
@@ -287,7 +287,7 @@ class AwsSdkTest extends WithFiles {
                 .extracting(Tag::value)
                 .containsExactly("1");
         assertThat(s3.getObjectTagging(b -> b.bucket(BOX).key("a b")).tagSet()).isEmpty();
-        new BucketUpkeep(files.objects()).notifyTopics(files.store);
+        new BucketMaintenance(files.objects()).notifyTopics(files.store);
         assertThat(files.objects()
                         .meta()
                         .all(Outbox.ALL)

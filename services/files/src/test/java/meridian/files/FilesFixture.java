@@ -28,7 +28,7 @@ import meridian.base.DiskReserve;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.base.NodeId;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Site;
 import meridian.files.chunk.Blobs;
@@ -41,7 +41,7 @@ import meridian.files.s3.Quotas;
 import meridian.files.s3.RequestLimits;
 import meridian.files.s3.S3Access;
 import meridian.files.s3.S3Handler;
-import meridian.files.upkeep.ChunkUpkeep;
+import meridian.files.maintenance.ChunkRepair;
 import meridian.net.LinkStatus;
 import meridian.net.Service;
 import meridian.net.Transport;
@@ -75,7 +75,7 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
     private final StoreMachine machine;
     private final StreamingServer server;
 
-    FilesFixture(Path folder, Duration patience) {
+    FilesFixture(Path folder, Duration maxWait) {
         machine = StoreMachine.open(
                 folder.resolve("store"), new StorageConfig(8 << 20, 8 << 20, 1 << 20, 1), Machine.disk());
         store = ReplicatedStore.open(
@@ -93,7 +93,7 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
                 Listener.bind(Sockets.alone(), "files.listen", new Address("127.0.0.1", 0), Optional.empty(), 1024),
                 Machine.ticker(),
                 16,
-                patience,
+                maxWait,
                 new S3Handler(
                         objects(),
                         new S3Access(this, Machine.clock(), UnaryOperator.identity()),
@@ -183,8 +183,8 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
                                             Optional.of(Duration.ofMillis(
                                                     each.getKey().equals(id) ? 0 : 1))))
                                     .toList()),
-                    new WriterEpochs(meta, id, Ports.ofMachine()),
-                    Ports.ofMachine());
+                    new WriterEpochs(meta, id, Environment.ofMachine()),
+                    Environment.ofMachine());
         }
 
         private Disk.Appender observed(Path file, Disk.Appender appender) {
@@ -225,8 +225,8 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
             start();
         }
 
-        ChunkUpkeep.Report upkeep() {
-            return new ChunkUpkeep(objects, volumes, id, Duration.ZERO).run(true);
+        ChunkRepair.Report upkeep() {
+            return new ChunkRepair(objects, volumes, id, Duration.ZERO).run(true);
         }
 
         @Override

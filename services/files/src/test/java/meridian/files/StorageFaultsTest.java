@@ -24,14 +24,14 @@ import meridian.files.FilesFixture.Machinery;
 import meridian.files.chunk.ChunkId;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.Digests;
-import meridian.files.meta.Labels;
+import meridian.files.meta.ObjectMetadata;
 import meridian.files.meta.Listings;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.ObjectVersion;
 import meridian.files.meta.Payload;
 import meridian.files.meta.Upload;
 import meridian.files.meta.Uploads;
-import meridian.files.upkeep.ChunkUpkeep;
+import meridian.files.maintenance.ChunkRepair;
 import meridian.s3.ObjectName;
 import meridian.store.Transaction;
 import meridian.testkit.SeededRandomness;
@@ -99,7 +99,7 @@ class StorageFaultsTest extends WithFiles {
                 .toList();
     }
 
-    private List<ChunkUpkeep.Report> upkeep() {
+    private List<ChunkRepair.Report> upkeep() {
         files.nodes.forEach(node -> node.objects.epochs().rotate());
         return members().stream()
                 .filter(node -> !node.diskFails)
@@ -115,7 +115,7 @@ class StorageFaultsTest extends WithFiles {
         switch (random.nextInt(some.isEmpty() ? 3 : 8)) {
             case 0 -> put(objects, name, body, random.chance(0.5) ? this::upkeep : () -> {});
             case 1 -> {
-                Upload upload = objects.uploads().create(name, Labels.NONE, "", false);
+                Upload upload = objects.uploads().create(name, ObjectMetadata.NONE, "", false);
                 for (int number : List.of(1, 2, 2, 3)) {
                     objects.uploads().putPart(upload, number, new Given(body, () -> {}));
                 }
@@ -154,7 +154,7 @@ class StorageFaultsTest extends WithFiles {
         model.put(
                 List.of(
                         name.key(),
-                        objects.put(name, new Given(body, meanwhile), Labels.NONE, ObjectStore.Precondition.NONE)
+                        objects.put(name, new Given(body, meanwhile), ObjectMetadata.NONE, ObjectStore.Precondition.NONE)
                                 .id()),
                 body);
     }
@@ -269,7 +269,7 @@ class StorageFaultsTest extends WithFiles {
 
     private void completeWhileReplaced(UnaryOperator<Transaction> mistake) throws IOException {
         Uploads uploads = files.objects().uploads();
-        Upload upload = uploads.create(KEY, Labels.NONE, "", false);
+        Upload upload = uploads.create(KEY, ObjectMetadata.NONE, "", false);
         uploads.putPart(upload, 2, new Given(body(100), () -> {}));
         files.beforeCommit = txn -> {
             files.beforeCommit = UnaryOperator.identity();

@@ -33,7 +33,7 @@ record ClockDiscipline(long tick, long time, double rate, long gap, double pace)
      *
      * @param target where the clock should be
      */
-    ClockDiscipline steered(Span truth, long target, double rate) {
+    ClockDiscipline steered(TimeInterval truth, long target, double rate) {
         long shown = at(truth.tick());
         long off = target - shown;
         if (off > STEP_FROM) {

@@ -52,8 +52,8 @@ final class CommonTime {
         if (peers.isEmpty()) {
             return Optional.empty();
         }
-        Span ours = ours(own);
-        List<Span> spans = new ArrayList<>();
+        TimeInterval ours = ours(own);
+        List<TimeInterval> spans = new ArrayList<>();
         spans.add(ours);
         peers.forEach(peer -> span(peer, own.tick()).ifPresent(spans::add));
         int quorum = (peers.size() + 1) / 2 + 1;
@@ -67,19 +67,19 @@ final class CommonTime {
                         peers.size() + 1));
     }
 
-    Span ours(StampClock.Reading own) {
-        return new Span(own.tick(), own.wall(), own.wall()).widened(apartMax / 2);
+    TimeInterval ours(StampClock.Reading own) {
+        return new TimeInterval(own.tick(), own.wall(), own.wall()).widened(apartMax / 2);
     }
 
     /** What a node's clock says of this moment, with half of what two clocks may be apart on each side. */
-    Optional<Span> span(NodeId peer, long tick) {
+    Optional<TimeInterval> span(NodeId peer, long tick) {
         return Optional.ofNullable(clocks.get(peer))
                 .filter(clock -> tick - clock.heard() <= FRESH)
                 .map(clock -> clock.span(apartMax / 2).at(Math.max(tick, clock.heard())));
     }
 
     TimeStatus.PeerStatus status(NodeId peer, Optional<Agreement> agreement, TrueTime.Moment moment) {
-        Optional<Span> span = span(peer, moment.tick());
+        Optional<TimeInterval> span = span(peer, moment.tick());
         boolean agrees = agreement.isEmpty()
                 || span.flatMap(clock -> clock.meet(agreement.get().span())).isPresent();
         return new TimeStatus.PeerStatus(
@@ -93,7 +93,7 @@ final class CommonTime {
      * @param span the times on which most clocks agree
      * @param withUs is our machine's clock one of them?
      */
-    record Agreement(Span span, boolean withUs, int agreeing, int nodes) {
+    record Agreement(TimeInterval span, boolean withUs, int agreeing, int nodes) {
         private static final double NANOS_PER_SECOND = 1e9;
 
         String text(StampClock.Reading own) {

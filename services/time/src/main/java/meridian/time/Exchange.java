@@ -3,7 +3,7 @@ package meridian.time;
 import java.nio.ByteBuffer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import meridian.time.ntp.Question;
+import meridian.time.ntp.NtpRequest;
 
 /**
  * A question and its answer: when we asked and heard, on our monotonic clock; when the server had the question and sent
@@ -22,7 +22,7 @@ public record Exchange(long asked, long received, long sent, long heard, long re
     public boolean isPossible() {
         long elapsed = heard - asked;
         return elapsed >= 0
-                && sent - received <= elapsed + Span.drift(elapsed) + 2 * (readingError + upstream.reading());
+                && sent - received <= elapsed + TimeInterval.drift(elapsed) + 2 * (readingError + upstream.reading());
     }
 
     /** The way there and back. Clocks that are read coarsely can make a very short one look negative. */
@@ -35,12 +35,12 @@ public record Exchange(long asked, long received, long sent, long heard, long re
      * the answer had left; and it showed {@code received} or less when we asked, since the question had not arrived. How
      * wrong the server itself may be comes on top.
      */
-    public Span span() {
+    public TimeInterval span() {
         long elapsed = heard - asked;
         long earliest = sent;
-        long latest = received + elapsed + Span.drift(elapsed);
+        long latest = received + elapsed + TimeInterval.drift(elapsed);
         long middle = earliest + (latest - earliest) / 2;
-        return new Span(heard, Math.min(earliest, middle), Math.max(latest, middle))
+        return new TimeInterval(heard, Math.min(earliest, middle), Math.max(latest, middle))
                 .widened(upstream.distance() + readingError);
     }
 
@@ -68,7 +68,7 @@ public record Exchange(long asked, long received, long sent, long heard, long re
         /** A clock of stratum 1 has letters for what it follows, the others say the address of their server. */
         public String referenceText() {
             if (stratum == 1) {
-                return Question.letters(reference);
+                return NtpRequest.letters(reference);
             }
             byte[] address =
                     ByteBuffer.allocate(Integer.BYTES).putInt(reference).array();

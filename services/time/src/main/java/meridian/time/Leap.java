@@ -35,7 +35,7 @@ public enum Leap {
      *
      * @param aged what is known at the later moment if there was none
      */
-    Span over(Span before, Span aged) {
+    TimeInterval over(TimeInterval before, TimeInterval aged) {
         // A second that is left out is the last one of the day.
         long missing = this == SECOND_DELETED ? SECOND : 0;
         boolean isOver = Math.floorDiv(before.earliest() + missing, DAY) != Math.floorDiv(aged.latest() + missing, DAY);
@@ -43,8 +43,8 @@ public enum Leap {
             return aged;
         }
         return this == SECOND_INSERTED
-                ? new Span(aged.tick(), aged.earliest() - SECOND, aged.latest())
-                : new Span(aged.tick(), aged.earliest(), aged.latest() + SECOND);
+                ? new TimeInterval(aged.tick(), aged.earliest() - SECOND, aged.latest())
+                : new TimeInterval(aged.tick(), aged.earliest(), aged.latest() + SECOND);
     }
 
     /** The two bits of a packet. */

@@ -13,15 +13,15 @@ final class NodeClock {
     private final Clock machine;
     private final Ticker ticker;
     private final StampedLock courses = new StampedLock();
-    private volatile Knowledge knowledge;
+    private volatile TimeEstimate knowledge;
 
-    NodeClock(Clock machine, Ticker ticker, Knowledge knowledge) {
+    NodeClock(Clock machine, Ticker ticker, TimeEstimate knowledge) {
         this.machine = machine;
         this.ticker = ticker;
         this.knowledge = knowledge;
     }
 
-    Knowledge knowledge() {
+    TimeEstimate knowledge() {
         return knowledge;
     }
 
@@ -36,7 +36,7 @@ final class NodeClock {
         return courses.validate(stamp) ? time : lookPatiently().time();
     }
 
-    Look look() {
+    Look poll() {
         long stamp = courses.tryOptimisticRead();
         Look look = new Look(knowledge, ticker.nanos(), machine.unixNanos());
         return courses.validate(stamp) ? look : lookPatiently();
@@ -57,7 +57,7 @@ final class NodeClock {
      * @param next what follows, with the old course, or one that goes on where that is at this moment of the monotonic
      *     clock
      */
-    void know(LongFunction<Knowledge> next) {
+    void know(LongFunction<TimeEstimate> next) {
         long stamp = courses.writeLock();
         try {
             knowledge = next.apply(ticker.nanos());
@@ -67,7 +67,7 @@ final class NodeClock {
     }
 
     /** Knowledge and both clocks of the machine, read together. */
-    record Look(Knowledge known, long tick, long wall) {
+    record Look(TimeEstimate known, long tick, long wall) {
         /** By how much the distance of the two clocks has grown since we began to gather what is known. */
         long slept() {
             return wall - tick - known.reading().distance();

@@ -11,8 +11,8 @@ import meridian.base.NodeId;
  */
 public record PeerClock(NodeId peer, long asked, long shown, long heard) {
     /** Between which two times the true time was when we heard, if that clock is right to so much. */
-    Span span(long right) {
+    TimeInterval span(long right) {
         long elapsed = heard - asked;
-        return new Span(heard, shown, shown + elapsed + Span.drift(elapsed)).widened(right);
+        return new TimeInterval(heard, shown, shown + elapsed + TimeInterval.drift(elapsed)).widened(right);
     }
 }

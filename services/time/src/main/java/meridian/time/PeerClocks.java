@@ -29,7 +29,7 @@ final class PeerClocks implements AutoCloseable {
     private static final Duration FIRST_INTERVAL = Duration.ofMillis(250);
 
     private static final int FIRST_ROUNDS = 40;
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerClocks.class);
     private static final Service TELL_CLOCK = new Service(40, "tell-clock", Service.Lane.URGENT);
@@ -67,7 +67,7 @@ final class PeerClocks implements AutoCloseable {
     private void ask(NodeId peer) {
         long asked = ticker.nanos();
         transport
-                .call(peer, TELL_CLOCK, new byte[0], PATIENCE)
+                .call(peer, TELL_CLOCK, new byte[0], TIMEOUT)
                 .thenApply(reply -> new PeerClock(peer, asked, new ByteReader(reply).u64(), ticker.nanos()))
                 .thenAcceptAsync(time::heard, rounds)
                 .exceptionally(failure -> {

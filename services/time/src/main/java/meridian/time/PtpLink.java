@@ -13,7 +13,7 @@ import java.util.Optional;
 import meridian.base.Randomness;
 import meridian.time.ptp.PtpPort;
 import meridian.time.ptp.Stamp;
-import meridian.time.ptp.Wire;
+import meridian.time.ptp.PtpTransport;
 import meridian.time.socket.EventSocket;
 import meridian.time.socket.Kernel;
 import meridian.time.socket.KernelEventSocket;
@@ -33,7 +33,7 @@ final class PtpLink implements AutoCloseable {
     /** On average: requests come at random moments. */
     static final Duration MEASURES_EVERY = Duration.ofSeconds(1);
 
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
     private static final int SOCKET_TIMEOUT_MILLIS = 200;
 
     private final PtpNetwork network;
@@ -59,9 +59,9 @@ final class PtpLink implements AutoCloseable {
         this.port = new PtpPort(
                 config.settings(),
                 network.identity(randomness),
-                new ToldTime(time),
+                new PtpTimeSource(time),
                 new Sockets(),
-                new PtpWitness(time, config.accuracy()),
+                new PtpSource(time, config.accuracy()),
                 randomness,
                 clocks.ticker().nanos());
     }
@@ -104,7 +104,7 @@ final class PtpLink implements AutoCloseable {
     private void hearEvents() {
         try (events) {
             while (!isClosed) {
-                events.await(LOOK);
+                events.await(POLL_INTERVAL);
                 synchronized (port) {
                     for (Optional<EventSocket.Arrival> came = events.receive();
                             came.isPresent();
@@ -159,7 +159,7 @@ final class PtpLink implements AutoCloseable {
     }
 
     /** Both ports of the network. What cannot be sent is lost, as it might have been on the way. */
-    private final class Sockets implements Wire {
+    private final class Sockets implements PtpTransport {
         @Override
         public Stamp sendStamped(byte[] packet, InetAddress to) {
             try {

@@ -10,7 +10,7 @@ import java.net.SocketException;
 import java.net.StandardSocketOptions;
 import meridian.base.Randomness;
 import meridian.time.ptp.PortIdentity;
-import meridian.time.ptp.Wire;
+import meridian.time.ptp.PtpTransport;
 
 /**
  * Where PTP's clocks find each other: a group of addresses behind one network card, which no router passes on, and two
@@ -45,7 +45,7 @@ public record PtpNetwork(NetworkInterface card, int eventPort, int generalPort) 
     }
 
     public InetSocketAddress events() {
-        return new InetSocketAddress(Wire.ALL, eventPort);
+        return new InetSocketAddress(PtpTransport.ALL, eventPort);
     }
 
     /** A socket that hears what is said to all on a port. */
@@ -57,7 +57,7 @@ public record PtpNetwork(NetworkInterface card, int eventPort, int generalPort) 
             socket.setOption(StandardSocketOptions.IP_MULTICAST_IF, card);
             socket.setOption(StandardSocketOptions.IP_MULTICAST_TTL, HOPS);
             socket.setOption(StandardSocketOptions.IP_MULTICAST_LOOP, false);
-            socket.joinGroup(new InetSocketAddress(Wire.ALL, port), card);
+            socket.joinGroup(new InetSocketAddress(PtpTransport.ALL, port), card);
             return socket;
         } catch (IOException | RuntimeException e) {
             socket.close();

@@ -23,7 +23,7 @@ record Rate(long since, double least, double most) {
     static final Rate UNKNOWN = new Rate(0, -LIMIT, LIMIT);
 
     /** By two moments at which it was known where the true time is. */
-    static Rate between(Span earlier, Span later) {
+    static Rate between(TimeInterval earlier, TimeInterval later) {
         double elapsed = later.tick() - earlier.tick();
         return new Rate(
                 earlier.tick(),
@@ -37,7 +37,7 @@ record Rate(long since, double least, double most) {
     }
 
     /** The same knowledge at a later moment: it has grown older, so it says less. */
-    Span age(Span span, long later) {
+    TimeInterval age(TimeInterval span, long later) {
         long elapsed = later - span.tick();
         // Somewhere in the while the rate was the measured one, and it has not changed by more since.
         double wander = span.tick() - since >= 0 ? WANDER * (later - since) : 2 * LIMIT;
@@ -45,7 +45,7 @@ record Rate(long since, double least, double most) {
         double fast = Math.min(most + wander, LIMIT);
         return slow > fast || elapsed < 0
                 ? span.at(later)
-                : new Span(
+                : new TimeInterval(
                         later,
                         span.earliest() + elapsed + (long) Math.floor(elapsed * slow),
                         span.latest() + elapsed + (long) Math.ceil(elapsed * fast));

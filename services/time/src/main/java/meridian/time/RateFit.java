@@ -17,10 +17,10 @@ final class RateFit {
     private static final double RATE_MAX = 50e-6;
     private static final double OUTLIER_FROM = 3;
 
-    private final Deque<Span> points = new ArrayDeque<>(POINTS_MAX);
+    private final Deque<TimeInterval> points = new ArrayDeque<>(POINTS_MAX);
     private Line line = Line.NONE;
 
-    void add(Span agreed) {
+    void add(TimeInterval agreed) {
         if (points.size() == POINTS_MAX) {
             points.removeFirst();
         }
@@ -39,7 +39,7 @@ final class RateFit {
 
     /** The most likely time at the moment of the newest span, and within it. */
     long likeliest() {
-        Span newest = points.getLast();
+        TimeInterval newest = points.getLast();
         long guess = newest.middle() + Math.round(line.atNewest());
         return Math.clamp(guess, newest.earliest(), newest.latest());
     }
@@ -65,7 +65,7 @@ final class RateFit {
 
     /** Relative to the newest, so that the numbers stay small enough for the arithmetic. */
     private List<Point> relative() {
-        Span newest = points.getLast();
+        TimeInterval newest = points.getLast();
         return points.stream()
                 .map(span -> new Point(
                         span.tick() - newest.tick(),

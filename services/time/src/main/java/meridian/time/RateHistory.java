@@ -8,10 +8,10 @@ import java.util.Deque;
 final class RateHistory {
     private static final int MOST = 64;
 
-    private final Deque<Span> truths = new ArrayDeque<>(MOST);
+    private final Deque<TimeInterval> truths = new ArrayDeque<>(MOST);
 
     /** The rate of which most is known at the moment of this span, the newest one. */
-    Rate add(Span truth) {
+    Rate add(TimeInterval truth) {
         if (truths.stream().anyMatch(earlier -> earlier.meet(truth).isEmpty())) {
             // Servers were repaired, or there was a leap second: the time has not gone, it has stepped.
             truths.clear();

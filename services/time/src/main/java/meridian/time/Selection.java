@@ -18,7 +18,7 @@ public final class Selection {
      *
      * @param spans one per server, all of the same moment
      */
-    public static Optional<Span> agreed(List<Span> spans, int least) {
+    public static Optional<TimeInterval> agreed(List<TimeInterval> spans, int least) {
         int majority = Math.max(spans.size() / 2 + 1, least);
         long from = Long.MAX_VALUE;
         long to = Long.MIN_VALUE;
@@ -32,13 +32,13 @@ public final class Selection {
                 open--;
             }
         }
-        return from <= to ? Optional.of(new Span(spans.getFirst().tick(), from, to)) : Optional.empty();
+        return from <= to ? Optional.of(new TimeInterval(spans.getFirst().tick(), from, to)) : Optional.empty();
     }
 
     /** In order of time; what begins comes before what ends at the same time, since the ends belong to the spans. */
-    private static List<Edge> edges(List<Span> spans) {
+    private static List<Edge> edges(List<TimeInterval> spans) {
         List<Edge> edges = new ArrayList<>(spans.size() * 2);
-        for (Span span : spans) {
+        for (TimeInterval span : spans) {
             edges.add(new Edge(span.earliest(), true));
             edges.add(new Edge(span.latest(), false));
         }

@@ -3,7 +3,7 @@ package meridian.time;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.Optional;
-import meridian.time.ntp.Lineage;
+import meridian.time.ntp.ReferenceInfo;
 import meridian.time.ntp.Reply;
 import org.jspecify.annotations.Nullable;
 
@@ -17,17 +17,17 @@ public final class Source {
     private @Nullable InetAddress answeredFrom;
     private int reach;
     private boolean kernelStamps;
-    private String trouble;
+    private String error;
 
     /**
      * @param name for whoever looks at the status
      * @param isOfPool does the name stand for many servers, of which this is one?
-     * @param trouble why it cannot be used yet
+     * @param error why it cannot be used yet
      */
-    Source(String name, boolean isOfPool, String trouble) {
+    Source(String name, boolean isOfPool, String error) {
         this.name = name;
         this.isOfPool = isOfPool;
-        this.trouble = trouble;
+        this.error = error;
     }
 
     public String name() {
@@ -43,14 +43,14 @@ public final class Source {
         reach = ((reach << 1) | 1) & REACH_BITS;
         answeredFrom = from;
         kernelStamps = answer.kernelStamps();
-        trouble = "";
+        error = "";
         answer.earlier().ifPresent(exchange -> memory.complete(exchange, rate));
         memory.add(answer.exchange(), rate);
     }
 
     void miss(String reason) {
         reach = (reach << 1) & REACH_BITS;
-        trouble = reason;
+        error = reason;
     }
 
     void forget() {
@@ -59,7 +59,7 @@ public final class Source {
     }
 
     /** In which the true time is by this server, if it answered any of the last eight questions. */
-    Optional<Span> span(long tick, Rate rate) {
+    Optional<TimeInterval> span(long tick, Rate rate) {
         return reach == 0 ? Optional.empty() : memory.span(tick, rate);
     }
 
@@ -68,13 +68,13 @@ public final class Source {
     }
 
     /** What is passed on to those who ask us. */
-    Optional<Lineage> lineage() {
-        return memory.latest().map(latest -> Lineage.below(latest, answeredFrom));
+    Optional<ReferenceInfo> lineage() {
+        return memory.latest().map(latest -> ReferenceInfo.below(latest, answeredFrom));
     }
 
     TimeStatus.SourceStatus status(TimeStatus.Mark mark, Duration poll, Rate rate, TrueTime.Moment moment) {
         Optional<Exchange> latest = memory.latest();
-        Optional<Span> now = memory.span(moment.tick(), rate);
+        Optional<TimeInterval> now = memory.span(moment.tick(), rate);
         return new TimeStatus.SourceStatus(
                 shown(),
                 mark,
@@ -87,6 +87,6 @@ public final class Source {
                 memory.jitter().map(Duration::ofNanos),
                 now.map(span -> Duration.ofNanos(span.width() / 2)),
                 kernelStamps,
-                trouble);
+                error);
     }
 }

@@ -14,7 +14,7 @@ public final class SourceMemory {
     static final int ANSWERS_MAX = 8;
 
     private final Deque<Exchange> answers = new ArrayDeque<>(ANSWERS_MAX);
-    private @Nullable Span span;
+    private @Nullable TimeInterval span;
 
     /** Takes in an answer; what is known of before is given up if this contradicts it. */
     public void add(Exchange answer) {
@@ -30,13 +30,13 @@ public final class SourceMemory {
     void complete(Exchange answer, Rate rate) {
         Exchange latest = answers.peekLast();
         if (latest != null && latest.asked() == answer.asked()) {
-            Optional<Span> agreed = agreed(answer, rate);
+            Optional<TimeInterval> agreed = agreed(answer, rate);
             answers.removeLast();
             keep(answer, agreed);
         }
     }
 
-    private void keep(Exchange answer, Optional<Span> agreed) {
+    private void keep(Exchange answer, Optional<TimeInterval> agreed) {
         if (agreed.isEmpty()) {
             answers.clear();
         }
@@ -48,8 +48,8 @@ public final class SourceMemory {
     }
 
     /** What is known together with an answer; nothing when that contradicts it. */
-    private Optional<Span> agreed(Exchange answer, Rate rate) {
-        Span fresh = answer.span();
+    private Optional<TimeInterval> agreed(Exchange answer, Rate rate) {
+        TimeInterval fresh = answer.span();
         if (span == null) {
             return Optional.of(fresh);
         }
@@ -57,17 +57,17 @@ public final class SourceMemory {
         return aged(span, tick, rate).meet(aged(fresh, answer.upstream().leap(), tick, rate));
     }
 
-    private Span aged(Span known, long tick, Rate rate) {
+    private TimeInterval aged(TimeInterval known, long tick, Rate rate) {
         Exchange latest = answers.peekLast();
         return aged(known, latest == null ? Leap.NONE : latest.upstream().leap(), tick, rate);
     }
 
-    private static Span aged(Span known, Leap leap, long tick, Rate rate) {
+    private static TimeInterval aged(TimeInterval known, Leap leap, long tick, Rate rate) {
         return leap.over(known, rate.age(known, tick));
     }
 
     /** In which the true time is by now, by this server. */
-    public Optional<Span> span(long tick, Rate rate) {
+    public Optional<TimeInterval> span(long tick, Rate rate) {
         return Optional.ofNullable(span).map(known -> aged(known, tick, rate));
     }
 
@@ -77,7 +77,7 @@ public final class SourceMemory {
     }
 
     /** In which the true time lay, by this server, when it last answered. */
-    public Optional<Span> span() {
+    public Optional<TimeInterval> span() {
         return Optional.ofNullable(span);
     }
 

@@ -9,7 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import meridian.time.ntp.Lineage;
+import meridian.time.ntp.ReferenceInfo;
 import meridian.time.ntp.Reply;
 import org.jspecify.annotations.Nullable;
 
@@ -64,7 +64,7 @@ final class Sources {
     }
 
     /** Learns from where the true time is now how fast it goes. */
-    Rate measure(Span truth) {
+    Rate measure(TimeInterval truth) {
         rate = truths.add(truth);
         return rate;
     }
@@ -73,25 +73,25 @@ final class Sources {
      * Where the true time is by all that is known. PTP's clock is one voice: it makes the span narrower where servers
      * agree with it, and is outvoted where two of them agree on another time.
      */
-    Optional<Span> agreed(long tick) {
-        Optional<Span> byServers = byServers(tick);
-        Optional<Span> byPtp = ptp.flatMap(source -> source.span(tick, rate));
+    Optional<TimeInterval> agreed(long tick) {
+        Optional<TimeInterval> byServers = byServers(tick);
+        Optional<TimeInterval> byPtp = ptp.flatMap(source -> source.span(tick, rate));
         if (byServers.isEmpty() || byPtp.isEmpty()) {
             return byServers.or(() -> byPtp);
         }
-        Optional<Span> byBoth = byServers.get().meet(byPtp.get());
+        Optional<TimeInterval> byBoth = byServers.get().meet(byPtp.get());
         return byBoth.isEmpty() && agreeing(byServers.get()).size() > 1 ? byServers : byBoth;
     }
 
     /** The same, if only servers are believed. */
-    Optional<Span> byServers(long tick) {
-        List<Span> spans = servers.stream()
+    Optional<TimeInterval> byServers(long tick) {
+        List<TimeInterval> spans = servers.stream()
                 .flatMap(source -> source.span(tick, rate).stream())
                 .toList();
         return Selection.agreed(spans, quorum);
     }
 
-    private List<Source> agreeing(Span truth) {
+    private List<Source> agreeing(TimeInterval truth) {
         return all().filter(source -> agrees(source, truth)).toList();
     }
 
@@ -101,23 +101,23 @@ final class Sources {
                 .isPresent();
     }
 
-    private boolean agrees(Source source, Span truth) {
+    private boolean agrees(Source source, TimeInterval truth) {
         return source.span(truth.tick(), rate).flatMap(truth::meet).isPresent();
     }
 
     /** The one that knows the time best, of those that agree. */
-    private Optional<Source> best(Span truth) {
+    private Optional<Source> best(TimeInterval truth) {
         return agreeing(truth).stream()
                 .min(Comparator.comparingLong(
                         source -> source.span(truth.tick(), rate).orElseThrow().width()));
     }
 
     /** What is passed on: the way to the one that knows the time best, and a leap if most of those that agree announce it. */
-    Optional<Lineage> lineage(Span truth) {
+    Optional<ReferenceInfo> lineage(TimeInterval truth) {
         return best(truth).flatMap(Source::lineage).map(lineage -> lineage.with(leap(truth)));
     }
 
-    private Leap leap(Span truth) {
+    private Leap leap(TimeInterval truth) {
         List<Leap> announced = agreeing(truth).stream()
                 .flatMap(source -> source.leap().stream())
                 .toList();
@@ -127,7 +127,7 @@ final class Sources {
                 .orElse(Leap.NONE);
     }
 
-    String agreement(Span truth) {
+    String agreement(TimeInterval truth) {
         long answering = answering(truth.tick());
         return answering == 1
                 ? "the one " + noun() + " that answers is believed"
@@ -153,14 +153,14 @@ final class Sources {
     }
 
     /** @param polls how often each one tells */
-    List<TimeStatus.SourceStatus> status(List<Duration> polls, Optional<Span> truth, TrueTime.Moment moment) {
+    List<TimeStatus.SourceStatus> status(List<Duration> polls, Optional<TimeInterval> truth, TrueTime.Moment moment) {
         List<TimeStatus.SourceStatus> statuses = new ArrayList<>();
         Iterator<Duration> pauses = polls.iterator();
         all().forEach(source -> statuses.add(source.status(mark(source, truth), pauses.next(), rate, moment)));
         return statuses;
     }
 
-    private TimeStatus.Mark mark(Source source, Optional<Span> truth) {
+    private TimeStatus.Mark mark(Source source, Optional<TimeInterval> truth) {
         if (truth.isEmpty() || source.span(truth.get().tick(), rate).isEmpty()) {
             return TimeStatus.Mark.UNUSABLE;
         }

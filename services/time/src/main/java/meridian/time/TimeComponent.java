@@ -11,7 +11,7 @@ import java.util.Optional;
 import meridian.base.Clock;
 import meridian.base.Disk;
 import meridian.base.NodeId;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.base.Ticker;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
@@ -22,8 +22,8 @@ import meridian.component.ConsolePage;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpPage;
+import meridian.server.AdminResponse;
+import meridian.server.AdminHandler;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
@@ -77,7 +77,7 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
 
     @Override
     public RunningComponent start(Config config, NodeContext node) {
-        Ports machine = node.ports();
+        Environment machine = node.ports();
         Timekeeper time = open(config, machine);
         PeerClocks peers = PeerClocks.compare(node.links(), time, machine.clock(), machine.ticker());
         node.offer(Clock.class, time.clock());
@@ -90,7 +90,7 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
                 machine.ticker().nanos());
     }
 
-    private static Timekeeper open(Config config, Ports machine) {
+    private static Timekeeper open(Config config, Environment machine) {
         Secrets secrets = secrets(config, machine.disk());
         try {
             return Timekeeper.open(config.time, secrets, machine.clock(), machine.ticker(), machine.randomness());
@@ -153,9 +153,9 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
         }
 
         @Override
-        public Map<String, HttpPage> pages() {
+        public Map<String, AdminHandler> pages() {
             return Map.of(
-                    "GET /history", HttpPage.of(() -> HttpAnswer.json(HttpAnswer.OK, TimeJson.of(time.history()))));
+                    "GET /history", AdminHandler.of(() -> AdminResponse.json(AdminResponse.OK, TimeJson.of(time.history()))));
         }
 
         @Override

@@ -268,9 +268,9 @@ public record TimeConfig(
      *
      * @param min the pause between two questions to a server, at first
      * @param max the pause once the server has answered well for a while
-     * @param patience how long to wait for an answer
+     * @param timeout how long to wait for an answer
      */
-    public record Polling(Duration min, Duration max, Duration patience) {
+    public record Polling(Duration min, Duration max, Duration timeout) {
         public Polling {
             Checks checks = new Checks();
             checks.unless(
@@ -285,8 +285,8 @@ public record TimeConfig(
                     "time.poll-min: " + min.toSeconds() + " s exceeds time.poll-max of " + max.toSeconds()
                             + " s: lower the first or raise the second");
             checks.unless(
-                    patience.toMillis() > 0 && patience.compareTo(min) <= 0,
-                    "time.patience: " + patience.toMillis() + " ms is not between 1 ms and time.poll-min of "
+                    timeout.toMillis() > 0 && timeout.compareTo(min) <= 0,
+                    "time.patience: " + timeout.toMillis() + " ms is not between 1 ms and time.poll-min of "
                             + min.toMillis() + " ms");
             checks.done();
         }

@@ -31,14 +31,14 @@ final class TimeHistory implements AutoCloseable {
     private void run() {
         try {
             do {
-                look();
+                poll();
             } while (!closed.await(STEP.toNanos(), TimeUnit.NANOSECONDS));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    synchronized void look() {
+    synchronized void poll() {
         Now now = time.now();
         StampClock.Reading reading = clocks.read();
         if (points.size() == MOST) {

@@ -62,7 +62,7 @@ final class TimeJson {
                 .put("jitterSeconds", seconds(source.jitter()))
                 .put("boundSeconds", seconds(source.bound()))
                 .put("kernelStamps", source.kernelStamps())
-                .put("trouble", source.trouble());
+                .put("trouble", source.error());
     }
 
     private static ObjectNode of(TimeStatus.PeerStatus peer) {

@@ -3,7 +3,7 @@ package meridian.time;
 import java.time.Duration;
 import java.util.function.ToDoubleFunction;
 import meridian.server.Metrics;
-import meridian.server.Observed;
+import meridian.server.MetricSource;
 
 /** What Prometheus is told about the time. */
 final class TimeMetrics {
@@ -12,7 +12,7 @@ final class TimeMetrics {
     private TimeMetrics() {}
 
     static void bind(Metrics metrics, Timekeeper time) {
-        Observed<TimeStatus> status = metrics.observe(time::status)
+        MetricSource<TimeStatus> status = metrics.observe(time::status)
                 .gauge(
                         "meridian.time.bound.seconds",
                         "Bound of the node's clock error; NaN while unknown",
@@ -68,7 +68,7 @@ final class TimeMetrics {
     }
 
     private static void served(
-            Observed<TimeStatus> status, String name, String help, ToDoubleFunction<TimeStatus.ServerCounts> value) {
+            MetricSource<TimeStatus> status, String name, String help, ToDoubleFunction<TimeStatus.ServerCounts> value) {
         status.counter(name, help, now -> now.served().map(value::applyAsDouble).orElse(Double.NaN));
     }
 

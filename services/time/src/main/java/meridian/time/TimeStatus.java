@@ -67,7 +67,7 @@ public record TimeStatus(
      * @param jitter how much the offsets of its last answers differ
      * @param bound how wrong its time may be
      * @param kernelStamps does the kernel say when packets left and came, or only we?
-     * @param trouble why it cannot be used
+     * @param error why it cannot be used
      */
     public record SourceStatus(
             String server,
@@ -81,7 +81,7 @@ public record TimeStatus(
             Optional<Duration> jitter,
             Optional<Duration> bound,
             boolean kernelStamps,
-            String trouble) {}
+            String error) {}
 
     /**
      * The clock of another node's machine.

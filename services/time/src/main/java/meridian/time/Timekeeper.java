@@ -16,10 +16,10 @@ import meridian.base.Ticker;
 import meridian.base.Timestamp;
 import meridian.time.ntp.Contact;
 import meridian.time.ntp.Contacts;
-import meridian.time.ntp.NtpAnswerer;
+import meridian.time.ntp.NtpResponder;
 import meridian.time.ntp.NtpClient;
 import meridian.time.ntp.NtpServer;
-import meridian.time.ntp.Pace;
+import meridian.time.ntp.PollInterval;
 import meridian.time.ntp.Poller;
 import meridian.time.nts.Secrets;
 import meridian.time.socket.Kernel;
@@ -29,7 +29,7 @@ import meridian.time.socket.TimeSockets;
 /** The room's front door: asks the configured servers for the time, answers others, and tells the time to the node. */
 public final class Timekeeper implements AutoCloseable {
     /** While nobody knows the time, it is seen so often whether somebody does. */
-    private static final Duration LOOK_FOR_TIME = Duration.ofMillis(50);
+    private static final Duration POLL_FOR_TIME = Duration.ofMillis(50);
 
     private final TrueTime time;
     private final Ticker ticker;
@@ -73,9 +73,9 @@ public final class Timekeeper implements AutoCloseable {
         TrueTime time = new TrueTime(config, Steering.of(kernel), machine, ticker);
         TimeSockets sockets = new TimeSockets(kernel, machine, ticker);
         Optional<NtpServer> server =
-                serve(config.serving(), sockets, new NtpAnswerer(time, ticker, config.serving(), secrets.keys()));
+                serve(config.serving(), sockets, new NtpResponder(time, ticker, config.serving(), secrets.keys()));
         NtpClient client =
-                new NtpClient(sockets, ticker, randomness, config.polling().patience());
+                new NtpClient(sockets, ticker, randomness, config.polling().timeout());
         List<Poller> pollers = pollers(config, servers, time, client, ticker, randomness);
         StampClock clocks = new StampClock(machine, ticker);
         Optional<PtpLink> ptp =
@@ -86,7 +86,7 @@ public final class Timekeeper implements AutoCloseable {
         return new Timekeeper(time, ticker, new Disciplined(time), sockets, pollers, ptp, server, history);
     }
 
-    private static Optional<NtpServer> serve(TimeConfig.Serving serving, TimeSockets sockets, NtpAnswerer answerer) {
+    private static Optional<NtpServer> serve(TimeConfig.Serving serving, TimeSockets sockets, NtpResponder answerer) {
         return serving.listen().map(listen -> {
             try {
                 return NtpServer.open(listen, sockets, answerer);
@@ -109,7 +109,7 @@ public final class Timekeeper implements AutoCloseable {
             Randomness randomness) {
         List<Poller> pollers = new ArrayList<>(servers.size());
         for (int i = 0; i < servers.size(); i++) {
-            Pace pace = new Pace(config.polling());
+            PollInterval pace = new PollInterval(config.polling());
             Source source = time.servers().get(i);
             pollers.add(new Poller(servers.get(i), source, time, client, pace, ticker, randomness));
         }
@@ -157,17 +157,17 @@ public final class Timekeeper implements AutoCloseable {
      *
      * @return false if that is not so within the patience, or nobody knows the time
      */
-    public boolean awaitPast(Timestamp timestamp, Duration patience) throws InterruptedException {
+    public boolean awaitPast(Timestamp timestamp, Duration timeout) throws InterruptedException {
         long wanted = TimeUnit.MILLISECONDS.toNanos(timestamp.unixMillis() + 1);
-        long deadline = ticker.nanos() + patience.toNanos();
+        long deadline = ticker.nanos() + timeout.toNanos();
         Now now = time.now();
         while (now.earliest() < wanted) {
             long left = deadline - ticker.nanos();
             if (left <= 0) {
                 return false;
             }
-            long missing = now.isBounded() ? wanted - now.earliest() : LOOK_FOR_TIME.toNanos();
-            TimeUnit.NANOSECONDS.sleep(Math.min(left, Math.min(missing, LOOK_FOR_TIME.toNanos())));
+            long missing = now.isBounded() ? wanted - now.earliest() : POLL_FOR_TIME.toNanos();
+            TimeUnit.NANOSECONDS.sleep(Math.min(left, Math.min(missing, POLL_FOR_TIME.toNanos())));
             now = time.now();
         }
         return true;

@@ -9,7 +9,7 @@ import java.util.Set;
 import meridian.base.Clock;
 import meridian.base.NodeId;
 import meridian.base.Ticker;
-import meridian.time.ntp.Lineage;
+import meridian.time.ntp.ReferenceInfo;
 import meridian.time.ntp.NtpPacket;
 import meridian.time.ntp.Reply;
 import meridian.time.socket.StampClock;
@@ -48,8 +48,8 @@ public final class TrueTime {
         this.clocks = new StampClock(machine, ticker);
         this.sources = new Sources(config);
         this.common = new CommonTime(config.peersApartMax());
-        Knowledge nothing =
-                Knowledge.none(Now.State.FREE_RUNNING, "no server has told the time yet", clocks.read(), null);
+        TimeEstimate nothing =
+                TimeEstimate.none(Now.State.FREE_RUNNING, "no server has told the time yet", clocks.read(), null);
         this.own = new NodeClock(machine, ticker, nothing);
     }
 
@@ -64,8 +64,8 @@ public final class TrueTime {
     }
 
     public Now now() {
-        NodeClock.Look look = own.look();
-        Knowledge known = look.known();
+        NodeClock.Look look = own.poll();
+        TimeEstimate known = look.known();
         long slept = look.slept();
         if (Math.abs(slept) > DISRUPTION_FROM && isDisrupted(known)) {
             disrupt(known);
@@ -74,7 +74,7 @@ public final class TrueTime {
         if (known.truth() == null) {
             return Now.unknown(known.state(), look.time());
         }
-        Span span = known.at(look.tick()).orElseThrow();
+        TimeInterval span = known.at(look.tick()).orElseThrow();
         Now now = new Now(known.state(), look.time(), span.earliest(), span.latest() + late(look));
         return isTooVague(now) ? Now.unknown(Now.State.FREE_RUNNING, look.time()) : now;
     }
@@ -94,13 +94,13 @@ public final class TrueTime {
     }
 
     /** Looks again, with care: the thread may only have waited for a processor between two readings. */
-    private boolean isDisrupted(Knowledge known) {
+    private boolean isDisrupted(TimeEstimate known) {
         StampClock.Reading reading = clocks.read();
         long apart = Math.abs(reading.distance() - known.reading().distance());
         return apart - reading.error() - known.reading().error() > DISRUPTION_FROM;
     }
 
-    private synchronized void disrupt(Knowledge known) {
+    private synchronized void disrupt(TimeEstimate known) {
         if (!epoch().equals(known.reading())) {
             return;
         }
@@ -113,7 +113,7 @@ public final class TrueTime {
         common.forget();
         fit.forget();
         Now.State state = known.discipline() == null ? Now.State.FREE_RUNNING : Now.State.DISRUPTED;
-        own.know(tick -> Knowledge.none(state, reason, reading, known.discipline()));
+        own.know(tick -> TimeEstimate.none(state, reason, reading, known.discipline()));
     }
 
     /** What all that is known began with: another one means that everything was forgotten. */
@@ -127,7 +127,7 @@ public final class TrueTime {
         // A sleep that is too short to forget everything for would be taken for a clock that runs slow.
         if (!steering.isAbsent() || !clocks.read().isOfOneClock(epoch())) {
             sources.forgetRate();
-            Knowledge known = own.knowledge();
+            TimeEstimate known = own.knowledge();
             own.know(_ -> known.withoutRate());
         }
     }
@@ -190,20 +190,20 @@ public final class TrueTime {
     }
 
     private void follow(CommonTime.Agreement agreement, StampClock.Reading reading) {
-        Knowledge known = own.knowledge();
-        Span span = agreement.span();
+        TimeEstimate known = own.knowledge();
+        TimeInterval span = agreement.span();
         String reason = agreement.text(reading);
         if (agreement.withUs() == known.isOutvoted()) {
             log.warn("The time is that of most nodes: {}", reason);
         }
         long target = agreement.withUs() ? Math.clamp(reading.wall(), span.earliest(), span.latest()) : span.middle();
-        own.know(tick -> Knowledge.common(
+        own.know(tick -> TimeEstimate.common(
                 Now.State.COMMON, reason, known.reading(), steered(known, span, target, 0, tick), !agreement.withUs()));
     }
 
     /** The course from a moment on, towards what was found to be the time a little before. */
-    private static ClockDiscipline steered(Knowledge known, Span truth, long target, double rate, long tick) {
-        Span later = truth.at(Math.max(tick, truth.tick()));
+    private static ClockDiscipline steered(TimeEstimate known, TimeInterval truth, long target, double rate, long tick) {
+        TimeInterval later = truth.at(Math.max(tick, truth.tick()));
         long moved = target + later.tick() - truth.tick();
         ClockDiscipline discipline = known.discipline();
         return discipline == null ? ClockDiscipline.from(later.tick(), moved) : discipline.steered(later, moved, rate);
@@ -211,14 +211,14 @@ public final class TrueTime {
 
     /** Without most of the nodes a machine's clock is followed that was right when they were there. */
     private void goAlone(StampClock.Reading reading) {
-        Knowledge known = own.knowledge();
+        TimeEstimate known = own.knowledge();
         ClockDiscipline discipline = known.discipline();
         if (discipline == null || known.state() == Now.State.DISRUPTED) {
             return;
         }
         String reason = "no server tells the time, and too few nodes can be reached or agree";
-        Span ours = common.ours(reading);
-        own.know(tick -> Knowledge.common(
+        TimeInterval ours = common.ours(reading);
+        own.know(tick -> TimeEstimate.common(
                 Now.State.FREE_RUNNING,
                 reason,
                 known.reading(),
@@ -229,7 +229,7 @@ public final class TrueTime {
     /** By how much our clock may be wrong after a while if only servers are believed; nothing when they do not agree. */
     synchronized Optional<Duration> boundByServers(Duration later) {
         now();
-        NodeClock.Look look = own.look();
+        NodeClock.Look look = own.poll();
         long tick = look.tick() + later.toNanos();
         long time = look.time() + later.toNanos();
         return sources.byServers(tick)
@@ -240,13 +240,13 @@ public final class TrueTime {
 
     /** What our clock showed, or will show if nothing is heard, at a moment of the monotonic one. */
     public long unixNanosAt(long tick) {
-        NodeClock.Look look = own.look();
+        NodeClock.Look look = own.poll();
         ClockDiscipline discipline = look.known().discipline();
         return discipline == null ? look.time() + tick - look.tick() : discipline.at(tick);
     }
 
-    private void believe(Span truth) {
-        Knowledge known = own.knowledge();
+    private void believe(TimeInterval truth) {
+        TimeEstimate known = own.knowledge();
         fit.add(truth);
         long target = fit.likeliest();
         if (known.state() != Now.State.SYNCHRONISED) {
@@ -254,8 +254,8 @@ public final class TrueTime {
         }
         String reason = sources.agreement(truth);
         Rate measured = sources.measure(truth);
-        Lineage lineage = sources.lineage(truth).orElseThrow();
-        own.know(tick -> new Knowledge(
+        ReferenceInfo lineage = sources.lineage(truth).orElseThrow();
+        own.know(tick -> new TimeEstimate(
                 Now.State.SYNCHRONISED,
                 reason,
                 truth,
@@ -267,7 +267,7 @@ public final class TrueTime {
     }
 
     private void holdOver() {
-        Knowledge known = own.knowledge();
+        TimeEstimate known = own.knowledge();
         String reason = sources.disagreement(ticker.nanos());
         if (known.truth() != null) {
             if (known.state() == Now.State.SYNCHRONISED) {
@@ -275,13 +275,13 @@ public final class TrueTime {
             }
             own.know(tick -> known.aged(reason));
         } else if (known.state() != Now.State.COMMON) {
-            own.know(tick -> Knowledge.none(known.state(), reason, known.reading(), known.discipline()));
+            own.know(tick -> TimeEstimate.none(known.state(), reason, known.reading(), known.discipline()));
         }
     }
 
     /** Where our time comes from, once it is known. */
     public Optional<Provenance> provenance() {
-        Knowledge known = own.knowledge();
+        TimeEstimate known = own.knowledge();
         return known.truth() == null || known.lineage() == null || known.discipline() == null
                 ? Optional.empty()
                 : Optional.of(new Provenance(
@@ -291,9 +291,9 @@ public final class TrueTime {
     synchronized TimeStatus status(
             List<Duration> polls, Optional<TimeStatus.PtpStatus> link, Optional<TimeStatus.ServerCounts> served) {
         Now now = now();
-        Knowledge known = own.knowledge();
+        TimeEstimate known = own.knowledge();
         Moment moment = new Moment(ticker.nanos(), now.time());
-        Optional<Span> truth = known.at(moment.tick());
+        Optional<TimeInterval> truth = known.at(moment.tick());
         List<TimeStatus.SourceStatus> all = sources.status(polls, truth, moment);
         boolean vague = known.truth() != null && !now.isBounded();
         String reason =
@@ -313,7 +313,7 @@ public final class TrueTime {
     record Moment(long tick, long time) {}
 
     /** @param updated when, on our clock, servers last agreed */
-    public record Provenance(Lineage lineage, long updated) {
+    public record Provenance(ReferenceInfo lineage, long updated) {
         /** NTP counts no more than so many servers one behind the other. */
         public boolean isNearEnough() {
             return lineage.stratum() <= NtpPacket.STRATUM_MAX;

@@ -12,7 +12,7 @@ class ClockDisciplineTest {
 
     @Test
     void a_gap_within_what_is_known_closes_gently() {
-        ClockDiscipline discipline = ClockDiscipline.from(0, 0).steered(new Span(0, -2 * MILLI, 2 * MILLI), MILLI, 0);
+        ClockDiscipline discipline = ClockDiscipline.from(0, 0).steered(new TimeInterval(0, -2 * MILLI, 2 * MILLI), MILLI, 0);
         assertThat(discipline.at(0)).isZero();
         assertThat(discipline.at(SECOND)).isBetween(SECOND + MILLI / 2 - 1, SECOND + MILLI / 2);
         assertThat(discipline.at(2 * SECOND)).isEqualTo(2 * SECOND + MILLI);
@@ -22,10 +22,10 @@ class ClockDisciplineTest {
     @Test
     void a_clock_that_is_known_to_be_wrong_hurries() {
         ClockDiscipline behind =
-                ClockDiscipline.from(0, 0).steered(new Span(0, 90 * MILLI, 110 * MILLI), 100 * MILLI, 0);
+                ClockDiscipline.from(0, 0).steered(new TimeInterval(0, 90 * MILLI, 110 * MILLI), 100 * MILLI, 0);
         assertThat(behind.at(200 * MILLI)).isEqualTo(300 * MILLI);
         ClockDiscipline ahead =
-                ClockDiscipline.from(0, 0).steered(new Span(0, -110 * MILLI, -90 * MILLI), -100 * MILLI, 0);
+                ClockDiscipline.from(0, 0).steered(new TimeInterval(0, -110 * MILLI, -90 * MILLI), -100 * MILLI, 0);
         assertThat(ahead.at(100 * MILLI)).as("at half the speed").isEqualTo(50 * MILLI);
         assertThat(ahead.at(200 * MILLI)).isEqualTo(100 * MILLI);
     }
@@ -33,16 +33,16 @@ class ClockDisciplineTest {
     @Test
     void far_behind_it_steps_and_far_ahead_it_waits() {
         ClockDiscipline behind =
-                ClockDiscipline.from(0, 0).steered(new Span(0, 3_600 * SECOND, 3_601 * SECOND), 3_600 * SECOND, 0);
+                ClockDiscipline.from(0, 0).steered(new TimeInterval(0, 3_600 * SECOND, 3_601 * SECOND), 3_600 * SECOND, 0);
         assertThat(behind.at(0)).isEqualTo(3_600 * SECOND);
-        ClockDiscipline ahead = ClockDiscipline.from(0, 3_600 * SECOND).steered(new Span(0, 0, SECOND), 0, 0);
+        ClockDiscipline ahead = ClockDiscipline.from(0, 3_600 * SECOND).steered(new TimeInterval(0, 0, SECOND), 0, 0);
         assertThat(ahead.at(SECOND)).isEqualTo(3_600 * SECOND + SECOND / 2);
         assertThat(ahead.at(7_200 * SECOND)).isEqualTo(7_200 * SECOND);
     }
 
     @Test
     void it_runs_at_its_rate() {
-        ClockDiscipline discipline = ClockDiscipline.from(0, 0).steered(new Span(0, -MILLI, MILLI), 0, 20e-6);
+        ClockDiscipline discipline = ClockDiscipline.from(0, 0).steered(new TimeInterval(0, -MILLI, MILLI), 0, 20e-6);
         assertThat(discipline.at(1_000 * SECOND)).isEqualTo(1_000 * SECOND + 20 * MILLI);
     }
 
@@ -58,7 +58,7 @@ class ClockDisciplineTest {
                 long shown = discipline.at(tick);
                 assertThat(shown).isGreaterThanOrEqualTo(last);
                 long from = shown + randomness.between(-20 * SECOND, 20 * SECOND);
-                Span truth = new Span(tick, from, from + randomness.between(0, 5 * SECOND));
+                TimeInterval truth = new TimeInterval(tick, from, from + randomness.between(0, 5 * SECOND));
                 discipline = discipline.steered(truth, truth.middle(), (2 * randomness.nextDouble() - 1) * 50e-6);
                 last = discipline.at(tick);
                 assertThat(last).isGreaterThanOrEqualTo(shown);

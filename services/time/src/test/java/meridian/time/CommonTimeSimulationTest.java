@@ -44,7 +44,7 @@ class CommonTimeSimulationTest {
             cluster.live(ROUNDS / 4);
             for (int i = 0; i < 3; i++) {
                 cluster.setClock();
-                cluster.look();
+                cluster.poll();
                 assertThat(cluster.off()).isLessThan(NEAR);
                 cluster.live(ROUNDS / 4);
                 assertThat(cluster.off()).isLessThan(NEAR);
@@ -113,7 +113,7 @@ class CommonTimeSimulationTest {
                 world.time.met(Set.copyOf(peers));
                 peers.forEach(this::compare);
                 world.advance(SECOND);
-                look();
+                poll();
             }
         }
 
@@ -129,7 +129,7 @@ class CommonTimeSimulationTest {
         }
 
         /** From the first agreement on the clock never runs backwards. */
-        void look() {
+        void poll() {
             boolean known = world.time.now().state() == Now.State.COMMON;
             long shown = world.time.unixNanos();
             if (known || last != Long.MIN_VALUE) {

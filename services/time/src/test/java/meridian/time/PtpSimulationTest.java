@@ -21,7 +21,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 @Execution(ExecutionMode.CONCURRENT)
 class PtpSimulationTest {
     private static final int WORLDS = 100;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration CALM = Duration.ofSeconds(40);
 
     @Test
@@ -74,7 +74,7 @@ class PtpSimulationTest {
     private static void settle(PtpWorld world) {
         world.loss = 0;
         world.live(CALM);
-        for (int i = 0; i < PATIENCE.toSeconds() && !allFollowOne(world); i++) {
+        for (int i = 0; i < TIMEOUT.toSeconds() && !allFollowOne(world); i++) {
             world.live(Duration.ofSeconds(1));
         }
         assertThat(allFollowOne(world)).as(() -> world.machines.toString()).isTrue();

@@ -17,13 +17,13 @@ import meridian.time.ptp.PortIdentity;
 import meridian.time.ptp.PtpPort;
 import meridian.time.ptp.PtpSettings;
 import meridian.time.ptp.Stamp;
-import meridian.time.ptp.Wire;
+import meridian.time.ptp.PtpTransport;
 
 /** Machines on one network that talk PTP, in a world whose true time is known. Some also ask a server of their own. */
 final class PtpWorld {
     private static final double DRIFT_MAX = 49e-6;
     private static final long AWAKE = Long.MAX_VALUE;
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     final SeededRandomness randomness;
     final List<Machine> machines = new ArrayList<>();
@@ -46,7 +46,7 @@ final class PtpWorld {
     Machine add(boolean isToldByServer) {
         Machine machine = new Machine(machines.size() + 1, isToldByServer);
         machines.add(machine);
-        later(machine::live, randomness.between(Duration.ZERO, LOOK).toNanos());
+        later(machine::live, randomness.between(Duration.ZERO, POLL_INTERVAL).toNanos());
         if (isToldByServer) {
             later(machine::ask, randomness.between(0, 1_000_000_000L));
         }
@@ -83,7 +83,7 @@ final class PtpWorld {
     private record Event(long at, Runnable what) {}
 
     /** With clocks that run a little wrong, and a port on the network. */
-    final class Machine implements Wire {
+    final class Machine implements PtpTransport {
         private final double drift = DRIFT_MAX * (2 * randomness.nextDouble() - 1);
         private final long tickAtBegin = randomness.between(0, 1_000_000_000_000L);
         private final boolean kernelStamps = randomness.chance(0.5);
@@ -110,9 +110,9 @@ final class PtpWorld {
             port = new PtpPort(
                     settings,
                     new PortIdentity(number, 1),
-                    new ToldTime(time),
+                    new PtpTimeSource(time),
                     this,
-                    new PtpWitness(time, Optional.empty()),
+                    new PtpSource(time, Optional.empty()),
                     randomness.fork(),
                     tick());
         }
@@ -172,7 +172,7 @@ final class PtpWorld {
             if (isUp()) {
                 port.live(tick());
             }
-            later(this::live, LOOK.toNanos());
+            later(this::live, POLL_INTERVAL.toNanos());
         }
 
         private void ask() {
@@ -211,7 +211,7 @@ final class PtpWorld {
         @Override
         public void send(byte[] packet, InetAddress to) {
             for (Machine machine : machines) {
-                boolean isMeant = to.equals(Wire.ALL) ? reach != Reach.ONE : to.equals(machine.address);
+                boolean isMeant = to.equals(PtpTransport.ALL) ? reach != Reach.ONE : to.equals(machine.address);
                 if (machine != this && isMeant && !randomness.chance(loss)) {
                     later(() -> machine.hear(packet, address), wayLeast + randomness.between(0, jitter));
                 }

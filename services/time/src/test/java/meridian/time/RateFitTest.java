@@ -43,7 +43,7 @@ class RateFitTest {
         for (int i = 0; i < 31; i++) {
             fit.add(noisy(i * POLL, 0, 100_000));
         }
-        Span newest = new Span(31 * POLL, 31 * POLL + 5_000_000, 31 * POLL + 9_000_000);
+        TimeInterval newest = new TimeInterval(31 * POLL, 31 * POLL + 5_000_000, 31 * POLL + 9_000_000);
         fit.add(newest);
         assertThat(newest.contains(fit.likeliest())).isTrue();
     }
@@ -62,8 +62,8 @@ class RateFitTest {
     }
 
     /** A span around where a clock of this rate has the true time, its middle a little off. */
-    private Span noisy(long tick, double rate, long noise) {
+    private TimeInterval noisy(long tick, double rate, long noise) {
         long middle = tick + Math.round(tick * rate) + (noise == 0 ? 0 : randomness.between(-noise, noise));
-        return new Span(tick, middle - 200_000, middle + 200_000);
+        return new TimeInterval(tick, middle - 200_000, middle + 200_000);
     }
 }

@@ -9,9 +9,9 @@ class RateTest {
     private static final long BEGIN = 1_000 * SECOND;
 
     /** The true time is known to a microsecond, and goes 10 ppm faster than the monotonic clock. */
-    private static Span span(long tick) {
+    private static TimeInterval span(long tick) {
         long truth = BEGIN + tick + tick / 100_000;
-        return new Span(tick, truth - 1_000, truth + 1_000);
+        return new TimeInterval(tick, truth - 1_000, truth + 1_000);
     }
 
     @Test
@@ -24,8 +24,8 @@ class RateTest {
     @Test
     void what_is_measured_ages_more_slowly() {
         Rate rate = Rate.between(span(0), span(20 * SECOND));
-        Span now = span(20 * SECOND);
-        Span later = rate.age(now, 22 * SECOND);
+        TimeInterval now = span(20 * SECOND);
+        TimeInterval later = rate.age(now, 22 * SECOND);
         assertThat(later.contains(BEGIN + 22 * SECOND + 220_000)).isTrue();
         assertThat(later.width()).isLessThan(now.width() + 5_000);
         assertThat(Rate.UNKNOWN.age(now, 22 * SECOND)).isEqualTo(now.at(22 * SECOND));
@@ -34,7 +34,7 @@ class RateTest {
     @Test
     void after_a_long_while_nothing_is_known_of_the_rate() {
         Rate rate = Rate.between(span(0), span(20 * SECOND));
-        Span now = span(20 * SECOND);
+        TimeInterval now = span(20 * SECOND);
         long later = 20_000 * SECOND;
         assertThat(rate.age(now, later)).isEqualTo(now.at(later));
     }

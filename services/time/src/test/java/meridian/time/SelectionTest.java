@@ -16,14 +16,14 @@ class SelectionTest {
     @Test
     void what_a_majority_says_holds_the_truth_whatever_the_others_say() {
         Property.forAll(1_000, SelectionTest::spans, spans -> {
-            Span agreed = Selection.agreed(spans, 1).orElseThrow();
+            TimeInterval agreed = Selection.agreed(spans, 1).orElseThrow();
             assertThat(agreed.contains(TRUTH)).isTrue();
         });
     }
 
     @Test
     void it_is_no_wider_than_what_the_honest_say() {
-        List<Span> spans = List.of(span(0, 100), span(50, 150), span(90, 500), span(5_000, 6_000));
+        List<TimeInterval> spans = List.of(span(0, 100), span(50, 150), span(90, 500), span(5_000, 6_000));
         assertThat(Selection.agreed(spans, 1)).contains(span(90, 100));
     }
 
@@ -47,9 +47,9 @@ class SelectionTest {
         assertThat(Selection.agreed(List.of(span(0, 10), span(10, 20)), 1)).contains(span(10, 10));
     }
 
-    private static List<Span> spans(SeededRandomness randomness, int size) {
+    private static List<TimeInterval> spans(SeededRandomness randomness, int size) {
         int honest = 1 + randomness.nextInt(5);
-        List<Span> spans = new ArrayList<>();
+        List<TimeInterval> spans = new ArrayList<>();
         for (int i = 0; i < honest; i++) {
             spans.add(span(TRUTH - randomness.between(0, 1_000), TRUTH + randomness.between(0, 1_000)));
         }
@@ -61,7 +61,7 @@ class SelectionTest {
         return spans;
     }
 
-    private static Span span(long earliest, long latest) {
-        return new Span(0, earliest, latest);
+    private static TimeInterval span(long earliest, long latest) {
+        return new TimeInterval(0, earliest, latest);
     }
 }

@@ -22,7 +22,7 @@ class SourceMemoryTest {
     void who_contradicts_what_it_said_is_believed_anew() {
         memory.add(exchange(0, 1_000, 0));
         memory.add(exchange(SECOND, 1_000, 3_600 * SECOND));
-        Span span = memory.span().orElseThrow();
+        TimeInterval span = memory.span().orElseThrow();
         assertThat(span.contains(SECOND + 3_600 * SECOND + 500)).isTrue();
         assertThat(memory.jitter()).as("nothing to compare with").isEmpty();
     }

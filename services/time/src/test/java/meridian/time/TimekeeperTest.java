@@ -22,8 +22,8 @@ import meridian.base.Network;
 import meridian.base.Timestamp;
 import meridian.time.ntp.NtpClient;
 import meridian.time.ntp.NtpPacket;
-import meridian.time.ntp.Proof;
-import meridian.time.ntp.Question;
+import meridian.time.ntp.PacketAuthenticator;
+import meridian.time.ntp.NtpRequest;
 import meridian.time.ntp.Reply;
 import meridian.time.ntp.SharedKeys;
 import meridian.time.nts.Authorities;
@@ -54,7 +54,7 @@ class TimekeeperTest {
             TimeStatus.SourceStatus source = status.sources().getFirst();
             assertThat(source.mark()).isEqualTo(TimeStatus.Mark.CHOSEN);
             assertThat(source.stratum()).isEqualTo(1);
-            assertThat(source.trouble()).isEmpty();
+            assertThat(source.error()).isEmpty();
         }
     }
 
@@ -136,15 +136,15 @@ class TimekeeperTest {
             assumeThat(sockets.kernel()).as("the kernel stamps packets").isPresent();
             NtpClient client = new NtpClient(sockets, Machine.ticker(), Machine.randomness(), Duration.ofSeconds(5));
             InetSocketAddress server = new InetSocketAddress(port.host(), port.port());
-            Optional<Question.Earlier> earlier = Optional.empty();
+            Optional<NtpRequest.Earlier> earlier = Optional.empty();
             for (int i = 0; i < 3; i++) {
-                Reply reply = client.ask(server, Proof.NONE, earlier);
+                Reply reply = client.ask(server, PacketAuthenticator.NONE, earlier);
                 assertThat(reply).isInstanceOf(Reply.Answer.class);
                 Optional<Exchange> told = ((Reply.Answer) reply).earlier();
                 assertThat(told.isPresent())
                         .as("answer %d tells of the one before", i)
                         .isEqualTo(i == 2);
-                earlier = Question.Earlier.of(server, reply);
+                earlier = NtpRequest.Earlier.of(server, reply);
             }
         }
     }
@@ -160,7 +160,7 @@ class TimekeeperTest {
             await(first, TimekeeperTest::isSynchronised);
             await(trusting, TimekeeperTest::isSynchronised);
             TimeStatus doubts = await(
-                    doubting, known -> known.sources().getFirst().trouble().contains("not proved"));
+                    doubting, known -> known.sources().getFirst().error().contains("not proved"));
             assertThat(doubts.now().isBounded()).isFalse();
         }
     }
@@ -204,8 +204,8 @@ class TimekeeperTest {
         try (ScriptedServer server = new ScriptedServer(question -> Stream.of(denied(question)));
                 Timekeeper keeper = open(config(List.of(server.address()), Optional.empty()))) {
             TimeStatus status =
-                    await(keeper, known -> known.sources().getFirst().trouble().contains("wants no questions"));
-            assertThat(status.sources().getFirst().trouble()).isEqualTo("it wants no questions from us (DENY)");
+                    await(keeper, known -> known.sources().getFirst().error().contains("wants no questions"));
+            assertThat(status.sources().getFirst().error()).isEqualTo("it wants no questions from us (DENY)");
             assertThat(status.now().state()).isEqualTo(Now.State.FREE_RUNNING);
             assertThat(server.questions).hasSize(1);
         }

@@ -13,9 +13,9 @@ import meridian.base.Ticker;
 import meridian.testkit.SeededRandomness;
 import meridian.time.ntp.NtpPacket;
 import meridian.time.ntp.NtpTime;
-import meridian.time.ntp.Pace;
-import meridian.time.ntp.Proof;
-import meridian.time.ntp.Question;
+import meridian.time.ntp.PollInterval;
+import meridian.time.ntp.PacketAuthenticator;
+import meridian.time.ntp.NtpRequest;
 import meridian.time.ntp.Reply;
 import meridian.time.socket.StampClock;
 
@@ -38,8 +38,8 @@ public final class World {
     final TimeConfig config;
     final TrueTime time;
     private final List<Long> due = new ArrayList<>();
-    private final List<Pace> paces = new ArrayList<>();
-    private final List<Optional<Question.Earlier>> earlier = new ArrayList<>();
+    private final List<PollInterval> paces = new ArrayList<>();
+    private final List<Optional<NtpRequest.Earlier>> earlier = new ArrayList<>();
     int sequels;
     private final boolean isSteered;
     private double drift;
@@ -76,7 +76,7 @@ public final class World {
         this.epoch = time.epoch();
         for (Server ignored : servers) {
             due.add(truth + randomness.between(0, 1_000_000_000L));
-            paces.add(new Pace(polling));
+            paces.add(new PollInterval(polling));
             earlier.add(Optional.empty());
         }
     }
@@ -204,7 +204,7 @@ public final class World {
         time.now();
         if (!time.epoch().equals(epoch)) {
             epoch = time.epoch();
-            paces.forEach(Pace::hurry);
+            paces.forEach(PollInterval::hurry);
             due.replaceAll(ignored -> truth);
         }
     }
@@ -228,17 +228,17 @@ public final class World {
         Server server = servers.get(index);
         InetSocketAddress address =
                 new InetSocketAddress(config.servers().get(index).address().host(), index + 1);
-        Question question = new Question(
-                randomness.nextLong(), Proof.NONE, earlier.get(index).filter(_ -> server.tellsLater()));
+        NtpRequest question = new NtpRequest(
+                randomness.nextLong(), PacketAuthenticator.NONE, earlier.get(index).filter(_ -> server.tellsLater()));
         long asked = (long) tick;
         advance(server.way(randomness));
         byte[] answer = server.answer(question.packet(), truth(), announced(), randomness);
         advance(server.way(randomness));
         Reply reply = !networkIsUp || randomness.chance(server.loss())
                 ? new Reply.Silence()
-                : question.read(ByteBuffer.wrap(answer), new Question.Stamps(asked, (long) tick, 0, false));
+                : question.read(ByteBuffer.wrap(answer), new NtpRequest.Stamps(asked, (long) tick, 0, false));
         sequels += reply instanceof Reply.Answer told && told.earlier().isPresent() ? 1 : 0;
-        earlier.set(index, Question.Earlier.of(address, reply));
+        earlier.set(index, NtpRequest.Earlier.of(address, reply));
         return reply;
     }
 

@@ -20,7 +20,7 @@ import meridian.component.Component;
 import meridian.node.DataFolder;
 import meridian.node.FolderLock;
 import meridian.node.NodeConfig;
-import meridian.server.config.BadConfig;
+import meridian.server.config.InvalidConfigException;
 
 /**
  * The nodes of this machine that one folder tells about: each {@code <id>.yaml} in it is a node's configuration file.
@@ -74,7 +74,7 @@ public final class LocalCluster {
         try {
             return new LocalNode(
                     file, NodeConfig.read(yaml, file.toAbsolutePath().resolveSibling(""), components));
-        } catch (BadConfig e) {
+        } catch (InvalidConfigException e) {
             throw new Failure(ConfigProblems.describe(file, e));
         }
     }

@@ -97,7 +97,7 @@ public final class StatusCommand implements Callable<Integer> {
         long begin = Machine.ticker().nanos();
         while (Machine.ticker().since(begin).toSeconds() < waitSeconds) {
             try {
-                List<Seen> seen = look();
+                List<Seen> seen = poll();
                 if (seen.stream().allMatch(Seen::isInSync)) {
                     return seen;
                 }
@@ -109,11 +109,11 @@ public final class StatusCommand implements Callable<Integer> {
             }
             LockSupport.parkNanos(PAUSE.toNanos());
         }
-        return look();
+        return poll();
     }
 
     /** Nodes of this machine are asked one by one, which needs no login. One of them asks members elsewhere. */
-    private List<Seen> look() {
+    private List<Seen> poll() {
         if (!remote.hosts().isEmpty()) {
             return members();
         }
@@ -125,7 +125,7 @@ public final class StatusCommand implements Callable<Integer> {
                 throw new Failure("There is no cluster in " + local.folder() + ". " + e.getMessage(), e);
             }
         }
-        List<Seen> seen = local.nodes().stream().map(Seen::look).toList();
+        List<Seen> seen = local.nodes().stream().map(Seen::poll).toList();
         boolean allHere =
                 seen.stream().allMatch(each -> each.status.path("members").size() <= seen.size());
         return allHere || cluster.namesNode(installation, disk) ? seen : members();
@@ -234,7 +234,7 @@ public final class StatusCommand implements Callable<Integer> {
     private record Seen(JsonNode status) {
         private static final long MEBIBYTE = 1 << 20;
 
-        static Seen look(LocalNode node) {
+        static Seen poll(LocalNode node) {
             Optional<JsonNode> status = node.isRunning() ? node.status(ANSWER_MAX) : Optional.empty();
             ObjectNode json = status.map(JsonNode::deepCopy)
                     .map(ObjectNode.class::cast)

@@ -186,7 +186,7 @@ public final class UpCommand implements Callable<Integer> {
         List<LocalNode> toStart = local.stopped();
         screen.remark("Starting "
                 + String.join(", ", toStart.stream().map(LocalNode::id).toList()));
-        new Starter(installation, disk).start(toStart, heap == null ? List.of() : heapOptions(heap));
+        new NodeLauncher(installation, disk).start(toStart, heap == null ? List.of() : heapOptions(heap));
         show(local);
         String same = cluster.asArguments(installation, disk);
         screen.remark("""

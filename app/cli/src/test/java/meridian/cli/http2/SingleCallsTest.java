@@ -43,7 +43,7 @@ class SingleCallsTest {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> OUTCOME = Metadata.Key.of("outcome", Metadata.ASCII_STRING_MARSHALLER);
     private static final int MANY_BYTES = 3 << 20;
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
     private static final int BROKEN_ANSWERS = 300;
 
     private Server server;
@@ -63,7 +63,7 @@ class SingleCallsTest {
     }
 
     private KVGrpc.KVBlockingStub keys() {
-        return keys(server.getPort(), PATIENCE_SECONDS);
+        return keys(server.getPort(), TIMEOUT_SECONDS);
     }
 
     private static KVGrpc.KVBlockingStub keys(int port, long seconds) {
@@ -156,7 +156,7 @@ class SingleCallsTest {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             Thread answering = Thread.ofVirtual().start(() -> answer(listener, bytes));
             try {
-                keys(listener.getLocalPort(), PATIENCE_SECONDS).put(PutRequest.getDefaultInstance());
+                keys(listener.getLocalPort(), TIMEOUT_SECONDS).put(PutRequest.getDefaultInstance());
                 throw new AssertionError("that was no answer");
             } catch (StatusRuntimeException e) {
                 return e.getStatus();

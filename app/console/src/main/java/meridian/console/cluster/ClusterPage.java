@@ -41,7 +41,7 @@ public final class ClusterPage {
                 .put("at", view.at())
                 .put("seenFrom", view.seenFrom())
                 .put("version", view.self().text("version"));
-        page.set("answer", Outlook.of(view, problems).toJson());
+        page.set("answer", HealthSummary.of(view, problems).toJson());
         ArrayNode wrong = page.putArray("problems");
         problems.forEach(problem -> wrong.add(problem.toJson()));
         ArrayNode nodes = page.putArray("nodes");
@@ -132,6 +132,6 @@ public final class ClusterPage {
         view.members(false).forEach(voters::add);
         ArrayNode learners = group.putArray("learners");
         view.members(true).forEach(learners::add);
-        return group.put("canLose", Outlook.canLose(view));
+        return group.put("canLose", HealthSummary.canLose(view));
     }
 }

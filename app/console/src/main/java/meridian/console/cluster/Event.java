@@ -46,8 +46,8 @@ public record Event(long at, String kind, String text, String node, String sever
     }
 
     private static void compare(NodeView before, NodeView after, long at, List<Event> events) {
-        boolean isFirstLook = before.heardAt() == 0 && before.since() == 0;
-        if (before.state() != after.state() && !isFirstLook) {
+        boolean isFirstPoll = before.heardAt() == 0 && before.since() == 0;
+        if (before.state() != after.state() && !isFirstPoll) {
             switch (after.state()) {
                 case UP -> events.add(new Event(at, "node", after.id() + " is back", after.id(), ""));
                 case DOWN -> events.add(new Event(at, "node", after.id() + " is unreachable", after.id(), "bad"));

@@ -21,14 +21,14 @@ import meridian.store.state.FeatureLevel;
  * which command helps. One fault is told once: what follows from it is left out.
  */
 final class Problems {
-    private static final double STORE_LOOK = 0.8;
-    private static final double STORE_BAD = 0.95;
+    private static final double STORE_WARNING = 0.8;
+    private static final double STORE_CRITICAL = 0.95;
     private static final int OPEN_FILES_MIN = 4096;
-    private static final double OPEN_FILES_LOOK = 0.8;
-    private static final double DISK_LOOK = 0.1;
-    private static final double DISK_BAD = 0.03;
-    private static final long CERTIFICATE_DAYS_LOOK = 30;
-    private static final long CERTIFICATE_DAYS_BAD = 7;
+    private static final double OPEN_FILES_WARNING = 0.8;
+    private static final double DISK_WARNING = 0.1;
+    private static final double DISK_CRITICAL = 0.03;
+    private static final long CERTIFICATE_DAYS_WARNING = 30;
+    private static final long CERTIFICATE_DAYS_CRITICAL = 7;
 
     /** Nodes that have just started are still connecting. */
     private static final Duration START = Duration.ofSeconds(30);
@@ -163,7 +163,7 @@ final class Problems {
                                         ? node.id() + " is down"
                                         : node.id() + " has been down for "
                                                 + Formats.duration(view.at() - node.since()),
-                                "The others do its work. " + Outlook.canLose(view),
+                                "The others do its work. " + HealthSummary.canLose(view),
                                 "regions?node=" + node.id())
                         .with(
                                 "meridian up",
@@ -219,7 +219,7 @@ final class Problems {
 
     private static Stream<Problem> storeNearlyFull(ClusterView view) {
         return view.up().stream()
-                .filter(node -> share(node) >= STORE_LOOK)
+                .filter(node -> share(node) >= STORE_WARNING)
                 .max(Comparator.comparingDouble(Problems::share))
                 .filter(_ -> view.self().facts().path("alarms").isEmpty())
                 .map(node -> storeNearlyFull(view, node))
@@ -237,7 +237,7 @@ final class Problems {
                 Timestamp.of(view.at() - Duration.ofDays(1).toMillis(), 0).bits();
         boolean isYesterdayKept = node.number("compacted") < yesterday;
         Problem problem = new Problem(
-                share(node) >= STORE_BAD ? Problem.Severity.CRITICAL : Problem.Severity.WARNING,
+                share(node) >= STORE_CRITICAL ? Problem.Severity.CRITICAL : Problem.Severity.WARNING,
                 "keys",
                 "Keys fill " + Formats.percent(share(node)) + " of their space",
                 Formats.bytes(bytes) + " of " + Formats.bytes(node.number("quotaBytes"))
@@ -258,10 +258,10 @@ final class Problems {
         return view.up().stream().flatMap(node -> {
             JsonNode disk = node.facts().path("disk");
             double free = disk.path("free").asDouble() / disk.path("total").asDouble(1);
-            return disk.path("total").asLong() == 0 || free >= DISK_LOOK
+            return disk.path("total").asLong() == 0 || free >= DISK_WARNING
                     ? Stream.empty()
                     : Stream.of(new Problem(
-                                    free < DISK_BAD ? Problem.Severity.CRITICAL : Problem.Severity.WARNING,
+                                    free < DISK_CRITICAL ? Problem.Severity.CRITICAL : Problem.Severity.WARNING,
                                     "nodes",
                                     "The disk of " + node.id() + " is nearly full",
                                     Formats.bytes(disk.path("free").asLong()) + " of "
@@ -280,13 +280,13 @@ final class Problems {
                 .filter(node -> node.facts().has("certificate"))
                 .flatMap(node -> {
                     long days = node.facts().at("/certificate/daysLeft").asLong();
-                    return days >= CERTIFICATE_DAYS_LOOK ? Stream.empty() : Stream.of(certificateEnds(node, days));
+                    return days >= CERTIFICATE_DAYS_WARNING ? Stream.empty() : Stream.of(certificateEnds(node, days));
                 });
     }
 
     private static Problem certificateEnds(NodeView node, long days) {
         return new Problem(
-                        days < CERTIFICATE_DAYS_BAD ? Problem.Severity.CRITICAL : Problem.Severity.WARNING,
+                        days < CERTIFICATE_DAYS_CRITICAL ? Problem.Severity.CRITICAL : Problem.Severity.WARNING,
                         "access",
                         days < 0
                                 ? "A certificate of " + node.id() + " has ended"
@@ -318,7 +318,7 @@ final class Problems {
         return view.up().stream().flatMap(node -> {
             long open = node.facts().at("/files/open").asLong();
             long max = node.facts().at("/files/max").asLong(Long.MAX_VALUE);
-            return max >= OPEN_FILES_MIN && open < OPEN_FILES_LOOK * max
+            return max >= OPEN_FILES_MIN && open < OPEN_FILES_WARNING * max
                     ? Stream.empty()
                     : Stream.of(warning(
                                     "nodes",

@@ -11,10 +11,10 @@ import meridian.access.Permission;
 import meridian.base.Clock;
 import meridian.base.KeyRange;
 import meridian.component.NodeReport;
-import meridian.component.PageProblem;
+import meridian.component.HttpException;
 import meridian.console.Json;
-import meridian.console.cluster.NodeQuestions;
-import meridian.server.HttpAnswer;
+import meridian.console.cluster.NodeQueries;
+import meridian.server.AdminResponse;
 import meridian.store.Accounts;
 
 /** Users, roles, tokens and certificates. */
@@ -22,7 +22,7 @@ public record AccessPage(Accounts accounts, NodeReport report, Clock clock) {
     /** What nodes are asked about. */
     public static final String ABOUT = "certificates";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final int LISTED_MAX = 1_000;
 
     /** What this node shows to others. */
@@ -42,39 +42,39 @@ public record AccessPage(Accounts accounts, NodeReport report, Clock clock) {
         return certificates;
     }
 
-    public HttpAnswer show(NodeQuestions nodes) {
+    public AdminResponse show(NodeQueries nodes) {
         ObjectNode page = Json.object()
-                .put("enabled", PageProblem.unless(accounts.status()).value().enabled());
+                .put("enabled", HttpException.unless(accounts.status()).value().enabled());
         ArrayNode users = page.putArray("users");
-        PageProblem.unless(accounts.users()).value().stream().limit(LISTED_MAX).forEach(user -> {
+        HttpException.unless(accounts.users()).value().stream().limit(LISTED_MAX).forEach(user -> {
             ArrayNode roles = users.addObject().put("name", user).putArray("roles");
-            PageProblem.unless(accounts.rolesOf(user)).value().forEach(roles::add);
+            HttpException.unless(accounts.rolesOf(user)).value().forEach(roles::add);
         });
         ArrayNode roles = page.putArray("roles");
-        PageProblem.unless(accounts.roles()).value().stream().limit(LISTED_MAX).forEach(role -> {
+        HttpException.unless(accounts.roles()).value().stream().limit(LISTED_MAX).forEach(role -> {
             ArrayNode permissions = roles.addObject().put("name", role).putArray("permissions");
-            PageProblem.unless(accounts.permissionsOf(role))
+            HttpException.unless(accounts.permissionsOf(role))
                     .value()
                     .forEach(permission -> permissions.add(describe(permission)));
         });
         ArrayNode tokens = page.putArray("tokens");
-        PageProblem.unless(accounts.tokens("")).value().stream()
+        HttpException.unless(accounts.tokens("")).value().stream()
                 .limit(LISTED_MAX)
                 .forEach(token -> tokens.add(describe(token)));
         page.set("certificates", certificates(nodes));
-        return HttpAnswer.json(HttpAnswer.OK, page);
+        return AdminResponse.json(AdminResponse.OK, page);
     }
 
-    private static ArrayNode certificates(NodeQuestions nodes) {
+    private static ArrayNode certificates(NodeQueries nodes) {
         ArrayNode all = Json.array();
         try {
             for (Map.Entry<String, JsonNode> told :
-                    nodes.ask(ABOUT, Json.object(), PATIENCE).entrySet()) {
+                    nodes.ask(ABOUT, Json.object(), TIMEOUT).entrySet()) {
                 told.getValue().forEach(each -> all.add(((ObjectNode) each).put("node", told.getKey())));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new PageProblem(HttpAnswer.UNAVAILABLE, "The node is stopping.");
+            throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
         }
         return all;
     }

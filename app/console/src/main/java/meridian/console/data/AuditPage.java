@@ -17,11 +17,11 @@ import java.util.Optional;
 import meridian.access.AuditLog;
 import meridian.base.Disk;
 import meridian.component.KeyJson;
-import meridian.component.PageProblem;
+import meridian.component.HttpException;
 import meridian.console.Json;
-import meridian.console.cluster.NodeQuestions;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpQuestion;
+import meridian.console.cluster.NodeQueries;
+import meridian.server.AdminResponse;
+import meridian.server.AdminRequest;
 
 /**
  * The audit logs of all nodes, the newest entry first. Each node reads its own, and no more of it than takes a moment: then the page
@@ -32,7 +32,7 @@ public final class AuditPage {
     public static final String ABOUT = "audit";
 
     private static final List<String> FILTERS = List.of("user", "outcome", "action");
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    private static final Duration TIMEOUT = Duration.ofSeconds(4);
     private static final long BYTES_MAX = 16 << 20;
 
     private final Disk disk;
@@ -98,7 +98,7 @@ public final class AuditPage {
                                 .contains(question.path(name).asText()));
     }
 
-    public HttpAnswer show(HttpQuestion question, NodeQuestions nodes) {
+    public AdminResponse show(AdminRequest question, NodeQueries nodes) {
         int limit = KeyJson.limit(question);
         Place begin = Place.parse(question.parameter("after").orElse(""));
         ObjectNode asked = Json.object().put("until", begin.at).put("limit", limit + begin.shown + 1);
@@ -112,15 +112,15 @@ public final class AuditPage {
                     .path("entries")
                     .forEach(entry -> found.add(((ObjectNode) entry).put("node", told.getKey())));
         }
-        return HttpAnswer.json(HttpAnswer.OK, page(found, begin, horizon, limit));
+        return AdminResponse.json(AdminResponse.OK, page(found, begin, horizon, limit));
     }
 
-    private static Map<String, JsonNode> ask(NodeQuestions nodes, ObjectNode asked) {
+    private static Map<String, JsonNode> ask(NodeQueries nodes, ObjectNode asked) {
         try {
-            return nodes.ask(ABOUT, asked, PATIENCE);
+            return nodes.ask(ABOUT, asked, TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new PageProblem(HttpAnswer.UNAVAILABLE, "The node is stopping.");
+            throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
         }
     }
 
@@ -168,7 +168,7 @@ public final class AuditPage {
                 return NEWEST;
             }
             if (!text.matches("\\d{1,18}-\\d{1,6}")) {
-                throw new PageProblem(HttpAnswer.BAD_REQUEST, "'" + text + "' is no place to go on from.");
+                throw new HttpException(AdminResponse.BAD_REQUEST, "'" + text + "' is no place to go on from.");
             }
             int dash = text.indexOf('-');
             return new Place(Long.parseLong(text.substring(0, dash)), Integer.parseInt(text.substring(dash + 1)));

@@ -11,11 +11,11 @@ import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.component.KeyJson;
-import meridian.component.PageProblem;
+import meridian.component.HttpException;
 import meridian.console.Json;
 import meridian.console.ServerEvent;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpQuestion;
+import meridian.server.AdminResponse;
+import meridian.server.AdminRequest;
 import meridian.server.HttpStream;
 import meridian.store.KeyValue;
 import meridian.store.Store;
@@ -31,10 +31,10 @@ public record KeyEvents(Store store) {
     /** Nobody reads more lines that fly by. Of the others the page learns how many there were. */
     private static final int BATCH_SHOWN_MAX = 50;
 
-    public HttpAnswer watch(HttpQuestion question, Caller caller) {
+    public AdminResponse watch(AdminRequest question, Caller caller) {
         KeyRange range = KeyRange.prefix(Bytes.utf8(question.parameter("prefix").orElse("")));
-        PageProblem.unless(store.as(caller).accounts().mayUse(Permission.Action.READ, range, 0));
-        return HttpAnswer.events(reader -> tell(reader, store.as(caller), range));
+        HttpException.unless(store.as(caller).accounts().mayUse(Permission.Action.READ, range, 0));
+        return AdminResponse.events(reader -> tell(reader, store.as(caller), range));
     }
 
     private static void tell(HttpStream.Reader reader, Store store, KeyRange range) throws InterruptedException {

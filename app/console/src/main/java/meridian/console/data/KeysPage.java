@@ -17,10 +17,10 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Timestamp;
 import meridian.component.KeyJson;
-import meridian.component.PageProblem;
+import meridian.component.HttpException;
 import meridian.console.Json;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpQuestion;
+import meridian.server.AdminResponse;
+import meridian.server.AdminRequest;
 import meridian.store.Accounts;
 import meridian.store.Comparison;
 import meridian.store.KeyBrowser;
@@ -45,7 +45,7 @@ public final class KeysPage {
         this.audit = audit;
     }
 
-    public HttpAnswer list(HttpQuestion question, Caller caller) {
+    public AdminResponse list(AdminRequest question, Caller caller) {
         Bytes prefix = Bytes.utf8(question.parameter("prefix").orElse(""));
         Optional<Byte> delimiter = question.parameter("depth")
                 .filter(text -> text.length() == 1)
@@ -54,11 +54,11 @@ public final class KeysPage {
         Reply<KeyBrowser.Listing> reply = store.as(caller).browser().list(look).join();
         if (reply instanceof Reply.Refused<?>(StoreError.AccessRefused(AccessProblem problem))
                 && problem == AccessProblem.PERMISSION_DENIED) {
-            return HttpAnswer.json(HttpAnswer.OK, permitted(Caller.nameOf(caller), prefix));
+            return AdminResponse.json(AdminResponse.OK, permitted(Caller.nameOf(caller), prefix));
         }
-        Reply.Done<KeyBrowser.Listing> done = PageProblem.unless(CompletableFuture.completedFuture(reply));
-        return HttpAnswer.json(
-                HttpAnswer.OK, describe(done.value(), done.header().revision()));
+        Reply.Done<KeyBrowser.Listing> done = HttpException.unless(CompletableFuture.completedFuture(reply));
+        return AdminResponse.json(
+                AdminResponse.OK, describe(done.value(), done.header().revision()));
     }
 
     private static ObjectNode describe(KeyBrowser.Listing listing, long revision) {
@@ -101,9 +101,9 @@ public final class KeysPage {
     private ObjectNode permitted(String user, Bytes prefix) {
         Accounts accounts = store.accounts();
         List<Bytes> begins = new ArrayList<>();
-        for (String role : PageProblem.unless(accounts.rolesOf(user)).value()) {
+        for (String role : HttpException.unless(accounts.rolesOf(user)).value()) {
             for (Permission each :
-                    PageProblem.unless(accounts.permissionsOf(role)).value()) {
+                    HttpException.unless(accounts.permissionsOf(role)).value()) {
                 if (each.kind().equals(Permission.KEYS)
                         && each.action() != Permission.Action.WRITE
                         && each.name().startsWith(prefix)
@@ -113,7 +113,7 @@ public final class KeysPage {
             }
         }
         if (begins.isEmpty()) {
-            throw new PageProblem(HttpAnswer.FORBIDDEN, "Your roles do not allow to see these keys.");
+            throw new HttpException(AdminResponse.FORBIDDEN, "Your roles do not allow to see these keys.");
         }
         ObjectNode page = Json.object().put("revision", "0").put("isPartial", true);
         page.putArray("keys");
@@ -122,14 +122,14 @@ public final class KeysPage {
         return page;
     }
 
-    public HttpAnswer show(HttpQuestion question, Caller caller) {
+    public AdminResponse show(AdminRequest question, Caller caller) {
         Bytes key = KeyJson.key(question);
         long revision = revision(question.parameter("revision").orElse(""));
-        Reply.Done<Result.Read> done = PageProblem.unless(
+        Reply.Done<Result.Read> done = HttpException.unless(
                 store.as(caller).read(RangeQuery.of(KeyRange.single(key)).at(revision)));
         KeyValue found = done.value().keyValues().stream()
                 .findFirst()
-                .orElseThrow(() -> new PageProblem(HttpAnswer.NOT_FOUND, "There is no such key."));
+                .orElseThrow(() -> new HttpException(AdminResponse.NOT_FOUND, "There is no such key."));
         ObjectNode json = KeyJson.putValue(describe(found), found.value())
                 .put("size", found.value().length());
         if (found.lease() != 0) {
@@ -140,12 +140,12 @@ public final class KeysPage {
                         .put("left", now.remaining().toMillis());
             }
         }
-        return HttpAnswer.json(HttpAnswer.OK, json);
+        return AdminResponse.json(AdminResponse.OK, json);
     }
 
-    public HttpAnswer history(HttpQuestion question, Caller caller) {
+    public AdminResponse history(AdminRequest question, Caller caller) {
         int limit = Math.min(KeyJson.limit(question), VERSIONS_MAX);
-        KeyBrowser.History history = PageProblem.unless(
+        KeyBrowser.History history = HttpException.unless(
                         store.as(caller).browser().history(KeyJson.key(question), limit))
                 .value();
         ObjectNode page = Json.object().put("complete", history.isWhole());
@@ -169,61 +169,61 @@ public final class KeysPage {
             }
             later = keyValue.modRevision();
         }
-        return HttpAnswer.json(HttpAnswer.OK, page);
+        return AdminResponse.json(AdminResponse.OK, page);
     }
 
-    public HttpAnswer put(HttpQuestion question, Caller caller) {
-        JsonNode wish = Json.read(question);
-        Bytes key = KeyJson.key(wish);
-        long before = expected(wish);
+    public AdminResponse put(AdminRequest question, Caller caller) {
+        JsonNode request = Json.read(question);
+        Bytes key = KeyJson.key(request);
+        long before = expected(request);
         // What lives as long as a lease goes on doing so.
-        Operation put = new Operation.Put(key, KeyJson.value(wish), 0, false, false, before != 0);
+        Operation put = new Operation.Put(key, KeyJson.value(request), 0, false, false, before != 0);
         return change(question, caller, "KV/Put", key, before, put);
     }
 
-    public HttpAnswer delete(HttpQuestion question, Caller caller) {
-        JsonNode wish = Json.read(question);
-        Bytes key = KeyJson.key(wish);
+    public AdminResponse delete(AdminRequest question, Caller caller) {
+        JsonNode request = Json.read(question);
+        Bytes key = KeyJson.key(request);
         return change(
                 question,
                 caller,
                 "KV/DeleteRange",
                 key,
-                expected(wish),
+                expected(request),
                 new Operation.Delete(KeyRange.single(key), false));
     }
 
     /** Nobody overwrites what they have not seen. */
-    private static long expected(JsonNode wish) {
-        if (!wish.has("ifModRevision")) {
-            throw new PageProblem(
-                    HttpAnswer.BAD_REQUEST, "Say with ifModRevision which version is to be changed; 0 for none.");
+    private static long expected(JsonNode request) {
+        if (!request.has("ifModRevision")) {
+            throw new HttpException(
+                    AdminResponse.BAD_REQUEST, "Say with ifModRevision which version is to be changed; 0 for none.");
         }
-        return revision(wish.path("ifModRevision").asText());
+        return revision(request.path("ifModRevision").asText());
     }
 
     private static long revision(String text) {
         if (!text.matches("\\d{0,18}")) {
-            throw new PageProblem(HttpAnswer.BAD_REQUEST, "'" + text + "' is no revision.");
+            throw new HttpException(AdminResponse.BAD_REQUEST, "'" + text + "' is no revision.");
         }
         return text.isEmpty() ? 0 : Long.parseLong(text);
     }
 
-    private HttpAnswer change(
-            HttpQuestion question, Caller caller, String action, Bytes key, long before, Operation operation) {
+    private AdminResponse change(
+            AdminRequest question, Caller caller, String action, Bytes key, long before, Operation operation) {
         Comparison unchanged = new Comparison(
                 KeyRange.single(key), Comparison.Target.MOD_REVISION, Comparison.Relation.EQUAL, before, Bytes.EMPTY);
-        Reply.Done<Store.TransactionResult> done = PageProblem.unless(
+        Reply.Done<Store.TransactionResult> done = HttpException.unless(
                 store.as(caller).transact(new Transaction(List.of(unchanged), List.of(operation), List.of())));
         if (!done.value().succeeded()) {
-            throw new PageProblem(HttpAnswer.CONFLICT, "Somebody changed the key since.");
+            throw new HttpException(AdminResponse.CONFLICT, "Somebody changed the key since.");
         }
         if (audit.wantsWrites()) {
             audit.record(new AuditEntry(
                     Caller.nameOf(caller), question.from(), action, key.toString(), AuditEntry.Outcome.ALLOWED, ""));
         }
-        return HttpAnswer.json(
-                HttpAnswer.OK,
+        return AdminResponse.json(
+                AdminResponse.OK,
                 Json.object().put("revision", Long.toString(done.header().revision())));
     }
 }

@@ -10,10 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import meridian.component.NodeReport;
-import meridian.component.PageProblem;
+import meridian.component.HttpException;
 import meridian.console.Json;
-import meridian.console.cluster.NodeQuestions;
-import meridian.server.HttpAnswer;
+import meridian.console.cluster.NodeQueries;
+import meridian.server.AdminResponse;
 
 /** The configuration of all nodes as it is in force, where each value comes from, and in what the nodes differ. */
 public record SettingsPage(NodeReport report) {
@@ -21,7 +21,7 @@ public record SettingsPage(NodeReport report) {
     public static final String ABOUT = "settings";
 
     private static final Pattern SECRET = Pattern.compile("(?i)(password|jaas|secret)[\\w.-]*['\"]?\\s*[:=]");
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** What this node goes by. */
     public JsonNode tell() {
@@ -53,9 +53,9 @@ public record SettingsPage(NodeReport report) {
                 .orElse("default");
     }
 
-    public HttpAnswer show(NodeQuestions nodes) {
+    public AdminResponse show(NodeQueries nodes) {
         try {
-            Map<String, JsonNode> told = nodes.ask(ABOUT, Json.object(), PATIENCE);
+            Map<String, JsonNode> told = nodes.ask(ABOUT, Json.object(), TIMEOUT);
             ObjectNode page = Json.object();
             ArrayNode all = page.putArray("nodes");
             Map<String, Set<String>> values = new LinkedHashMap<>();
@@ -71,10 +71,10 @@ public record SettingsPage(NodeReport report) {
                     differences.add(key);
                 }
             });
-            return HttpAnswer.json(HttpAnswer.OK, page);
+            return AdminResponse.json(AdminResponse.OK, page);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new PageProblem(HttpAnswer.UNAVAILABLE, "The node is stopping.");
+            throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
         }
     }
 

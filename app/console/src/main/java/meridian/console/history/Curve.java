@@ -4,10 +4,10 @@ import java.util.function.IntToDoubleFunction;
 
 /** One value for each step of a span; NaN where nobody knows. */
 final class Curve {
-    private final Span span;
+    private final TimeGrid span;
     private final float[] values;
 
-    Curve(Span span, IntToDoubleFunction value) {
+    Curve(TimeGrid span, IntToDoubleFunction value) {
         this.span = span;
         this.values = new float[span.count()];
         for (int i = 0; i < values.length; i++) {
@@ -15,7 +15,7 @@ final class Curve {
         }
     }
 
-    Span span() {
+    TimeGrid span() {
         return span;
     }
 

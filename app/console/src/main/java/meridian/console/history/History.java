@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.component.Chart;
 import meridian.component.Meters;
 import meridian.server.Metrics;
@@ -29,23 +29,23 @@ public final class History implements AutoCloseable {
 
     private final List<Chart> charts;
     private final HistoryFile file;
-    private final FigureReader reader;
+    private final ChartSampler reader;
     private final Metrics metrics;
-    private final Ports ports;
+    private final Environment ports;
     private final CountDownLatch closing = new CountDownLatch(1);
     private final Thread thread;
     private volatile Map<String, Double> latest = Map.of();
 
-    private History(List<Chart> charts, HistoryFile file, Metrics metrics, Ports ports) {
+    private History(List<Chart> charts, HistoryFile file, Metrics metrics, Environment ports) {
         this.charts = charts;
         this.file = file;
-        this.reader = new FigureReader(metrics.registry(), charts);
+        this.reader = new ChartSampler(metrics.registry(), charts);
         this.metrics = metrics;
         this.ports = ports;
         this.thread = Thread.ofVirtual().name("console-history").unstarted(this::run);
     }
 
-    public static History start(Path folder, Duration step, Stream<Chart> declared, Metrics metrics, Ports ports) {
+    public static History start(Path folder, Duration step, Stream<Chart> declared, Metrics metrics, Environment ports) {
         // The overview shows the first ones, and traffic says more than levels.
         List<Chart> charts = Stream.concat(declared, OF_NODE.stream())
                 .sorted(Comparator.comparing(chart -> chart.reading() instanceof Chart.Reading.Now))
@@ -65,7 +65,7 @@ public final class History implements AutoCloseable {
         long step = file.rings().getFirst().step();
         long before = ports.ticker().nanos();
         long noted = ports.clock().unixMillis() / step;
-        reader.look(Double.NaN);
+        reader.poll(Double.NaN);
         try {
             while (!closing.await(step - ports.clock().unixMillis() % step, TimeUnit.MILLISECONDS)) {
                 long number = Math.round((double) ports.clock().unixMillis() / step);
@@ -84,8 +84,8 @@ public final class History implements AutoCloseable {
 
     private void note(long number, double seconds) {
         try {
-            metrics.look();
-            Map<String, Double> figures = reader.look(seconds);
+            metrics.poll();
+            Map<String, Double> figures = reader.poll(seconds);
             float[] row = new float[Ring.COLUMNS];
             Arrays.fill(row, Float.NaN);
             figures.forEach((name, value) -> row[file.column(name)] = value.floatValue());
@@ -104,7 +104,7 @@ public final class History implements AutoCloseable {
     }
 
     /** The steps that such a look back is made of. */
-    Span span(long from, long to, int points) {
+    TimeGrid span(long from, long to, int points) {
         List<Ring> rings = file.rings();
         long now = ports.clock().unixMillis();
         long begin = Math.max(from, now - rings.getLast().span());
@@ -112,18 +112,18 @@ public final class History implements AutoCloseable {
         Ring ring =
                 rings.stream().filter(each -> each.span() >= age).findFirst().orElseGet(rings::getLast);
         long wanted = Math.max(ring.step(), (to - begin) / Math.max(1, points));
-        return Span.of(begin, to, Math.ceilDiv(wanted, ring.step()) * ring.step());
+        return TimeGrid.of(begin, to, Math.ceilDiv(wanted, ring.step()) * ring.step());
     }
 
     /** All of the coarsest steps, from which it is seen what is usual. */
-    Span days() {
+    TimeGrid days() {
         Ring last = file.rings().getLast();
         long now = ports.clock().unixMillis();
-        return Span.of(now - last.span() + last.step(), now, last.step());
+        return TimeGrid.of(now - last.span() + last.step(), now, last.step());
     }
 
     /** The figure at each step. */
-    Curve values(String name, Span span) {
+    Curve values(String name, TimeGrid span) {
         int column = file.column(name);
         if (column < 0) {
             return new Curve(span, _ -> Double.NaN);
@@ -139,7 +139,7 @@ public final class History implements AutoCloseable {
     }
 
     /** The finest that reaches back so far, or the coarsest of which the steps are made. */
-    private Ring ring(Span span) {
+    private Ring ring(TimeGrid span) {
         long age = ports.clock().unixMillis() - span.first();
         return file.rings().stream()
                 .filter(each -> span.step() % each.step() == 0 && each.span() + span.step() >= age)

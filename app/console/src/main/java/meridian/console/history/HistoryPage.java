@@ -9,18 +9,18 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.base.Clock;
 import meridian.component.Chart;
-import meridian.component.PageProblem;
+import meridian.component.HttpException;
 import meridian.console.Json;
-import meridian.console.cluster.NodeQuestions;
-import meridian.server.HttpAnswer;
-import meridian.server.HttpQuestion;
+import meridian.console.cluster.NodeQueries;
+import meridian.server.AdminResponse;
+import meridian.server.AdminRequest;
 
 /** Charts of the whole cluster: each node tells what it noted, and the one that was asked puts it together. */
 public final class HistoryPage {
     /** What nodes are asked about. */
     public static final String ABOUT = "history";
 
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final long LOOK_BACK = Duration.ofHours(3).toMillis();
     private static final int POINTS = 300;
     private static final int POINTS_MAX = 1000;
@@ -39,8 +39,8 @@ public final class HistoryPage {
 
     /** What this node noted, for whoever draws the chart. */
     public JsonNode tell(JsonNode question) {
-        Span wanted = span(question.path("span"));
-        Span days = span(question.path("days"));
+        TimeGrid wanted = span(question.path("span"));
+        TimeGrid days = span(question.path("days"));
         ObjectNode answer = Json.object();
         for (JsonNode name : question.path("names")) {
             ObjectNode figure = answer.putObject(name.asText());
@@ -54,12 +54,12 @@ public final class HistoryPage {
         return answer;
     }
 
-    private static ObjectNode write(Span span) {
+    private static ObjectNode write(TimeGrid span) {
         return Json.object().put("first", span.first()).put("step", span.step()).put("count", span.count());
     }
 
-    private static Span span(JsonNode json) {
-        return new Span(
+    private static TimeGrid span(JsonNode json) {
+        return new TimeGrid(
                 json.path("first").asLong(),
                 json.path("step").asLong(),
                 json.path("count").asInt());
@@ -77,11 +77,11 @@ public final class HistoryPage {
         return array;
     }
 
-    public HttpAnswer names() {
+    public AdminResponse names() {
         ObjectNode page = Json.object();
         ArrayNode names = page.putArray("names");
         history.charts().forEach(figure -> names.add(describe(figure)));
-        return HttpAnswer.json(HttpAnswer.OK, page);
+        return AdminResponse.json(AdminResponse.OK, page);
     }
 
     private static ObjectNode describe(Chart figure) {
@@ -91,14 +91,14 @@ public final class HistoryPage {
                 .put("unit", figure.unit());
     }
 
-    public HttpAnswer show(HttpQuestion question, NodeQuestions nodes) {
+    public AdminResponse show(AdminRequest question, NodeQueries nodes) {
         long now = clock.unixMillis();
         long to = Math.min(number(question, "to", now), now);
         long from = Math.min(number(question, "from", to - LOOK_BACK), to);
         int points = Math.clamp(number(question, "points", POINTS), 1, POINTS_MAX);
-        Span span = history.span(from, to, points);
+        TimeGrid span = history.span(from, to, points);
         Optional<List<String>> names = question.parameter("names").map(text -> List.of(text.split(",", -1)));
-        Span days = history.days();
+        TimeGrid days = history.days();
         List<Chart> figures = history.charts().stream()
                 .filter(figure -> names.isEmpty() || names.get().contains(figure.name()))
                 .limit(FIGURES_MAX)
@@ -119,23 +119,23 @@ public final class HistoryPage {
                 .limit(names.isPresent() ? FIGURES_MAX : FIGURES)
                 .map(each -> each.describe(describe(each.figure()), now))
                 .forEach(json -> series.add(node.map(id -> json.put("node", id)).orElse(json)));
-        return HttpAnswer.json(HttpAnswer.OK, page);
+        return AdminResponse.json(AdminResponse.OK, page);
     }
 
-    private static Map<String, JsonNode> ask(NodeQuestions nodes, ObjectNode asked) {
+    private static Map<String, JsonNode> ask(NodeQueries nodes, ObjectNode asked) {
         try {
-            return nodes.ask(ABOUT, asked, PATIENCE);
+            return nodes.ask(ABOUT, asked, TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new PageProblem(HttpAnswer.UNAVAILABLE, "The node is stopping.");
+            throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
         }
     }
 
-    private static long number(HttpQuestion question, String name, long fallback) {
+    private static long number(AdminRequest question, String name, long fallback) {
         try {
             return question.parameter(name).map(Long::parseLong).orElse(fallback);
         } catch (NumberFormatException _) {
-            throw new PageProblem(HttpAnswer.BAD_REQUEST, name + " is no number.");
+            throw new HttpException(AdminResponse.BAD_REQUEST, name + " is no number.");
         }
     }
 }

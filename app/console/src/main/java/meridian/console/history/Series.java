@@ -14,23 +14,23 @@ import meridian.component.Chart;
  *
  * @param now the last one that was noted
  */
-record Series(Chart figure, Curve values, Usual usual, double now) {
+record Series(Chart figure, Curve values, Baseline usual, double now) {
     private static final long USUAL_STEP = Duration.ofMinutes(30).toMillis();
 
     /** These say something by being nothing, too. */
     private static final List<String> ALWAYS = List.of("writes", "reads");
 
-    static Series join(Chart figure, Collection<JsonNode> told, Span span, Span days) {
+    static Series join(Chart figure, Collection<JsonNode> told, TimeGrid span, TimeGrid days) {
         List<JsonNode> nodes =
                 told.stream().map(each -> each.path(figure.name())).toList();
         return new Series(
                 figure,
                 join(figure, nodes, "values", span),
-                new Usual(join(figure, nodes, "days", days)),
+                new Baseline(join(figure, nodes, "days", days)),
                 join(figure, nodes, node -> number(node.path("now"))));
     }
 
-    private static Curve join(Chart figure, List<JsonNode> nodes, String field, Span span) {
+    private static Curve join(Chart figure, List<JsonNode> nodes, String field, TimeGrid span) {
         return new Curve(
                 span,
                 index -> join(figure, nodes, node -> number(node.path(field).path(index))));
@@ -56,7 +56,7 @@ record Series(Chart figure, Curve values, Usual usual, double now) {
 
     ObjectNode describe(ObjectNode json, long at) {
         ArrayNode points = json.putArray("points");
-        Span span = values.span();
+        TimeGrid span = values.span();
         for (int i = 0; i < values.count(); i++) {
             ArrayNode point = points.addArray().add(span.time(i));
             if (Float.isNaN(values.get(i))) {

@@ -75,15 +75,15 @@ class ProblemsTest {
         }
     }
 
-    private Outlook outlook() {
-        return Outlook.of(view(), problems());
+    private HealthSummary outlook() {
+        return HealthSummary.of(view(), problems());
     }
 
     @Test
     void nothing_is_said_where_all_is_well() {
         assertThat(titles()).isEmpty();
         assertThat(outlook())
-                .isEqualTo(new Outlook(
+                .isEqualTo(new HealthSummary(
                         "well",
                         "All is well.",
                         "All 3 nodes answer. Any one node may fail and all goes on. So may any one region."));

@@ -13,7 +13,7 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.base.Spelling;
-import meridian.server.config.BadConfig.Problem;
+import meridian.server.config.InvalidConfigException.Problem;
 import org.jspecify.annotations.Nullable;
 import org.yaml.snakeyaml.DumperOptions;
 import org.yaml.snakeyaml.LoaderOptions;
@@ -60,7 +60,7 @@ public final class ConfigFile implements Fields {
 
     /**
      * @param folder where relative paths in the file start
-     * @throws BadConfig with all problems at once
+     * @throws InvalidConfigException with all problems at once
      */
     public static <T> T read(String yaml, Path folder, Part<T> part) {
         return read(yaml, folder, _ -> Optional.empty(), part);
@@ -74,7 +74,7 @@ public final class ConfigFile implements Fields {
         problems.addAll(references.problems());
         if (!problems.isEmpty()) {
             problems.sort(Comparator.comparingInt(Problem::line));
-            throw new BadConfig(problems);
+            throw new InvalidConfigException(problems);
         }
         return value;
     }
@@ -98,7 +98,7 @@ public final class ConfigFile implements Fields {
             Node root = new Yaml(new LoaderOptions()).compose(new StringReader(yaml));
             return root == null ? NOTHING : root;
         } catch (MarkedYAMLException e) {
-            throw new BadConfig(List.of(new Problem(line(e.getProblemMark()), "this is not YAML: " + e.getProblem())));
+            throw new InvalidConfigException(List.of(new Problem(line(e.getProblemMark()), "this is not YAML: " + e.getProblem())));
         }
     }
 

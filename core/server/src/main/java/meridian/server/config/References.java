@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import meridian.base.Spelling;
-import meridian.server.config.BadConfig.Problem;
+import meridian.server.config.InvalidConfigException.Problem;
 
 /** Names in a file that must stand elsewhere in it, too, which is known when all of it was read. */
 final class References {

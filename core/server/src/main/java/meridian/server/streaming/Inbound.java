@@ -101,7 +101,7 @@ final class Inbound extends ChannelInboundHandlerAdapter {
     }
 
     /** For the thread that serves, which has to release it. */
-    HttpContent take(Pace pace) throws IOException {
+    HttpContent take(MinDataRate pace) throws IOException {
         unreadMax = UNREAD_MAX;
         pace.await(nanos -> arrivals.tryAcquire(nanos, TimeUnit.NANOSECONDS));
         if (!(messages.poll() instanceof HttpContent piece)) {

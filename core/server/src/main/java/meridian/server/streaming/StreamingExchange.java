@@ -34,7 +34,7 @@ public final class StreamingExchange {
 
     private final Inbound inbound;
     private final HttpRequest head;
-    private final Pace pace;
+    private final MinDataRate pace;
     private final Runnable trusted;
     private final HttpHeaders answer = new DefaultHttpHeaders();
     private ByteBuf piece = Unpooled.EMPTY_BUFFER;
@@ -44,7 +44,7 @@ public final class StreamingExchange {
     private boolean answered;
     private int status;
 
-    StreamingExchange(Inbound inbound, HttpRequest head, Pace pace, Runnable trusted) {
+    StreamingExchange(Inbound inbound, HttpRequest head, MinDataRate pace, Runnable trusted) {
         this.inbound = inbound;
         this.head = head;
         this.pace = pace;

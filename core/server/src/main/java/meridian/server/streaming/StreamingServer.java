@@ -47,7 +47,7 @@ public final class StreamingServer implements AutoCloseable {
                 .pipeline()
                 .addLast(codec(), new Inbound(client.channel(), threads, (inbound, head) -> {
                     StreamingExchange exchange = new StreamingExchange(
-                            inbound, head, new Pace(ticker, readTimeout, saturated), client.slot()::asked);
+                            inbound, head, new MinDataRate(ticker, readTimeout, saturated), client.slot()::asked);
                     try {
                         handler.accept(exchange);
                     } finally {

@@ -21,7 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Durations;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import org.jspecify.annotations.Nullable;
 
 /** Sends spans in batches, from a thread of its own. What a slow collector leaves no room for is dropped. */
@@ -45,9 +45,9 @@ final class OpenTelemetryTracer implements Tracer {
 
     private final SdkTracerProvider provider;
     private final io.opentelemetry.api.trace.Tracer tracer;
-    private final Ports ports;
+    private final Environment ports;
 
-    OpenTelemetryTracer(URI collector, double ratio, Map<String, String> resource, Ports ports) {
+    OpenTelemetryTracer(URI collector, double ratio, Map<String, String> resource, Environment ports) {
         AttributesBuilder attributes = Attributes.builder();
         resource.forEach(attributes::put);
         OtlpHttpSpanExporter exporter = OtlpHttpSpanExporter.builder()

@@ -3,7 +3,7 @@ package meridian.server.trace;
 import java.net.URI;
 import java.util.Map;
 import java.util.Optional;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 
@@ -54,7 +54,7 @@ public record TracingConfig(Optional<URI> endpoint, double sampleRatio) {
     }
 
     /** @param resource who traces, in OpenTelemetry's attributes */
-    public Optional<Tracer> open(Map<String, String> resource, Ports ports) {
+    public Optional<Tracer> open(Map<String, String> resource, Environment ports) {
         return endpoint.map(collector -> new OpenTelemetryTracer(collector, sampleRatio, resource, ports));
     }
 }

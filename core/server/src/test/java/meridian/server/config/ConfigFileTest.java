@@ -130,8 +130,8 @@ class ConfigFileTest {
     }
 
     private static List<String> problems(String yaml) {
-        return catchThrowableOfType(BadConfig.class, () -> read(yaml)).problems().stream()
-                .map(BadConfig.Problem::toString)
+        return catchThrowableOfType(InvalidConfigException.class, () -> read(yaml)).problems().stream()
+                .map(InvalidConfigException.Problem::toString)
                 .toList();
     }
 }

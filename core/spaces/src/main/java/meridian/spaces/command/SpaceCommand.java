@@ -25,7 +25,7 @@ import meridian.protocol.SetHomeRequest;
 import meridian.protocol.SpaceStatus;
 import meridian.protocol.SurveyRequest;
 import meridian.protocol.SurveyResponse;
-import meridian.spaces.SurveyText;
+import meridian.spaces.SpaceHealthText;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 /** Makes, shows and deletes spaces. */
 public abstract class SpaceCommand implements Callable<Integer> {
     private static final Duration READY_MAX = Duration.ofSeconds(20);
-    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
     @Mixin
     private final Remote remote;
@@ -78,7 +78,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
         long begin = Machine.ticker().nanos();
         SurveyResponse survey = survey(cluster);
         while (!wanted.test(survey) && Machine.ticker().since(begin).compareTo(READY_MAX) < 0) {
-            LockSupport.parkNanos(LOOK.toNanos());
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             survey = survey(cluster);
         }
         return survey;
@@ -104,11 +104,11 @@ public abstract class SpaceCommand implements Callable<Integer> {
                     space.getName(),
                     orDash(space.getHome()),
                     orDash(space.getSurvive()),
-                    SurveyText.leader(space)
+                    SpaceHealthText.leader(space)
                             .map(each -> each.getNode() + " " + each.getRegion())
                             .orElse(space.hasPaxos() ? "paxos" : "-"),
-                    SurveyText.voters(space),
-                    SurveyText.canLose(space),
+                    SpaceHealthText.voters(space),
+                    SpaceHealthText.canLose(space),
                     space.getPort() == 0 ? "-" : Integer.toString(space.getPort())));
         }
         screen.table(rows);
@@ -186,7 +186,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
         /** From its home, and by all nodes that are up. */
         private static boolean isServed(SpaceStatus space, SurveyResponse survey) {
             return (space.hasPaxos()
-                            || SurveyText.leader(space)
+                            || SpaceHealthText.leader(space)
                                     .filter(leader -> leader.getRegion().equals(space.getHome()))
                                     .isPresent())
                     && space.getReplicasList().stream()
@@ -213,7 +213,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
         @Override
         void run(ClusterConnection cluster) {
             switch (output) {
-                case json -> screen.json(SurveyText.json(survey(cluster)));
+                case json -> screen.json(SpaceHealthText.json(survey(cluster)));
                 case text -> show(survey(cluster).getSpacesList());
             }
         }
@@ -258,7 +258,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
                     space.hasPaxos()
                             ? rows
                             : rows.stream().map(row -> row.subList(0, 4)).toList());
-            screen.remark("Can lose now: " + SurveyText.canLose(space) + "."
+            screen.remark("Can lose now: " + SpaceHealthText.canLose(space) + "."
                     + (space.getPaxos().getJoint() ? " An acceptor is being replaced." : ""));
         }
 
@@ -345,7 +345,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
             rows.add(List.of("REGION", "NODES UP", "ROUND TRIPS", "LEADS", "WOULD STOP WITHOUT IT"));
             survey.getRegionsList().forEach(region -> rows.add(row(region, survey)));
             switch (output) {
-                case json -> screen.json(SurveyText.json(survey));
+                case json -> screen.json(SpaceHealthText.json(survey));
                 case text -> screen.table(rows);
             }
         }
@@ -362,7 +362,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
                     orDash(trips),
                     names(
                             survey,
-                            space -> SurveyText.leader(space)
+                            space -> SpaceHealthText.leader(space)
                                     .filter(leader -> leader.getRegion().equals(name))
                                     .isPresent()),
                     names(

@@ -17,7 +17,7 @@ import meridian.store.StoreConfig;
 import meridian.store.Submitter;
 import meridian.store.Threads;
 import meridian.store.lease.LeaseQuestion.LeaseAnswer;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.AppliedListener;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
@@ -182,7 +182,7 @@ public final class LeaseKeeper implements AppliedListener, Replicator.Answerer, 
 
     private void expire(LeaseTerm mine, List<Long> due) {
         Bytes body = StoreCodec.encode(new StoreCommand.ExpireLeases(mine.term(), due));
-        submitter.submit(body, AnswerCodec.NUMBER).thenAccept(outcome -> proposed(mine, due, outcome));
+        submitter.submit(body, ResultCodec.NUMBER).thenAccept(outcome -> proposed(mine, due, outcome));
     }
 
     /**

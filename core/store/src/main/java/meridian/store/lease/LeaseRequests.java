@@ -23,7 +23,7 @@ import meridian.store.StoreError;
 import meridian.store.Submitter;
 import meridian.store.Threads;
 import meridian.store.lease.LeaseQuestion.LeaseAnswer;
-import meridian.store.state.AnswerCodec;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreAuthorizer;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
@@ -71,7 +71,7 @@ public final class LeaseRequests implements AutoCloseable {
         }
         long chosen = id == 0 ? choose() : id;
         return submitter.submit(
-                StoreCodec.encode(new StoreCommand.GrantLease(chosen, seconds).from(caller)), AnswerCodec.LEASE);
+                StoreCodec.encode(new StoreCommand.GrantLease(chosen, seconds).from(caller)), ResultCodec.LEASE);
     }
 
     /** A positive number; among 2^63 nobody has to look whether it is taken. */

@@ -40,22 +40,22 @@ public final class Scan implements AutoCloseable {
     public void next() {
         Invariant.check(valid, "a scan was moved on behind its end");
         iterator.next();
-        look();
+        poll();
     }
 
     /** Goes to the first row from {@code target} on. */
     void seek(byte[] target) {
         iterator.seek(target);
-        look();
+        poll();
     }
 
     /** Goes to the last row up to {@code target}. */
     public void seekBack(byte[] target) {
         iterator.seekForPrev(target);
-        look();
+        poll();
     }
 
-    private void look() {
+    private void poll() {
         valid = iterator.isValid();
         if (!valid) {
             try {

@@ -43,7 +43,7 @@ final class CommandRunner {
         try {
             command = StoreCodec.decode(body);
         } catch (ByteReader.Malformed e) {
-            return AnswerCodec.NUMBER.encode(new Answer.Malformed<>(String.valueOf(e.getMessage())));
+            return ResultCodec.NUMBER.encode(new CommandResult.Malformed<>(String.valueOf(e.getMessage())));
         }
         return run(command);
     }
@@ -51,28 +51,28 @@ final class CommandRunner {
     private Bytes run(StoreCommand command) {
         return switch (command) {
             case StoreCommand.Transact(Transaction transaction) ->
-                answer(AnswerCodec.TRANSACTION, transact(transaction));
-            case StoreCommand.Compact(long revision) -> answer(AnswerCodec.NUMBER, compact(revision));
-            case StoreCommand.GrantLease(long id, long seconds) -> answer(AnswerCodec.LEASE, grant(id, seconds));
-            case StoreCommand.RevokeLease(long id) -> answer(AnswerCodec.NUMBER, revoke(id));
+                answer(ResultCodec.TRANSACTION, transact(transaction));
+            case StoreCommand.Compact(long revision) -> answer(ResultCodec.NUMBER, compact(revision));
+            case StoreCommand.GrantLease(long id, long seconds) -> answer(ResultCodec.LEASE, grant(id, seconds));
+            case StoreCommand.RevokeLease(long id) -> answer(ResultCodec.NUMBER, revoke(id));
             case StoreCommand.ExpireLeases(long wanted, List<Long> ids) ->
-                answer(AnswerCodec.NUMBER, expire(wanted, ids));
-            case StoreCommand.OpenSession(long nonce) -> answer(AnswerCodec.NUMBER, done(openSession(nonce)));
-            case StoreCommand.CloseSession(long session) -> answer(AnswerCodec.NUMBER, done(sessions.close(session)));
+                answer(ResultCodec.NUMBER, expire(wanted, ids));
+            case StoreCommand.OpenSession(long nonce) -> answer(ResultCodec.NUMBER, done(openSession(nonce)));
+            case StoreCommand.CloseSession(long session) -> answer(ResultCodec.NUMBER, done(sessions.close(session)));
             case StoreCommand.ChangeAlarm(Store.AlarmChange change) ->
-                answer(AnswerCodec.ALARMS, done(changed(change)));
+                answer(ResultCodec.ALARMS, done(changed(change)));
             case StoreCommand.SetQuota(NodeId node, long bytes) ->
-                answer(AnswerCodec.NUMBER, done(setQuota(node, bytes)));
+                answer(ResultCodec.NUMBER, done(setQuota(node, bytes)));
             case StoreCommand.AddMember(UnstartedMember member) ->
-                answer(AnswerCodec.UNSTARTED, done(counters.addMember(member)));
+                answer(ResultCodec.UNSTARTED, done(counters.addMember(member)));
             case StoreCommand.ForgetMember(Address peer) ->
-                answer(AnswerCodec.UNSTARTED, done(counters.forgetMember(peer)));
+                answer(ResultCodec.UNSTARTED, done(counters.forgetMember(peer)));
             case StoreCommand.RaiseFeatureLevel(int level) ->
-                answer(AnswerCodec.NUMBER, done((long) counters.raiseFeatureLevel(level)));
+                answer(ResultCodec.NUMBER, done((long) counters.raiseFeatureLevel(level)));
             case StoreCommand.ChangeCatalogue(Bytes expected, Bytes next) ->
-                answer(AnswerCodec.NUMBER, done(counters.changeCatalogue(expected, next) ? 1L : 0L));
-            case StoreCommand.AdoptAccess(Access other) -> answer(AnswerCodec.NUMBER, done(access.adopt(other)));
-            case StoreCommand.ChangeAccess(AccessChange change) -> answer(AnswerCodec.NUMBER, changeAccess(change));
+                answer(ResultCodec.NUMBER, done(counters.changeCatalogue(expected, next) ? 1L : 0L));
+            case StoreCommand.AdoptAccess(Access other) -> answer(ResultCodec.NUMBER, done(access.adopt(other)));
+            case StoreCommand.ChangeAccess(AccessChange change) -> answer(ResultCodec.NUMBER, changeAccess(change));
             case StoreCommand.OnBehalf(Caller caller, StoreCommand inner) -> runFor(caller, inner);
         };
     }
@@ -82,7 +82,7 @@ final class CommandRunner {
         StoreAuthorizer authorizer = new StoreAuthorizer(access.now(), caller, overlay.leases()::keys);
         return authorizer
                 .refusal(command)
-                .map(error -> answer(AnswerCodec.NUMBER, new Reply.Refused<>(error)))
+                .map(error -> answer(ResultCodec.NUMBER, new Reply.Refused<>(error)))
                 .orElseGet(() -> run(command));
     }
 
@@ -92,8 +92,8 @@ final class CommandRunner {
                 .orElseGet(() -> done(access.now().revision()));
     }
 
-    private static <T> Bytes answer(AnswerCodec.Of<T> codec, Reply<T> reply) {
-        return codec.encode(new Answer.Given<>(reply));
+    private static <T> Bytes answer(ResultCodec.Of<T> codec, Reply<T> reply) {
+        return codec.encode(new CommandResult.Given<>(reply));
     }
 
     private <T> Reply<T> done(T value) {

@@ -47,8 +47,8 @@ public final class ContentImport implements ContentSink {
 
     private void run(StoreCommand command) {
         Entry entry = new Entry(next(), Timestamp.ZERO, List.of(Command.sessionless(StoreCodec.encode(command))));
-        AnswerCodec.Of<?> codec = command instanceof StoreCommand.GrantLease ? AnswerCodec.LEASE : AnswerCodec.NUMBER;
-        if (codec.decode(machine.apply(entry).getFirst()) instanceof Answer.Given<?>(Reply.Refused<?>(var error))) {
+        ResultCodec.Of<?> codec = command instanceof StoreCommand.GrantLease ? ResultCodec.LEASE : ResultCodec.NUMBER;
+        if (codec.decode(machine.apply(entry).getFirst()) instanceof CommandResult.Given<?>(Reply.Refused<?>(var error))) {
             throw new Contradiction(command + " is refused: " + error);
         }
     }

@@ -25,8 +25,8 @@ public final class DedupOverlay {
     /** Of a larger result only that there was one is kept. */
     public static final int RESULT_BYTES_MAX = 1024;
 
-    private static final Bytes EXPIRED = AnswerCodec.NUMBER.encode(new Answer.SessionExpired<>());
-    private static final Bytes FORGOTTEN = AnswerCodec.NUMBER.encode(new Answer.Forgotten<>());
+    private static final Bytes EXPIRED = ResultCodec.NUMBER.encode(new CommandResult.SessionExpired<>());
+    private static final Bytes FORGOTTEN = ResultCodec.NUMBER.encode(new CommandResult.Forgotten<>());
 
     private final DedupSessions sessions;
     private final BatchBuilder batch;

@@ -125,7 +125,7 @@ public record State(
                 .text(quotaNode)
                 .varint(alarms.size());
         alarms.forEach(alarm -> StoreCodec.writeAlarm(writer, alarm));
-        AnswerCodec.writeUnstarted(writer, unstarted);
+        ResultCodec.writeUnstarted(writer, unstarted);
         writer.varint(featureLevel);
         return writer.toArray();
     }
@@ -152,7 +152,7 @@ public record State(
                 reader.varint(),
                 reader.text(),
                 readAlarms(reader),
-                reader.hasMore() ? AnswerCodec.readUnstarted(reader) : List.of(),
+                reader.hasMore() ? ResultCodec.readUnstarted(reader) : List.of(),
                 reader.hasMore() ? (int) reader.varint() : FeatureLevel.FIRST,
                 catalogue);
     }

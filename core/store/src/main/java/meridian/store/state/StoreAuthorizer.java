@@ -145,12 +145,12 @@ public final class StoreAuthorizer {
         return refused(authorizer.admin());
     }
 
-    public Optional<StoreError> lookAtUser(String name) {
-        return refused(authorizer.lookAtUser(name));
+    public Optional<StoreError> viewUser(String name) {
+        return refused(authorizer.viewUser(name));
     }
 
-    public Optional<StoreError> lookAtRole(String role) {
-        return refused(authorizer.lookAtRole(role));
+    public Optional<StoreError> viewRole(String role) {
+        return refused(authorizer.viewRole(role));
     }
 
     private static Optional<StoreError> refused(Optional<AccessProblem> problem) {

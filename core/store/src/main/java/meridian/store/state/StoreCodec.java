@@ -175,12 +175,12 @@ public final class StoreCodec {
     }
 
     static void writeAlarm(ByteWriter writer, Store.Alarm alarm) {
-        Codes.ALARM.write(writer.text(alarm.node().name()), alarm.kind());
+        EnumCodes.ALARM.write(writer.text(alarm.node().name()), alarm.kind());
     }
 
     static Store.Alarm readAlarm(ByteReader reader) {
         NodeId node = readNode(reader);
-        return new Store.Alarm(node, Codes.ALARM.read(reader));
+        return new Store.Alarm(node, EnumCodes.ALARM.read(reader));
     }
 
     static void writeUnstarted(ByteWriter writer, UnstartedMember member) {

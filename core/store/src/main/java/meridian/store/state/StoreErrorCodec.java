@@ -7,7 +7,7 @@ import meridian.base.ByteWriter;
 import meridian.base.Limit;
 import meridian.store.StoreError;
 
-/** Refusals as bytes, a part of {@link AnswerCodec}'s format. */
+/** Refusals as bytes, a part of {@link ResultCodec}'s format. */
 final class StoreErrorCodec {
     private StoreErrorCodec() {}
 
@@ -30,7 +30,7 @@ final class StoreErrorCodec {
             case StoreError.NoSpace(long used, long quota) ->
                 writer.u8(11).varint(used).varint(quota);
             case StoreError.Corrupt() -> writer.u8(12);
-            case StoreError.AccessRefused(AccessProblem problem) -> Codes.ACCESS_PROBLEM.write(writer.u8(14), problem);
+            case StoreError.AccessRefused(AccessProblem problem) -> EnumCodes.ACCESS_PROBLEM.write(writer.u8(14), problem);
             case StoreError.FeatureLevelTooLow(int needed, int current) ->
                 writer.u8(15).varint(needed).varint(current);
             case StoreError.TooManyRequests(Limit limit) ->
@@ -54,7 +54,7 @@ final class StoreErrorCodec {
             case 11 -> new StoreError.NoSpace(reader.varint(), reader.varint());
             case 12 -> new StoreError.Corrupt();
             case 13 -> new StoreError.TooManyRequests(readLimit(reader));
-            case 14 -> new StoreError.AccessRefused(Codes.ACCESS_PROBLEM.read(reader));
+            case 14 -> new StoreError.AccessRefused(EnumCodes.ACCESS_PROBLEM.read(reader));
             case 15 -> new StoreError.FeatureLevelTooLow((int) reader.varint(), (int) reader.varint());
             default -> throw new Malformed("an unknown error " + tag);
         };

@@ -85,16 +85,16 @@ public final class TransactionCodec {
 
     private static void writeComparison(ByteWriter writer, Comparison comparison) {
         writeRange(writer, comparison.range());
-        Codes.TARGET.write(writer, comparison.target());
-        Codes.RELATION.write(writer, comparison.relation());
+        EnumCodes.TARGET.write(writer, comparison.target());
+        EnumCodes.RELATION.write(writer, comparison.relation());
         writer.varint(comparison.number()).bytes(comparison.value());
     }
 
     private static Comparison readComparison(ByteReader reader) {
         return new Comparison(
                 readRange(reader),
-                Codes.TARGET.read(reader),
-                Codes.RELATION.read(reader),
+                EnumCodes.TARGET.read(reader),
+                EnumCodes.RELATION.read(reader),
                 reader.varint(),
                 reader.bytes());
     }
@@ -159,8 +159,8 @@ public final class TransactionCodec {
                 | (query.serializable() ? SERIALIZABLE : 0);
         writeRange(writer.u8(flags), query.range());
         writer.varint(query.revision()).varint(query.limit());
-        Codes.SORT_TARGET.write(writer, query.sortTarget());
-        Codes.SORT_ORDER.write(writer, query.sortOrder());
+        EnumCodes.SORT_TARGET.write(writer, query.sortTarget());
+        EnumCodes.SORT_ORDER.write(writer, query.sortOrder());
         writer.varint(query.minMod())
                 .varint(query.maxMod())
                 .varint(query.minCreate())
@@ -173,8 +173,8 @@ public final class TransactionCodec {
                 readRange(reader),
                 reader.varint(),
                 reader.varint(),
-                Codes.SORT_TARGET.read(reader),
-                Codes.SORT_ORDER.read(reader),
+                EnumCodes.SORT_TARGET.read(reader),
+                EnumCodes.SORT_ORDER.read(reader),
                 (flags & KEYS_ONLY) != 0,
                 (flags & COUNT_ONLY) != 0,
                 reader.varint(),

@@ -187,12 +187,12 @@ public final class View implements AutoCloseable {
     }
 
     public KeyBrowser.Listing list(KeyBrowser.Look look) {
-        return new KeyLooks(stored).list(look);
+        return new KeyListing(stored).list(look);
     }
 
     /** @param limit of versions, the newest first */
     public KeyBrowser.History history(Bytes key, int limit) {
-        return new KeyLooks(stored).history(key, limit, state.compacted());
+        return new KeyListing(stored).history(key, limit, state.compacted());
     }
 
     /** All leases by id. */

@@ -93,13 +93,13 @@ class StoreAuthorizerTest {
                         new Operation.Nested(new Transaction(List.of(looksAtForeign), List.of(), List.of())))))
                 .isPresent();
         assertThat(refusal(new Transaction(List.of(), List.of(), List.of()))).isEmpty();
-        assertThat(as(Caller.NOBODY).refusal(new Transaction(List.of(), List.of(), List.of())))
+        assertThat(as(Caller.ANONYMOUS).refusal(new Transaction(List.of(), List.of(), List.of())))
                 .isPresent();
     }
 
     @Test
     void a_stranger_may_nothing_before_there_is_anybody_to_log_in_as() {
-        StoreAuthorizer off = new StoreAuthorizer(Access.EMPTY, Caller.STRANGER, _ -> List.of());
+        StoreAuthorizer off = new StoreAuthorizer(Access.EMPTY, Caller.UNAUTHENTICATED, _ -> List.of());
         for (Optional<StoreError> refusal : List.of(
                 off.login(),
                 off.admin(),
@@ -107,10 +107,10 @@ class StoreAuthorizerTest {
                 off.write(KeyRange.single(bytes("a"))),
                 off.refusal(new Transaction(List.of(), List.of(), List.of())),
                 off.refusal(new StoreCommand.RevokeLease(1)),
-                off.lookAtUser("anna"))) {
+                off.viewUser("anna"))) {
             assertThat(refusal).contains(new StoreError.AccessRefused(AccessProblem.NOT_ENABLED));
         }
-        assertThat(as(Caller.STRANGER).login()).contains(new StoreError.AccessRefused(AccessProblem.LOGIN_REQUIRED));
+        assertThat(as(Caller.UNAUTHENTICATED).login()).contains(new StoreError.AccessRefused(AccessProblem.LOGIN_REQUIRED));
     }
 
     @Test
@@ -131,18 +131,18 @@ class StoreAuthorizerTest {
         assertThat(as(ROOT).admin()).isEmpty();
         assertThat(as(ROOT).write(KeyRange.ALL)).isEmpty();
         assertThat(as(ANNA).admin()).contains(new StoreError.AccessRefused(AccessProblem.PERMISSION_DENIED));
-        assertThat(as(Caller.NOBODY).admin()).contains(new StoreError.AccessRefused(AccessProblem.LOGIN_REQUIRED));
+        assertThat(as(Caller.ANONYMOUS).admin()).contains(new StoreError.AccessRefused(AccessProblem.LOGIN_REQUIRED));
         assertThat(as(Caller.NODE).admin()).isEmpty();
     }
 
     @Test
     void users_may_look_at_themselves_and_their_roles() {
-        assertThat(as(ANNA).lookAtUser("anna")).isEmpty();
-        assertThat(as(ANNA).lookAtUser("root")).isPresent();
-        assertThat(as(ANNA).lookAtRole("reader")).isEmpty();
-        assertThat(as(ANNA).lookAtRole("root")).isPresent();
-        assertThat(as(Caller.NOBODY).lookAtUser("anna")).isPresent();
-        assertThat(as(ROOT).lookAtUser("anna")).isEmpty();
+        assertThat(as(ANNA).viewUser("anna")).isEmpty();
+        assertThat(as(ANNA).viewUser("root")).isPresent();
+        assertThat(as(ANNA).viewRole("reader")).isEmpty();
+        assertThat(as(ANNA).viewRole("root")).isPresent();
+        assertThat(as(Caller.ANONYMOUS).viewUser("anna")).isPresent();
+        assertThat(as(ROOT).viewUser("anna")).isEmpty();
     }
 
     @Test

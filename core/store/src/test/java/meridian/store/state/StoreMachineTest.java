@@ -150,9 +150,9 @@ class StoreMachineTest {
                 Command.sessionless(StoreCodec.encode(new StoreCommand.Transact(
                         Transaction.of(new Operation.Read(RangeQuery.of(KeyRange.single(bytes("k"))))))))));
 
-        long first = revision(given(AnswerCodec.TRANSACTION, answers.get(0)));
-        long second = revision(given(AnswerCodec.TRANSACTION, answers.get(1)));
-        Store.TransactionResult read = value(given(AnswerCodec.TRANSACTION, answers.get(2)));
+        long first = revision(given(ResultCodec.TRANSACTION, answers.get(0)));
+        long second = revision(given(ResultCodec.TRANSACTION, answers.get(1)));
+        Store.TransactionResult read = value(given(ResultCodec.TRANSACTION, answers.get(2)));
         assertThat(second).isEqualTo(first + 1);
         assertThat(texts(((Result.Read) read.results().getFirst()).keyValues())).containsExactly("k=2");
         assertThat(store.list(ALL.at(first))).containsExactly("k=1");
@@ -286,8 +286,8 @@ class StoreMachineTest {
                 new Command(session, 1, 1, putBody("k", "3")), new Command(session + 1, 1, 1, putBody("k", "4"))));
 
         assertThat(answers)
-                .extracting(AnswerCodec.TRANSACTION::decode)
-                .containsExactly(new Answer.SessionExpired<>(), new Answer.SessionExpired<>());
+                .extracting(ResultCodec.TRANSACTION::decode)
+                .containsExactly(new CommandResult.SessionExpired<>(), new CommandResult.SessionExpired<>());
         assertThat(store.get("k")).contains("2");
     }
 
@@ -298,9 +298,9 @@ class StoreMachineTest {
 
         store.number(new StoreCommand.CloseSession(session));
 
-        assertThat(AnswerCodec.NUMBER.decode(store.apply(List.of(new Command(session, 1, 1, putBody("k", "1"))))
+        assertThat(ResultCodec.NUMBER.decode(store.apply(List.of(new Command(session, 1, 1, putBody("k", "1"))))
                         .getFirst()))
-                .isEqualTo(new Answer.SessionExpired<>());
+                .isEqualTo(new CommandResult.SessionExpired<>());
         assertThat(value(store.number(new StoreCommand.OpenSession(99)))).isGreaterThan(session);
     }
 
@@ -309,7 +309,7 @@ class StoreMachineTest {
         Bytes answer =
                 store.apply(List.of(Command.sessionless(bytes("nonsense")))).getFirst();
 
-        assertThat(AnswerCodec.TRANSACTION.decode(answer)).isInstanceOf(Answer.Malformed.class);
+        assertThat(ResultCodec.TRANSACTION.decode(answer)).isInstanceOf(CommandResult.Malformed.class);
     }
 
     @Test

@@ -60,7 +60,7 @@ final class BitmapCommands {
             System.arraycopy(text.array(), text.offset(), longer, 0, text.length());
         }
         call.db().replace(key, longer);
-        return call.db().textAt(call.db().look(key));
+        return call.db().textAt(call.db().poll(key));
     }
 
     private static void put(Keyspace.Text text, long bit, long value) {

@@ -77,7 +77,7 @@ final class ConnectionCommands {
         if (call.count() > 2) {
             throw new CommandError("ERR wrong number of arguments for 'ping' command");
         }
-        boolean listening = !call.client().isThird() && call.client().isSubscribed();
+        boolean listening = !call.client().isResp3() && call.client().isSubscribed();
         if (listening) {
             call.reply().array(2);
             call.reply().bulk("pong");
@@ -102,7 +102,7 @@ final class ConnectionCommands {
 
     private static void hello(Call call) {
         int next = 1;
-        boolean third = call.client().isThird();
+        boolean third = call.client().isResp3();
         if (call.count() > 1) {
             long version = call.number(1, "ERR Protocol version is not an integer or out of range");
             if (version < 2 || version > 3) {
@@ -173,7 +173,7 @@ final class ConnectionCommands {
         switch (call.option(1)) {
             case "id" -> reply.number(client.id());
             case "getname" ->
-                reply.bulkOrNothing(
+                reply.bulkOrNull(
                         client.name().isEmpty() ? null : client.name().getBytes(StandardCharsets.UTF_8));
             case "setname" -> {
                 client.setName(requireName(call.text(2)));

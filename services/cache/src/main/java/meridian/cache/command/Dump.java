@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 import meridian.base.ByteReader;
 import meridian.cache.data.Keyspace;
-import meridian.cache.data.Packing;
+import meridian.cache.data.ValueCodec;
 import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Database;
 
@@ -16,10 +16,10 @@ public final class Dump {
     private Dump() {}
 
     static byte[] write(Keyspace keys, long address) {
-        return of(Packing.write(keys, address));
+        return of(ValueCodec.write(keys, address));
     }
 
-    /** @param packed as {@link Packing} writes it */
+    /** @param packed as {@link ValueCodec} writes it */
     public static byte[] of(byte[] packed) {
         byte[] dump = Arrays.copyOf(packed, packed.length + OVERHEAD);
         dump[packed.length] = MARK;

@@ -89,7 +89,7 @@ final class GeoCommands {
     private static void coordinates(Reply reply, GeoPoint point) {
         reply.array(2);
         for (double each : new double[] {point.longitude(), point.latitude()}) {
-            if (reply.isThird()) {
+            if (reply.isResp3()) {
                 reply.real(each);
             } else {
                 reply.bulk(new BigDecimal(each)

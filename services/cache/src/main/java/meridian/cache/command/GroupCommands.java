@@ -403,10 +403,10 @@ final class GroupCommands {
         Map<StreamId, List<byte[]>> taken = new LinkedHashMap<>();
         List<byte[]> gone = new ArrayList<>();
         StreamId next = StreamId.MIN;
-        long looks = count * 10;
+        long polls = count * 10;
         for (Map.Entry<StreamId, Delivery> each :
                 List.copyOf(group.pending().tailMap(from, true).entrySet())) {
-            if (looks-- <= 0 || taken.size() >= count) {
+            if (polls-- <= 0 || taken.size() >= count) {
                 next = each.getKey();
                 break;
             }

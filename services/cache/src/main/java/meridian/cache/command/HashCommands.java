@@ -24,12 +24,12 @@ final class HashCommands {
             OF.write("hsetnx", 4, "Sets a field of a hash that is not there.", HashCommands::setIfNone),
             OF.read("hget", 3, "Returns the value of a field.", call -> {
                 ByteHash hash = hash(call);
-                call.reply().bulkOrNothing(hash == null ? null : hash.get(call.word(2)));
+                call.reply().bulkOrNull(hash == null ? null : hash.get(call.word(2)));
             }),
             OF.read("hmget", -3, "Returns the values of fields.", call -> {
                 ByteHash hash = hash(call);
                 call.reply().array(call.count() - 2);
-                call.from(2).forEach(field -> call.reply().bulkOrNothing(hash == null ? null : hash.get(field)));
+                call.from(2).forEach(field -> call.reply().bulkOrNull(hash == null ? null : hash.get(field)));
             }),
             OF.read("hgetall", 2, "Returns all fields and values.", call -> {
                 ByteHash hash = hash(call);
@@ -168,7 +168,7 @@ final class HashCommands {
         ByteHash hash = hash(call);
         if (call.count() == 2) {
             call.reply()
-                    .bulkOrNothing(
+                    .bulkOrNull(
                             hash == null ? null : hash.random(call.cache().randomness()));
             return;
         }
@@ -179,7 +179,7 @@ final class HashCommands {
                                 () -> hash.random(call.cache().randomness()),
                                 take -> hash.forEach((field, _) -> take.accept(field)))
                         .choose(count, call.cache().randomness());
-        boolean pairs = values && call.reply().isThird();
+        boolean pairs = values && call.reply().isResp3();
         call.reply().array(values && !pairs ? fields.size() * 2 : fields.size());
         for (byte[] field : fields) {
             if (pairs) {
@@ -187,13 +187,13 @@ final class HashCommands {
             }
             call.reply().bulk(field);
             if (values && hash != null) {
-                call.reply().bulkOrNothing(hash.get(field));
+                call.reply().bulkOrNull(hash.get(field));
             }
         }
     }
 
     private static void scan(Call call) {
-        Walk walk = Walk.read(call, 2);
+        ScanOptions walk = ScanOptions.read(call, 2);
         ByteHash hash = hash(call);
         List<byte[]> found = new ArrayList<>();
         long next = hash == null

@@ -33,7 +33,7 @@ final class KeyCommands {
             OF.read("exists", -2, Keys.from(1, -1, 1), "Counts the keys that are there.", KeyCommands::countThere),
             OF.read("touch", -2, Keys.from(1, -1, 1), "Counts as using the keys.", KeyCommands::countThere),
             OF.read("type", 2, "Tells what is at a key.", call -> {
-                long address = call.db().look(call.word(1));
+                long address = call.db().poll(call.word(1));
                 call.reply()
                         .simple(
                                 address == Keyspace.NONE
@@ -98,7 +98,7 @@ final class KeyCommands {
     }
 
     private static void left(Call call, int unit, boolean relative) {
-        long address = call.db().look(call.word(1));
+        long address = call.db().poll(call.word(1));
         long end = address == Keyspace.NONE ? Keyspace.NEVER : call.db().keys().end(address);
         if (end == Keyspace.NEVER) {
             call.reply().number(address == Keyspace.NONE ? -2 : -1);
@@ -255,7 +255,7 @@ final class KeyCommands {
                 return;
             }
             byte[] key = call.db().keys().key(address);
-            if (call.db().look(key) != Keyspace.NONE) {
+            if (call.db().poll(key) != Keyspace.NONE) {
                 call.reply().bulk(key);
                 return;
             }
@@ -271,12 +271,12 @@ final class KeyCommands {
                 found.add(key);
             }
         });
-        found.removeIf(key -> call.db().look(key) == Keyspace.NONE);
+        found.removeIf(key -> call.db().poll(key) == Keyspace.NONE);
         call.reply().bulks(found);
     }
 
     private static void scan(Call call) {
-        Walk walk = Walk.read(call, 1);
+        ScanOptions walk = ScanOptions.read(call, 1);
         List<byte[]> found = new ArrayList<>();
         long next = call.db().keys().scan(walk.cursor(), walk.count(), address -> {
             byte[] key = call.db().keys().key(address);
@@ -284,7 +284,7 @@ final class KeyCommands {
                 found.add(key);
             }
         });
-        found.removeIf(key -> call.db().look(key) == Keyspace.NONE);
+        found.removeIf(key -> call.db().poll(key) == Keyspace.NONE);
         walk.reply(call.reply(), next, found);
     }
 
@@ -302,7 +302,7 @@ final class KeyCommands {
             throw new CommandError("ERR wrong number of arguments for 'object|" + what + "' command");
         }
         byte[] key = call.word(2);
-        long address = call.db().look(key);
+        long address = call.db().poll(key);
         if (address == Keyspace.NONE) {
             call.reply().nothing();
             return;

@@ -211,7 +211,7 @@ final class ListCommands {
         ByteList list = list(call, call.word(1));
         long index = call.number(2);
         long place = list == null ? -1 : place(index, list.size());
-        call.reply().bulkOrNothing(list == null || place < 0 || place >= list.size() ? null : list.get((int) place));
+        call.reply().bulkOrNull(list == null || place < 0 || place >= list.size() ? null : list.get((int) place));
     }
 
     private static void set(Call call) {

@@ -7,9 +7,9 @@ import meridian.cache.engine.Command.Flag;
 import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Pattern;
 import meridian.cache.engine.Reply;
-import meridian.cache.engine.Topics;
-import meridian.cache.engine.Topics.Kind;
-import meridian.cache.engine.Topics.Topic;
+import meridian.cache.engine.PubSub;
+import meridian.cache.engine.PubSub.Kind;
+import meridian.cache.engine.PubSub.Topic;
 import org.jspecify.annotations.Nullable;
 
 /** Messages for whoever listens at the moment. */
@@ -58,7 +58,7 @@ final class PubSubCommands {
                 -1,
                 summary,
                 call -> {
-                    Topics topics = call.cache().topics();
+                    PubSub topics = call.cache().topics();
                     List<byte[]> names = call.count() > 1
                             ? call.from(1)
                             : topics.of(call.client(), kind).stream()
@@ -80,12 +80,12 @@ final class PubSubCommands {
         Reply reply = call.reply();
         reply.push(3);
         reply.bulk(what);
-        reply.bulkOrNothing(name);
+        reply.bulkOrNull(name);
         reply.number(call.cache().topics().count(call.client(), kind));
     }
 
     private static void info(Call call) {
-        Topics topics = call.cache().topics();
+        PubSub topics = call.cache().topics();
         String what = call.option(1);
         switch (what) {
             case "channels", "shardchannels" -> {

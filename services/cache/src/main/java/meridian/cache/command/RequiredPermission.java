@@ -47,18 +47,18 @@ public record RequiredPermission(String kind, Action action, KeyRange names) {
                 || command.name().equals("command");
     }
 
-    public static List<RequiredPermission> of(Command command, byte[][] words) {
+    public static List<RequiredPermission> of(Command command, byte[][] args) {
         return switch (command.name()) {
-            case "publish", "spublish" -> List.of(new RequiredPermission(CHANNELS, Action.WRITE, single(words[1])));
+            case "publish", "spublish" -> List.of(new RequiredPermission(CHANNELS, Action.WRITE, single(args[1])));
             case "subscribe", "ssubscribe", "psubscribe" ->
-                Arrays.stream(words, 1, words.length)
+                Arrays.stream(args, 1, args.length)
                         .map(name -> command.name().equals("psubscribe") ? matching(name) : single(name))
                         .map(names -> new RequiredPermission(CHANNELS, Action.READ, names))
                         .toList();
             case "pubsub" -> List.of(new RequiredPermission(CHANNELS, Action.READ, ALL));
-            case "client" -> adminFor(words[1], "list", "kill", "unblock");
-            case "script" -> adminFor(words[1], "flush", "kill");
-            default -> onKeys(command, words);
+            case "client" -> adminFor(args[1], "list", "kill", "unblock");
+            case "script" -> adminFor(args[1], "flush", "kill");
+            default -> onKeys(command, args);
         };
     }
 
@@ -68,8 +68,8 @@ public record RequiredPermission(String kind, Action action, KeyRange names) {
                 : List.of();
     }
 
-    private static List<RequiredPermission> onKeys(Command command, byte[][] words) {
-        int[] keys = command.keys().find(words);
+    private static List<RequiredPermission> onKeys(Command command, byte[][] args) {
+        int[] keys = command.keys().find(args);
         boolean wholeCache = keys.length == 0
                 && command.group() != Command.Group.SCRIPTING
                 && (command.is(Flag.READONLY) || command.is(Flag.WRITE) || command.is(Flag.ADMIN));
@@ -78,11 +78,11 @@ public record RequiredPermission(String kind, Action action, KeyRange names) {
             return List.of(new RequiredPermission(KEYS, action, ALL));
         }
         return IntStream.range(0, keys.length)
-                .mapToObj(i -> new RequiredPermission(KEYS, action(command, words, i == 0), single(words[keys[i]])))
+                .mapToObj(i -> new RequiredPermission(KEYS, action(command, args, i == 0), single(args[keys[i]])))
                 .toList();
     }
 
-    private static Action action(Command command, byte[][] words, boolean firstKey) {
+    private static Action action(Command command, byte[][] args, boolean firstKey) {
         String name = command.name();
         if (!command.is(Flag.WRITE)) {
             return Action.READ;
@@ -91,13 +91,13 @@ public record RequiredPermission(String kind, Action action, KeyRange names) {
             return firstKey == DESTINATION_FIRST.contains(name) ? Action.WRITE : Action.READ;
         }
         boolean writeOnly = WRITE_ONLY.contains(name)
-                || (name.equals("set") && lacks(words, 3, "get"))
-                || (name.equals("zadd") && lacks(words, 2, "incr"));
+                || (name.equals("set") && lacks(args, 3, "get"))
+                || (name.equals("zadd") && lacks(args, 2, "incr"));
         return writeOnly ? Action.WRITE : Action.READ_WRITE;
     }
 
-    private static boolean lacks(byte[][] words, int from, String option) {
-        return Arrays.stream(words, from, words.length).noneMatch(word -> is(word, option));
+    private static boolean lacks(byte[][] args, int from, String option) {
+        return Arrays.stream(args, from, args.length).noneMatch(word -> is(word, option));
     }
 
     /** Options are parsed as UTF-8, in which some characters of three bytes are upper-case forms of ASCII letters. */

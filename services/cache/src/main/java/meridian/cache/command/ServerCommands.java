@@ -16,7 +16,7 @@ import meridian.cache.engine.CallerText;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Command.Flag;
 import meridian.cache.engine.CommandError;
-import meridian.cache.engine.Counts;
+import meridian.cache.engine.CacheStats;
 import meridian.cache.engine.Database;
 import meridian.cache.engine.Eviction;
 import meridian.cache.engine.Pattern;
@@ -99,7 +99,7 @@ final class ServerCommands {
                     "memory",
                     Command.Group.SERVER,
                     -2,
-                    words -> words.length == 2 ? new int[0] : new int[] {2},
+                    args -> args.length == 2 ? new int[0] : new int[] {2},
                     Set.of(Flag.READONLY),
                     "Tells what things take in memory.",
                     ServerCommands::memory),
@@ -153,7 +153,7 @@ final class ServerCommands {
 
     private static void info(Call call) {
         Cache cache = call.cache();
-        Counts counts = cache.counts();
+        CacheStats counts = cache.counts();
         Map<String, Map<String, Object>> sections = new LinkedHashMap<>();
         Map<String, Object> server = section(sections, "Server");
         server.put("redis_version", VERSION);
@@ -322,19 +322,19 @@ final class ServerCommands {
                 }
             }
             case "getkeys" -> {
-                byte[][] words = call.from(2).toArray(byte[][]::new);
+                byte[][] args = call.from(2).toArray(byte[][]::new);
                 Command command =
-                        words.length == 0 ? null : call.cache().commands().find(words[0]);
+                        args.length == 0 ? null : call.cache().commands().find(args[0]);
                 if (command == null) {
                     throw new CommandError("ERR Invalid command specified");
                 }
-                int[] places = command.keys().find(words);
+                int[] places = command.keys().find(args);
                 if (places.length == 0) {
                     throw new CommandError("ERR The command has no key arguments");
                 }
                 reply.array(places.length);
                 for (int place : places) {
-                    reply.bulk(words[place]);
+                    reply.bulk(args[place]);
                 }
             }
             default -> throw new CommandError("ERR unknown subcommand '" + call.text(1) + "'. Try COMMAND HELP.");
@@ -343,9 +343,9 @@ final class ServerCommands {
 
     private static void describe(Reply reply, Command command) {
         // Where its keys are, seen from a long command.
-        byte[][] words = new byte[9][];
-        Arrays.fill(words, "1".getBytes(StandardCharsets.US_ASCII));
-        int[] keys = command.keys().find(words);
+        byte[][] args = new byte[9][];
+        Arrays.fill(args, "1".getBytes(StandardCharsets.US_ASCII));
+        int[] keys = command.keys().find(args);
         int first = keys.length == 0 ? 0 : keys[0];
         int last = keys.length == 0 ? 0 : keys[keys.length - 1];
         int step = keys.length < 2 ? (keys.length == 0 ? 0 : 1) : keys[1] - keys[0];
@@ -355,14 +355,14 @@ final class ServerCommands {
         reply.set(command.flags().size());
         command.flags().forEach(flag -> reply.simple(flag.name().toLowerCase(Locale.ROOT)));
         reply.number(first);
-        reply.number(last >= words.length - 2 && keys.length > 1 ? last - words.length : last);
+        reply.number(last >= args.length - 2 && keys.length > 1 ? last - args.length : last);
         reply.number(step);
     }
 
     private static void memory(Call call) {
         switch (call.option(1)) {
             case "usage" -> {
-                long address = call.db().look(call.word(2));
+                long address = call.db().poll(call.word(2));
                 if (address == Keyspace.NONE) {
                     call.reply().nothing();
                 } else {

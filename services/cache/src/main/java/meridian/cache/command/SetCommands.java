@@ -133,16 +133,16 @@ final class SetCommands {
             going.forEach(set::remove);
             List<byte[]> removal = new ArrayList<>(List.of(REMOVE, call.word(1)));
             removal.addAll(going);
-            call.tellInstead(removal);
+            call.propagateAs(removal);
             call.settle(call.word(1), set, Event.SET, "spop");
         }
         if (going.isEmpty()) {
-            call.tellInstead(List.of());
+            call.propagateAs(List.of());
         }
         if (call.count() == 3) {
             reply(call, going);
         } else {
-            call.reply().bulkOrNothing(going.isEmpty() ? null : going.getFirst());
+            call.reply().bulkOrNull(going.isEmpty() ? null : going.getFirst());
         }
     }
 
@@ -156,7 +156,7 @@ final class SetCommands {
         if (call.count() == 3) {
             call.reply().bulks(chosen);
         } else {
-            call.reply().bulkOrNothing(chosen.isEmpty() ? null : chosen.getFirst());
+            call.reply().bulkOrNull(chosen.isEmpty() ? null : chosen.getFirst());
         }
     }
 
@@ -245,7 +245,7 @@ final class SetCommands {
     }
 
     private static void scan(Call call) {
-        Walk walk = Walk.read(call, 2);
+        ScanOptions walk = ScanOptions.read(call, 2);
         ByteSet set = set(call, call.word(1));
         List<byte[]> found = new ArrayList<>();
         long next = set == null

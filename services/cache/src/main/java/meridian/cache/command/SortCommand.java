@@ -17,7 +17,7 @@ import meridian.cache.engine.Call;
 import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Event;
 import meridian.cache.engine.Numbers;
-import meridian.cache.engine.Words;
+import meridian.cache.engine.Args;
 import org.jspecify.annotations.Nullable;
 
 /** {@code SORT}: the elements of a collection in order, or what other keys say of them. */
@@ -74,7 +74,7 @@ final class SortCommand {
     /** A pattern can read any key. */
     private void requireAccess() {
         if ((by != null && contains(by, '*')) || got.stream().anyMatch(pattern -> contains(pattern, '*'))) {
-            call.requireAllowed(Words.of("keys", "*"));
+            call.requireAllowed(Args.of("keys", "*"));
         }
     }
 
@@ -120,7 +120,7 @@ final class SortCommand {
         }
         if (target == null) {
             call.reply().array(result.size());
-            result.forEach(call.reply()::bulkOrNothing);
+            result.forEach(call.reply()::bulkOrNull);
         } else {
             ByteList list = new ByteList();
             result.forEach(each -> list.addLast(each == null ? new byte[0] : each));
@@ -155,8 +155,8 @@ final class SortCommand {
     }
 
     private byte @Nullable [] fetch(byte[] pattern, byte[] element) {
-        byte[] found = look(pattern, element);
-        fetched += Words.OVERHEAD + (found == null ? 0 : found.length);
+        byte[] found = poll(pattern, element);
+        fetched += Args.OVERHEAD + (found == null ? 0 : found.length);
         if (fetched > FETCHED_MAX) {
             throw new CommandError(
                     "ERR BY and GET fetch more than " + (FETCHED_MAX >> 20) + " MiB: sort fewer elements");
@@ -165,7 +165,7 @@ final class SortCommand {
     }
 
     /** What is at the key, or in the field of a hash, that the pattern names with the element for its star. */
-    private byte @Nullable [] look(byte[] pattern, byte[] element) {
+    private byte @Nullable [] poll(byte[] pattern, byte[] element) {
         if (Arrays.equals(pattern, ELEMENT)) {
             return element;
         }

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
-import meridian.cache.command.Border.Places;
+import meridian.cache.command.RangeBound.Places;
 import meridian.cache.data.SortedSet;
 import meridian.cache.data.SortedSet.Item;
 import meridian.cache.engine.Call;
@@ -60,12 +60,12 @@ final class SortedSetCommands {
             OF.read("zrevrank", -3, "Returns a member's place from the highest score.", call -> rank(call, true)),
             OF.read("zcount", 4, "Counts members by their scores.", call -> {
                 SortedSet set = set(call, call.word(1));
-                Places places = Border.byScore(set == null ? new SortedSet() : set, call.word(2), call.word(3));
+                Places places = RangeBound.byScore(set == null ? new SortedSet() : set, call.word(2), call.word(3));
                 call.reply().number(places.size());
             }),
             OF.read("zlexcount", 4, "Counts members by their names.", call -> {
                 SortedSet set = set(call, call.word(1));
-                Places places = Border.byMember(set == null ? new SortedSet() : set, call.word(2), call.word(3));
+                Places places = RangeBound.byMember(set == null ? new SortedSet() : set, call.word(2), call.word(3));
                 call.reply().number(places.size());
             }),
             OF.read(
@@ -108,17 +108,17 @@ final class SortedSetCommands {
                     "zremrangebyrank",
                     4,
                     "Removes members by their places.",
-                    call -> removeRange(call, set -> Border.byRank(set, call.number(2), call.number(3)))),
+                    call -> removeRange(call, set -> RangeBound.byRank(set, call.number(2), call.number(3)))),
             OF.shrink(
                     "zremrangebyscore",
                     4,
                     "Removes members by their scores.",
-                    call -> removeRange(call, set -> Border.byScore(set, call.word(2), call.word(3)))),
+                    call -> removeRange(call, set -> RangeBound.byScore(set, call.word(2), call.word(3)))),
             OF.shrink(
                     "zremrangebylex",
                     4,
                     "Removes members by their names.",
-                    call -> removeRange(call, set -> Border.byMember(set, call.word(2), call.word(3)))),
+                    call -> removeRange(call, set -> RangeBound.byMember(set, call.word(2), call.word(3)))),
             OF.shrink("zpopmin", -2, "Removes the members with the lowest scores.", call -> pop(call, true)),
             OF.shrink("zpopmax", -2, "Removes the members with the highest scores.", call -> pop(call, false)),
             OF.shrink(
@@ -155,43 +155,43 @@ final class SortedSetCommands {
                     -3,
                     Keys.counted(1),
                     "Returns who is in any set.",
-                    call -> Combination.read(call, 1).reply(Combination.Kind.UNION)),
+                    call -> SetOperation.read(call, 1).reply(SetOperation.Kind.UNION)),
             OF.read(
                     "zinter",
                     -3,
                     Keys.counted(1),
                     "Returns who is in all sets.",
-                    call -> Combination.read(call, 1).reply(Combination.Kind.INTERSECTION)),
+                    call -> SetOperation.read(call, 1).reply(SetOperation.Kind.INTERSECTION)),
             OF.read(
                     "zdiff",
                     -3,
                     Keys.counted(1),
                     "Returns who is in the first set only.",
-                    call -> Combination.read(call, 1).reply(Combination.Kind.DIFFERENCE)),
+                    call -> SetOperation.read(call, 1).reply(SetOperation.Kind.DIFFERENCE)),
             OF.write(
                     "zunionstore",
                     -4,
                     Keys.counted(2, 1),
                     "Keeps who is in any set.",
-                    call -> Combination.read(call, 2).store(Combination.Kind.UNION)),
+                    call -> SetOperation.read(call, 2).store(SetOperation.Kind.UNION)),
             OF.write(
                     "zinterstore",
                     -4,
                     Keys.counted(2, 1),
                     "Keeps who is in all sets.",
-                    call -> Combination.read(call, 2).store(Combination.Kind.INTERSECTION)),
+                    call -> SetOperation.read(call, 2).store(SetOperation.Kind.INTERSECTION)),
             OF.write(
                     "zdiffstore",
                     -4,
                     Keys.counted(2, 1),
                     "Keeps who is in the first set only.",
-                    call -> Combination.read(call, 2).store(Combination.Kind.DIFFERENCE)),
+                    call -> SetOperation.read(call, 2).store(SetOperation.Kind.DIFFERENCE)),
             OF.read(
                     "zintercard",
                     -3,
                     Keys.counted(1),
                     "Counts who is in all sets.",
-                    call -> Combination.read(call, 1).count()));
+                    call -> SetOperation.read(call, 1).count()));
 
     private SortedSetCommands() {}
 
@@ -322,7 +322,7 @@ final class SortedSetCommands {
 
     /** Members with their scores, one after the other or, for newer clients, in pairs. */
     static void reply(Reply reply, List<Item> items, boolean withScores) {
-        boolean pairs = withScores && reply.isThird();
+        boolean pairs = withScores && reply.isResp3();
         reply.array(withScores && !pairs ? items.size() * 2 : items.size());
         for (Item item : items) {
             if (pairs) {
@@ -406,8 +406,8 @@ final class SortedSetCommands {
             SortedSet found = set(call, call.word(place));
             SortedSet set = found == null ? new SortedSet() : found;
             Places places = byScore
-                    ? Border.byScore(set, min, max)
-                    : byMember ? Border.byMember(set, min, max) : Border.byRank(set, from, to);
+                    ? RangeBound.byScore(set, min, max)
+                    : byMember ? RangeBound.byMember(set, min, max) : RangeBound.byRank(set, from, to);
             if (places.size() == 0 || offset < 0 || offset >= places.size()) {
                 return List.of();
             }
@@ -536,7 +536,7 @@ final class SortedSetCommands {
         SortedSet set = set(call, call.word(1));
         if (call.count() == 2) {
             call.reply()
-                    .bulkOrNothing(
+                    .bulkOrNull(
                             set == null
                                     ? null
                                     : set.random(call.cache().randomness()).bytes());
@@ -559,7 +559,7 @@ final class SortedSetCommands {
     }
 
     private static void scan(Call call) {
-        Walk walk = Walk.read(call, 2);
+        ScanOptions walk = ScanOptions.read(call, 2);
         SortedSet set = set(call, call.word(1));
         List<byte[]> found = new ArrayList<>();
         long next = set == null

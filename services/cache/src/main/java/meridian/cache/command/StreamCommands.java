@@ -27,11 +27,11 @@ final class StreamCommands {
     private static final double MILLIS = 1000;
 
     /** The keys of those that read: the first half of what follows {@code STREAMS}. */
-    private static final Keys STREAMS = words -> {
-        for (int i = 1; i < words.length; i++) {
-            if (new String(words[i], StandardCharsets.ISO_8859_1).equalsIgnoreCase("streams")) {
+    private static final Keys STREAMS = args -> {
+        for (int i = 1; i < args.length; i++) {
+            if (new String(args[i], StandardCharsets.ISO_8859_1).equalsIgnoreCase("streams")) {
                 int first = i + 1;
-                return IntStream.range(first, first + (words.length - first) / 2)
+                return IntStream.range(first, first + (args.length - first) / 2)
                         .toArray();
             }
         }
@@ -383,13 +383,13 @@ final class StreamCommands {
                     default -> throw CommandError.syntax();
                 }
             }
-            int words = call.count() - i - 1;
-            if (words == 0 || words % 2 != 0) {
+            int args = call.count() - i - 1;
+            if (args == 0 || args % 2 != 0) {
                 throw new CommandError("ERR Unbalanced '" + call.option(0)
                         + "' list of streams: for each stream key an ID or '$' must be specified.");
             }
-            reading.keys.addAll(call.from(i + 1).subList(0, words / 2));
-            reading.places = i + 1 + words / 2;
+            reading.keys.addAll(call.from(i + 1).subList(0, args / 2));
+            reading.places = i + 1 + args / 2;
             return reading;
         }
     }
@@ -405,7 +405,7 @@ final class StreamCommands {
             if (text.equals("$")) {
                 // From now on, also when it is tried again.
                 StreamId last = stream == null ? StreamId.MIN : stream.last();
-                call.words()[place] = last.toString().getBytes(StandardCharsets.US_ASCII);
+                call.args()[place] = last.toString().getBytes(StandardCharsets.US_ASCII);
             }
             StreamId from = id(call.text(place), 0);
             if (stream != null && from.compareTo(stream.last()) < 0) {
@@ -440,7 +440,7 @@ final class StreamCommands {
     }
 
     private static void streams(Reply reply, int count) {
-        if (reply.isThird()) {
+        if (reply.isResp3()) {
             reply.map(count);
         } else {
             reply.array(count);
@@ -448,7 +448,7 @@ final class StreamCommands {
     }
 
     private static void stream(Reply reply, byte[] key) {
-        if (!reply.isThird()) {
+        if (!reply.isResp3()) {
             reply.array(2);
         }
         reply.bulk(key);

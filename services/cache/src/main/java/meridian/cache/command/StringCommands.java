@@ -34,12 +34,12 @@ final class StringCommands {
                     "Sets a string that ends after some milliseconds.",
                     call -> setEnding(call, Expiry.PX)),
             OF.write("getset", 3, "Sets a string and returns the one before it.", call -> {
-                call.reply().bulkOrNothing(copy(call.string(call.word(1))));
+                call.reply().bulkOrNull(copy(call.string(call.word(1))));
                 put(call, call.word(1), call.word(2), Keyspace.NEVER);
             }),
             OF.shrink("getdel", 2, "Returns a string and removes its key.", call -> {
                 byte[] found = copy(call.string(call.word(1)));
-                call.reply().bulkOrNothing(found);
+                call.reply().bulkOrNull(found);
                 call.delete(call.word(1));
             }),
             OF.write("getex", -2, "Returns a string and changes when its key ends.", StringCommands::getEx),
@@ -136,7 +136,7 @@ final class StringCommands {
         }
         long address = call.db().find(key);
         if (old) {
-            call.reply().bulkOrNothing(copy(call.string(key)));
+            call.reply().bulkOrNull(copy(call.string(key)));
         }
         if (address == Keyspace.NONE ? ifThere : ifNone) {
             if (!old) {
@@ -173,7 +173,7 @@ final class StringCommands {
             }
         }
         byte[] found = copy(call.string(key));
-        call.reply().bulkOrNothing(found);
+        call.reply().bulkOrNull(found);
         long address = call.db().find(key);
         if (found != null && address != Keyspace.NONE && call.count() > 2) {
             boolean ended = call.db().keys().end(address) != Keyspace.NEVER;
@@ -344,7 +344,7 @@ final class StringCommands {
         }
         byte[] one = copy(call.string(call.word(1)));
         byte[] other = copy(call.string(call.word(2)));
-        CommonParts parts = CommonParts.of(one == null ? new byte[0] : one, other == null ? new byte[0] : other);
+        Lcs parts = Lcs.of(one == null ? new byte[0] : one, other == null ? new byte[0] : other);
         if (onlyLength) {
             call.reply().number(parts.length());
         } else if (places) {

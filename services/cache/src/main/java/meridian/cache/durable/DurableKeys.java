@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.Clock;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Client;
@@ -23,7 +23,7 @@ import meridian.cache.engine.Command;
 import meridian.cache.engine.CommandTable;
 import meridian.cache.engine.ExternalKeys;
 import meridian.cache.engine.Slot;
-import meridian.cache.engine.Words;
+import meridian.cache.engine.Args;
 import meridian.cluster.SystemState;
 import meridian.store.Reply;
 
@@ -61,7 +61,7 @@ public final class DurableKeys implements ExternalKeys {
             SystemState state,
             CommandTable commands,
             AccessRules rules,
-            Ports ports,
+            Environment ports,
             Executor loop,
             Supplier<Optional<String>> diskRefusal) {
         this.diskRefusal = diskRefusal;
@@ -83,32 +83,32 @@ public final class DurableKeys implements ExternalKeys {
         return Arrays.equals(prefix, 0, prefix.length, key, place, Math.min(key.length, place + prefix.length));
     }
 
-    private static Stream<byte[]> keys(Command command, byte[][] words) {
-        return Arrays.stream(command.keys().find(words)).mapToObj(place -> words[place]);
+    private static Stream<byte[]> keys(Command command, byte[][] args) {
+        return Arrays.stream(command.keys().find(args)).mapToObj(place -> args[place]);
     }
 
     @Override
-    public boolean areNamed(Command command, byte[][] words) {
-        return keys(command, words).anyMatch(this::isDurable);
+    public boolean areNamed(Command command, byte[][] args) {
+        return keys(command, args).anyMatch(this::isDurable);
     }
 
     @Override
-    public boolean take(Cache cache, Client client, Command command, byte[][] words) {
+    public boolean take(Cache cache, Client client, Command command, byte[][] args) {
         List<byte[][]> queued = client.queued();
         if (queued != null) {
             return command.name().equals("exec") && !client.isSpoiled() && takeTransaction(cache, client, queued);
         }
-        if (!areNamed(command, words)) {
+        if (!areNamed(command, args)) {
             return false;
         }
-        new Request(cache, client, List.<byte[][]>of(words), Map.of()).begin(false);
+        new Request(cache, client, List.<byte[][]>of(args), Map.of()).begin(false);
         return true;
     }
 
     private boolean takeTransaction(Cache cache, Client client, List<byte[][]> queued) {
         List<byte[][]> commands = new ArrayList<>(queued);
-        commands.addFirst(Words.of("multi"));
-        commands.add(Words.of("exec"));
+        commands.addFirst(Args.of("multi"));
+        commands.add(Args.of("exec"));
         Request request = new Request(cache, client, commands, Map.copyOf(client.watchedRevisions()));
         if (request.watched.isEmpty() && request.keys.stream().noneMatch(this::isDurable)) {
             return false;
@@ -152,7 +152,7 @@ public final class DurableKeys implements ExternalKeys {
             this.commands = commands;
             this.watched = watched;
             this.keys = commands.stream()
-                    .flatMap(words -> keys(command(words), words))
+                    .flatMap(args -> keys(command(args), args))
                     .toList();
             this.names = Stream.concat(
                             keys.stream().map(key -> Row.name(client.database().number(), key)),
@@ -161,8 +161,8 @@ public final class DurableKeys implements ExternalKeys {
                     .toList();
         }
 
-        private Command command(byte[][] words) {
-            return Objects.requireNonNull(cache.commands().find(words[0]));
+        private Command command(byte[][] args) {
+            return Objects.requireNonNull(cache.commands().find(args[0]));
         }
 
         void begin(boolean watchesOthers) {

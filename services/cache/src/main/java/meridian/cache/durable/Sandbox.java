@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 import meridian.access.Caller;
 import meridian.base.Bytes;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.cache.data.Keyspace;
-import meridian.cache.data.Packing;
+import meridian.cache.data.ValueCodec;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Client;
@@ -18,7 +18,7 @@ import meridian.cache.engine.Command;
 import meridian.cache.engine.CommandTable;
 import meridian.cache.engine.Database;
 import meridian.cache.engine.Eviction;
-import meridian.cache.engine.Nowhere;
+import meridian.cache.engine.DiscardingOutlet;
 import meridian.cache.engine.Settings;
 
 /** A cache that holds only the rows of one request while that is run. So durable keys have the commands that all others have. */
@@ -39,7 +39,7 @@ final class Sandbox implements AccessRules {
 
     record Message(Bytes channel, Bytes text) {}
 
-    Sandbox(CommandTable commands, AccessRules rules, Ports ports) {
+    Sandbox(CommandTable commands, AccessRules rules, Environment ports) {
         this.rules = rules;
         this.cache =
                 new Cache(commands, new Settings(MEMORY, Eviction.NOEVICTION), this, ports.clock(), ports.randomness());
@@ -49,9 +49,9 @@ final class Sandbox implements AccessRules {
         List<Message> messages = new ArrayList<>();
         cache.broadcast((channel, text) -> messages.add(new Message(Bytes.wrap(channel), Bytes.wrap(text))));
         Database database = cache.database(0);
-        Client client = cache.connect(new Nowhere());
+        Client client = cache.connect(new DiscardingOutlet());
         client.setCaller(asker.caller());
-        client.speak(asker.isThird());
+        client.speak(asker.isResp3());
         rows = before;
         try {
             cache.tick();
@@ -60,9 +60,9 @@ final class Sandbox implements AccessRules {
                     .forEach(row -> database.unpack(row.key(), row.packed().array(), row.end()));
             // A set that is only read may be packed in another order than it came.
             List<Row> loaded = pack(before, database);
-            for (byte[][] words : commands) {
+            for (byte[][] args : commands) {
                 client.renew();
-                cache.run(client, words);
+                cache.run(client, args);
             }
             cache.giveUp(client, "ERR nobody can wait for a durable key: ask again");
             List<Row> after = pack(before, database);
@@ -81,26 +81,26 @@ final class Sandbox implements AccessRules {
     }
 
     private static Row pack(Row row, Database database) {
-        long address = database.look(row.key());
+        long address = database.poll(row.key());
         if (address == Keyspace.NONE) {
             return new Row(row.name(), Bytes.EMPTY, Keyspace.NEVER, row.revision());
         }
         return new Row(
                 row.name(),
-                Bytes.wrap(Packing.write(database.keys(), address)),
+                Bytes.wrap(ValueCodec.write(database.keys(), address)),
                 database.keys().end(address),
                 row.revision());
     }
 
     @Override
-    public Optional<String> refusal(Client client, Command command, byte[][] words) {
-        int[] keys = command.keys().find(words);
+    public Optional<String> refusal(Client client, Command command, byte[][] args) {
+        int[] keys = command.keys().find(args);
         boolean within = keys.length == 0
                 ? command.group() == Command.Group.TRANSACTIONS || KEYLESS.contains(command.name())
                 : !BETWEEN_DATABASES.contains(command.name())
-                        && Arrays.stream(keys).allMatch(place -> has(words[place]));
+                        && Arrays.stream(keys).allMatch(place -> has(args[place]));
         return within
-                ? rules.refusal(client, command, words)
+                ? rules.refusal(client, command, args)
                 : Optional.of("ERR '" + command.name() + "' reaches beyond the durable keys that were named");
     }
 

@@ -9,7 +9,7 @@ public interface AccessRules {
     /** Allows everything. */
     AccessRules NONE = new AccessRules() {
         @Override
-        public Optional<String> refusal(Client client, Command command, byte[][] words) {
+        public Optional<String> refusal(Client client, Command command, byte[][] args) {
             return Optional.empty();
         }
 
@@ -20,16 +20,16 @@ public interface AccessRules {
 
         @Override
         public void login(Client client, String user, String secret, Consumer<Optional<Caller>> result) {
-            result.accept(Optional.of(user.isEmpty() ? Caller.NOBODY : new Caller.Certified(user)));
+            result.accept(Optional.of(user.isEmpty() ? Caller.ANONYMOUS : new Caller.Certified(user)));
         }
     };
 
     /** The error reply if the client may not run this command. */
-    Optional<String> refusal(Client client, Command command, byte[][] words);
+    Optional<String> refusal(Client client, Command command, byte[][] args);
 
     /** As {@link #refusal}, for a command that the client has not sent: it leaves no entry in the audit log. */
-    default boolean allows(Client client, Command command, byte[][] words) {
-        return refusal(client, command, words).isEmpty();
+    default boolean allows(Client client, Command command, byte[][] args) {
+        return refusal(client, command, args).isEmpty();
     }
 
     /** @param local whether the client is on the same machine */

@@ -20,8 +20,8 @@ import meridian.base.Clock;
 import meridian.base.Randomness;
 import meridian.cache.data.UndoLog;
 import meridian.cache.engine.Command.Flag;
-import meridian.cache.engine.Waiting.Waiter;
-import meridian.cache.engine.Waiting.Watched;
+import meridian.cache.engine.BlockedClients.Waiter;
+import meridian.cache.engine.BlockedClients.Watched;
 import org.jspecify.annotations.Nullable;
 
 /** All databases, and what runs commands on them, one after the other. Used by one thread. */
@@ -43,11 +43,11 @@ public final class Cache {
     private final Map<Long, Client> clients = new LinkedHashMap<>();
     private final Outbox outbox = new Outbox();
     private final Map<Watched, Set<Client>> watchers = new HashMap<>();
-    private final Waiting waiting = new Waiting();
-    private final Topics topics = new Topics(outbox);
-    private final NearCaches nearCaches;
+    private final BlockedClients waiting = new BlockedClients();
+    private final PubSub topics = new PubSub(outbox);
+    private final ClientTracking nearCaches;
     private final Reclaimer reclaimer = new Reclaimer(this);
-    private final Counts counts = new Counts();
+    private final CacheStats counts = new CacheStats();
 
     private final long begin;
     private final Client repeater;
@@ -59,13 +59,13 @@ public final class Cache {
     private ExternalKeys external = ExternalKeys.NONE;
     private BiConsumer<byte[], byte[]> broadcast = (_, _) -> {};
     private @Nullable Client acting;
-    private Journal journal = Journal.NONE;
+    private ReplicationFeed journal = ReplicationFeed.NONE;
     private Topology topology = new Topology.Alone(0, 1);
 
     public Cache(CommandTable commands, Settings settings, AccessRules rules, Clock clock, Randomness randomness) {
         this.commands = commands;
         this.remove = commands.find("del").orElseThrow();
-        this.nearCaches = new NearCaches(this, outbox, commands);
+        this.nearCaches = new ClientTracking(this, outbox, commands);
         this.settings = settings;
         this.rules = rules;
         this.clock = clock;
@@ -76,11 +76,11 @@ public final class Cache {
         this.all = databases;
         this.now = clock.unixMillis();
         this.begin = now;
-        this.repeater = new Client(0, new Nowhere(), databases.getFirst(), now);
+        this.repeater = new Client(0, new DiscardingOutlet(), databases.getFirst(), now);
     }
 
     /** Tells this one of all changes from now on. */
-    public void write(Journal next) {
+    public void write(ReplicationFeed next) {
         journal = next;
     }
 
@@ -138,11 +138,11 @@ public final class Cache {
         return randomness;
     }
 
-    public Topics topics() {
+    public PubSub topics() {
         return topics;
     }
 
-    public Counts counts() {
+    public CacheStats counts() {
         return counts;
     }
 
@@ -190,7 +190,7 @@ public final class Cache {
         return journal.copies();
     }
 
-    Journal journal() {
+    ReplicationFeed journal() {
         return journal;
     }
 
@@ -256,11 +256,11 @@ public final class Cache {
     }
 
     /** Runs what the client has sent, and writes the reply. */
-    public void run(Client client, byte[][] words) {
+    public void run(Client client, byte[][] args) {
         counts.commands++;
         outbox.add(client);
-        Command command = commands.find(words[0]);
-        Optional<String> problem = problem(client, command, words);
+        Command command = commands.find(args[0]);
+        Optional<String> problem = problem(client, command, args);
         if (problem.isPresent()) {
             client.reply().error(problem.get());
             if (client.queued() != null) {
@@ -274,7 +274,7 @@ public final class Cache {
         client.did(command.name(), now);
         List<byte[][]> queued = client.queued();
         if (queued != null && !command.is(Flag.IMMEDIATE)) {
-            if (client.queue(words)) {
+            if (client.queue(args)) {
                 client.reply().queued();
             } else {
                 client.reply().error("ERR the transaction is too long");
@@ -282,34 +282,34 @@ public final class Cache {
             }
             return;
         }
-        if (!external.take(this, client, command, words)) {
+        if (!external.take(this, client, command, args)) {
             int length = client.reply().length();
             client.beginReply();
-            run(client, command, words, client.reply(), Call.Frame.OWN);
+            run(client, command, args, client.reply(), Call.Frame.OWN);
             client.reply().refuseOverflow(length);
             client.endReply();
             serveWaiting();
         }
     }
 
-    private Optional<String> problem(Client client, @Nullable Command command, byte[][] words) {
+    private Optional<String> problem(Client client, @Nullable Command command, byte[][] args) {
         if (command == null) {
-            String arguments = Arrays.stream(words)
+            String arguments = Arrays.stream(args)
                     .skip(1)
                     .map(word -> "'" + shown(word) + "' ")
                     .limit(SHOWN_MAX)
                     .collect(Collectors.joining());
-            return Optional.of("ERR unknown command '" + shown(words[0]) + "', with args beginning with: "
+            return Optional.of("ERR unknown command '" + shown(args[0]) + "', with args beginning with: "
                     + arguments.substring(0, Math.min(arguments.length(), SHOWN_MAX)));
         }
-        if (!command.takes(words.length)) {
+        if (!command.takes(args.length)) {
             return Optional.of("ERR wrong number of arguments for '" + command.name() + "' command");
         }
-        if (!client.isThird() && client.isSubscribed() && !command.is(Flag.PUBSUB)) {
+        if (!client.isResp3() && client.isSubscribed() && !command.is(Flag.PUBSUB)) {
             return Optional.of("ERR Can't execute '" + command.name()
                     + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
         }
-        Optional<String> refusal = rules.refusal(client, command, words);
+        Optional<String> refusal = rules.refusal(client, command, args);
         if (refusal.isPresent()) {
             counts.refused++;
         }
@@ -321,7 +321,7 @@ public final class Cache {
     }
 
     /** @param frame within what it runs */
-    void run(Client client, Command command, byte[][] words, Reply reply, Call.Frame frame) {
+    void run(Client client, Command command, byte[][] args, Reply reply, Call.Frame frame) {
         int length = reply.length();
         Client before = acting;
         acting = client;
@@ -329,7 +329,7 @@ public final class Cache {
         try {
             if (frame == Call.Frame.TRANSACTION || frame == Call.Frame.AGAIN) {
                 // The permission may have been revoked since the command arrived.
-                rules.refusal(client, command, words).ifPresent(error -> {
+                rules.refusal(client, command, args).ifPresent(error -> {
                     throw new CommandError(error);
                 });
             }
@@ -339,17 +339,17 @@ public final class Cache {
             if (command.is(Flag.DENYOOM) && frame.isClients() && !makeRoom()) {
                 throw new CommandError("OOM command not allowed when used memory > 'maxmemory'.");
             }
-            Call call = new Call(this, client, command, words, reply, frame);
+            Call call = new Call(this, client, command, args, reply, frame);
             command.handler().accept(call);
             if (writes && frame != Call.Frame.REPEAT && reply.isGoodSince(length)) {
                 call.replicate();
                 if (frame.isClients()) {
-                    listener.wrote(client.database(), command, words);
+                    listener.wrote(client.database(), command, args);
                 }
             }
             if (command.is(Flag.READONLY) && client.tracking() != null) {
-                for (int place : command.keys().find(words)) {
-                    nearCaches.read(client, words[place]);
+                for (int place : command.keys().find(args)) {
+                    nearCaches.read(client, args[place]);
                 }
             }
             if (!command.name().equals("client")) {
@@ -367,23 +367,23 @@ public final class Cache {
     }
 
     /** What the owner of the cache has done, which is the same here. */
-    public void repeat(Database database, long time, byte[][] words) {
+    public void repeat(Database database, long time, byte[][] args) {
         now = time;
-        runUnasked(database, words, Call.Frame.REPEAT);
+        runUnasked(database, args, Call.Frame.REPEAT);
     }
 
     /** A change that no client of this cache has asked for. Copies and clients hear of it as of any other. */
-    public void apply(Database database, Object... words) {
-        runUnasked(database, Words.of(words), Call.Frame.APPLY);
+    public void apply(Database database, Object... args) {
+        runUnasked(database, Args.of(args), Call.Frame.APPLY);
     }
 
-    private void runUnasked(Database database, byte[][] words, Call.Frame frame) {
-        Command command = commands.find(words[0]);
+    private void runUnasked(Database database, byte[][] args, Call.Frame frame) {
+        Command command = commands.find(args[0]);
         if (command != null) {
             ByteBuf out = Unpooled.buffer();
             try {
                 repeater.use(database);
-                run(repeater, command, words, new Reply(out, false), frame);
+                run(repeater, command, args, new Reply(out, false), frame);
             } finally {
                 out.release();
             }
@@ -391,36 +391,36 @@ public final class Cache {
     }
 
     /** A command of a script. The reply goes where the script can read it. */
-    public void runInScript(Call script, byte[][] words, ByteBuf out, boolean third) {
+    public void runInScript(Call script, byte[][] args, ByteBuf out, boolean third) {
         Reply reply = new Reply(out, third);
-        Command command = commands.find(words[0]);
+        Command command = commands.find(args[0]);
         if (command == null) {
             reply.error("ERR Unknown Redis command called from script");
-        } else if (!command.takes(words.length)) {
+        } else if (!command.takes(args.length)) {
             reply.error("ERR Wrong number of args calling Redis command from script");
         } else if (command.is(Flag.NOSCRIPT)) {
             reply.error("ERR This Redis command is not allowed from script");
         } else {
-            refusalWithin(script.client(), command, words)
+            refusalWithin(script.client(), command, args)
                     .ifPresentOrElse(
-                            reply::error, () -> run(script.client(), command, words, reply, Call.Frame.SCRIPT));
+                            reply::error, () -> run(script.client(), command, args, reply, Call.Frame.SCRIPT));
             reply.refuseOverflow(0);
         }
     }
 
     /** Of what a command does to keys that it may not have named. */
-    Optional<String> refusalWithin(Client client, Command command, byte[][] words) {
-        boolean elsewhere = external.areNamed(command, words)
+    Optional<String> refusalWithin(Client client, Command command, byte[][] args) {
+        boolean elsewhere = external.areNamed(command, args)
                 || (topology.shards() > 1
-                        && !Arrays.stream(command.keys().find(words)).allMatch(place -> topology.has(words[place])));
+                        && !Arrays.stream(command.keys().find(args)).allMatch(place -> topology.has(args[place])));
         return elsewhere
                 ? Optional.of("ERR Script attempted to access a non local key: name all keys when you call it")
-                : rules.refusal(client, command, words);
+                : rules.refusal(client, command, args);
     }
 
     // Waiting.
 
-    Waiting waiting() {
+    BlockedClients waiting() {
         return waiting;
     }
 
@@ -437,7 +437,7 @@ public final class Cache {
         Client client = waiter.client();
         int length = client.reply().length();
         client.beginReply();
-        run(client, waiter.command(), waiter.words(), client.reply(), Call.Frame.AGAIN);
+        run(client, waiter.command(), waiter.args(), client.reply(), Call.Frame.AGAIN);
         boolean served = client.reply().length() > length;
         client.endReply();
         if (served) {
@@ -518,22 +518,22 @@ public final class Cache {
             byte[] prefix = ("__keyspace@" + database.number() + "__:").getBytes(StandardCharsets.US_ASCII);
             byte[] channel = Arrays.copyOf(prefix, prefix.length + key.length);
             System.arraycopy(key, 0, channel, prefix.length, key.length);
-            publish(Topics.Kind.CHANNEL, channel, name.getBytes(StandardCharsets.US_ASCII));
+            publish(PubSub.Kind.CHANNEL, channel, name.getBytes(StandardCharsets.US_ASCII));
         }
         if (letters.indexOf('E') >= 0) {
             String channel = "__keyevent@" + database.number() + "__:" + name;
-            publish(Topics.Kind.CHANNEL, channel.getBytes(StandardCharsets.US_ASCII), key);
+            publish(PubSub.Kind.CHANNEL, channel.getBytes(StandardCharsets.US_ASCII), key);
         }
     }
 
-    public int publish(Topics.Kind kind, byte[] channel, byte[] message) {
+    public int publish(PubSub.Kind kind, byte[] channel, byte[] message) {
         return topics.publish(kind, channel, message);
     }
 
     /** As above, and to the subscribers of other shards and regions, who are not counted. */
     public int publishEverywhere(byte[] channel, byte[] message) {
         UndoLog.onCommit(() -> broadcast.accept(channel, message));
-        return publish(Topics.Kind.CHANNEL, channel, message);
+        return publish(PubSub.Kind.CHANNEL, channel, message);
     }
 
     /** Tells a client with a near cache not to keep what it has just read. */
@@ -545,7 +545,7 @@ public final class Cache {
         Client.requireFew(client.watched.size() + 1);
         Watched watched = new Watched(client.database().number(), key);
         // What has ended already must not end again while it is watched.
-        client.database().look(key);
+        client.database().poll(key);
         if (client.watched.add(watched)) {
             client.hold(Client.entryBytes(key));
         }
@@ -589,7 +589,7 @@ public final class Cache {
         nearCaches.cleared();
     }
 
-    NearCaches nearCaches() {
+    ClientTracking nearCaches() {
         return nearCaches;
     }
 
@@ -621,8 +621,8 @@ public final class Cache {
         replicate(database, remove, new byte[][] {REMOVE, key});
     }
 
-    void replicate(Database database, Command command, byte[][] words) {
-        UndoLog.onCommit(() -> journal.changed(database, now, command, words));
+    void replicate(Database database, Command command, byte[][] args) {
+        UndoLog.onCommit(() -> journal.changed(database, now, command, args));
     }
 
     /** Removes some of what has ended and nobody has asked for since. Called several times a second. */

@@ -22,7 +22,7 @@ public final class Call {
     private final Cache cache;
     private final Client client;
     private final Command command;
-    private final byte[][] words;
+    private final byte[][] args;
     private final Reply reply;
     private final Frame frame;
     private @Nullable List<byte[]> instead;
@@ -44,11 +44,11 @@ public final class Call {
         }
     }
 
-    Call(Cache cache, Client client, Command command, byte[][] words, Reply reply, Frame frame) {
+    Call(Cache cache, Client client, Command command, byte[][] args, Reply reply, Frame frame) {
         this.cache = cache;
         this.client = client;
         this.command = command;
-        this.words = words;
+        this.args = args;
         this.reply = reply;
         this.frame = frame;
     }
@@ -87,14 +87,14 @@ public final class Call {
     }
 
     /** Has the same effect wherever it is run, as the command has not that draws lots. */
-    public void tellInstead(List<byte[]> others) {
+    public void propagateAs(List<byte[]> others) {
         instead = others;
     }
 
     void replicate() {
         List<byte[]> others = instead;
         if (others == null) {
-            cache.replicate(db(), command, words);
+            cache.replicate(db(), command, args);
         } else if (!others.isEmpty()) {
             Command other = Objects.requireNonNull(cache.commands().find(others.getFirst()));
             cache.replicate(db(), other, others.toArray(byte[][]::new));
@@ -124,19 +124,19 @@ public final class Call {
     // What was asked.
 
     /** With the command's name. */
-    public byte[][] words() {
-        return words;
+    public byte[][] args() {
+        return args;
     }
 
     public int count() {
-        return words.length;
+        return args.length;
     }
 
     public byte[] word(int place) {
-        if (place >= words.length) {
+        if (place >= args.length) {
             throw CommandError.syntax();
         }
-        return words[place];
+        return args[place];
     }
 
     public String text(int place) {
@@ -149,7 +149,7 @@ public final class Call {
     }
 
     public List<byte[]> from(int place) {
-        return Stream.of(words).skip(place).toList();
+        return Stream.of(args).skip(place).toList();
     }
 
     public long number(int place) {
@@ -328,7 +328,7 @@ public final class Call {
         untrack();
         client.use(cache.database(0));
         client.setName("");
-        client.setCaller(Caller.NOBODY);
+        client.setCaller(Caller.ANONYMOUS);
         client.speak(false);
     }
 
@@ -365,12 +365,12 @@ public final class Call {
             return;
         }
         Client.requireFew(keys.size());
-        Waiting.Waiter waiter = new Waiting.Waiter(
+        BlockedClients.Waiter waiter = new BlockedClients.Waiter(
                 client,
                 command,
-                words,
+                args,
                 keys.stream()
-                        .map(key -> new Waiting.Watched(db().number(), key))
+                        .map(key -> new BlockedClients.Watched(db().number(), key))
                         .toList(),
                 inVain);
         cache.waiting().add(waiter);

@@ -25,6 +25,6 @@ public final class CallerText {
         if (text.startsWith(PREFIX)) {
             return AccessCodec.readCaller(new ByteReader(HexFormat.of().parseHex(text, 1, text.length())));
         }
-        return text.isEmpty() || text.equals("default") ? Caller.NOBODY : new Caller.Certified(text);
+        return text.isEmpty() || text.equals("default") ? Caller.ANONYMOUS : new Caller.Certified(text);
     }
 }

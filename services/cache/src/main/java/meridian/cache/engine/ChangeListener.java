@@ -15,7 +15,7 @@ public interface ChangeListener {
     default void changed(Database database, byte[] key, String event) {}
 
     /** After a command that writes, also one of a script or a transaction. */
-    default void wrote(Database database, Command command, byte[][] words) {}
+    default void wrote(Database database, Command command, byte[][] args) {}
 
     default void evicted(Database database, byte[] key) {}
 }

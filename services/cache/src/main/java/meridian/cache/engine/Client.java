@@ -34,7 +34,7 @@ public final class Client {
     private String name = "";
     private String library = "";
     private String libraryVersion = "";
-    private Caller caller = Caller.NOBODY;
+    private Caller caller = Caller.ANONYMOUS;
     private @Nullable List<byte[][]> queued;
     private long queuedBytes;
     private long heldBytes;
@@ -50,8 +50,8 @@ public final class Client {
 
     private final Map<Bytes, Long> watchedRevisions = new HashMap<>();
     private final ArrayList<Consumer<Reply>> deferred = new ArrayList<>();
-    final Set<Waiting.Watched> watched = new HashSet<>();
-    private final Map<Topics.Kind, Set<Topics.Topic>> topics = new EnumMap<>(Topics.Kind.class);
+    final Set<BlockedClients.Watched> watched = new HashSet<>();
+    private final Map<PubSub.Kind, Set<PubSub.Topic>> topics = new EnumMap<>(PubSub.Kind.class);
 
     /** What a client's connection does for it. */
     public interface Outlet {
@@ -151,7 +151,7 @@ public final class Client {
         database = next;
     }
 
-    public boolean isThird() {
+    public boolean isResp3() {
         return third;
     }
 
@@ -208,19 +208,19 @@ public final class Client {
         }
     }
 
-    Set<Topics.Topic> topics(Topics.Kind kind) {
+    Set<PubSub.Topic> topics(PubSub.Kind kind) {
         return topics.getOrDefault(kind, Set.of());
     }
 
-    void subscribe(Topics.Topic topic) {
+    void subscribe(PubSub.Topic topic) {
         requireFew(topics.values().stream().mapToInt(Set::size).sum() + 1);
         if (topics.computeIfAbsent(topic.kind(), _ -> new LinkedHashSet<>()).add(topic)) {
             hold(entryBytes(topic.name()));
         }
     }
 
-    void unsubscribe(Topics.Topic topic) {
-        Set<Topics.Topic> known = topics.get(topic.kind());
+    void unsubscribe(PubSub.Topic topic) {
+        Set<PubSub.Topic> known = topics.get(topic.kind());
         if (known != null && known.remove(topic)) {
             hold(-entryBytes(topic.name()));
             if (known.isEmpty()) {
@@ -239,13 +239,13 @@ public final class Client {
     }
 
     /** Returns false if that is too much. */
-    boolean queue(byte[][] words) {
-        long bytes = Words.bytes(words);
+    boolean queue(byte[][] args) {
+        long bytes = Args.bytes(args);
         if (queued == null || queuedBytes + bytes > QUEUED_MAX) {
             return false;
         }
         queuedBytes += bytes;
-        queued.add(words);
+        queued.add(args);
         return true;
     }
 
@@ -297,7 +297,7 @@ public final class Client {
     }
 
     private static long prefixBytes(@Nullable Tracking tracking) {
-        return tracking == null ? 0 : Words.bytes(tracking.prefixes().toArray(byte[][]::new));
+        return tracking == null ? 0 : Args.bytes(tracking.prefixes().toArray(byte[][]::new));
     }
 
     /** Whether it keeps what its next command reads, if it has said so. */
@@ -338,9 +338,9 @@ public final class Client {
         return "id=" + id + " addr=" + outlet.address() + " laddr=" + " fd=" + id + " name=" + name + " age="
                 + (now - since) / 1000 + " idle=" + (now - lastActive) / 1000 + " flags=" + flags() + " db="
                 + database.number() + " sub="
-                + topics(Topics.Kind.CHANNEL).size() + " psub="
-                + topics(Topics.Kind.PATTERN).size()
-                + " ssub=" + topics(Topics.Kind.SHARD).size() + " multi="
+                + topics(PubSub.Kind.CHANNEL).size() + " psub="
+                + topics(PubSub.Kind.PATTERN).size()
+                + " ssub=" + topics(PubSub.Kind.SHARD).size() + " multi="
                 + (queued == null ? -1 : queued.size()) + " watch=" + watched.size() + " cmd="
                 + (lastCommand.isEmpty() ? "NULL" : lastCommand) + " user=" + (user().isEmpty() ? "default" : user())
                 + " resp=" + (third ? 3 : 2) + " lib-name=" + library + " lib-ver=" + libraryVersion;

@@ -64,12 +64,12 @@ public record Command(
     public interface Keys {
         Keys NONE = _ -> new int[0];
 
-        int[] find(byte[][] words);
+        int[] find(byte[][] args);
 
         /** @param last if negative, counted from the end: -1 is the last word */
         static Keys from(int first, int last, int step) {
-            return words -> {
-                int end = last < 0 ? words.length + last : Math.min(last, words.length - 1);
+            return args -> {
+                int end = last < 0 ? args.length + last : Math.min(last, args.length - 1);
                 return end < first
                         ? new int[0]
                         : IntStream.iterate(first, i -> i <= end, i -> i + step).toArray();
@@ -82,9 +82,9 @@ public record Command(
          * @param before places of others
          */
         static Keys counted(int place, int... before) {
-            return words -> {
-                Long count = place < words.length ? Numbers.parse(words[place]) : null;
-                int found = count == null || count < 0 ? 0 : (int) Math.min(count, words.length - place - 1L);
+            return args -> {
+                Long count = place < args.length ? Numbers.parse(args[place]) : null;
+                int found = count == null || count < 0 ? 0 : (int) Math.min(count, args.length - place - 1L);
                 return IntStream.concat(Arrays.stream(before), IntStream.range(place + 1, place + 1 + found))
                         .toArray();
             };
@@ -96,10 +96,10 @@ public record Command(
          * @param options the place of the first option
          */
         static Keys withStore(int options) {
-            return words -> {
+            return args -> {
                 IntStream.Builder places = IntStream.builder().add(1);
-                for (int i = options; i + 1 < words.length; i++) {
-                    switch (new String(words[i], StandardCharsets.UTF_8).toLowerCase(Locale.ROOT)) {
+                for (int i = options; i + 1 < args.length; i++) {
+                    switch (new String(args[i], StandardCharsets.UTF_8).toLowerCase(Locale.ROOT)) {
                         case "store", "storedist" -> places.add(++i);
                         case "by", "get" -> i++;
                         default -> {}
@@ -158,7 +158,7 @@ public record Command(
         return flags.contains(flag);
     }
 
-    public boolean takes(int words) {
-        return arity < 0 ? words >= -arity : words == arity;
+    public boolean takes(int args) {
+        return arity < 0 ? args >= -arity : args == arity;
     }
 }

@@ -2,7 +2,7 @@ package meridian.cache.engine;
 
 import meridian.cache.data.Collection;
 import meridian.cache.data.Keyspace;
-import meridian.cache.data.Packing;
+import meridian.cache.data.ValueCodec;
 import meridian.cache.data.UndoLog;
 import org.jspecify.annotations.Nullable;
 
@@ -32,7 +32,7 @@ public final class Database {
 
     /** The entry's address, or {@link Keyspace#NONE}. */
     public long find(byte[] key) {
-        long address = look(key);
+        long address = poll(key);
         if (address != Keyspace.NONE) {
             keys.touch(address, cache.seconds());
             cache.used(key);
@@ -41,7 +41,7 @@ public final class Database {
     }
 
     /** As above, and nobody counts it as use. */
-    public long look(byte[] key) {
+    public long poll(byte[] key) {
         long address = keys.find(key);
         if (address != Keyspace.NONE && isOver(address)) {
             expire(key);
@@ -114,9 +114,9 @@ public final class Database {
         keys.put(key, collection, end, cache.seconds());
     }
 
-    /** @param packed as {@link Packing} writes it */
+    /** @param packed as {@link ValueCodec} writes it */
     public void unpack(byte[] key, byte[] packed, long end) {
-        Packing.read(packed, new Packing.Target() {
+        ValueCodec.read(packed, new ValueCodec.Target() {
             @Override
             public void text(byte[] text) {
                 put(key, text, end);
@@ -137,7 +137,7 @@ public final class Database {
 
     /** Tells nobody. */
     public boolean remove(byte[] key) {
-        return look(key) != Keyspace.NONE && keys.remove(key);
+        return poll(key) != Keyspace.NONE && keys.remove(key);
     }
 
     public void clear() {

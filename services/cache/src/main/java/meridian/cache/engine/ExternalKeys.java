@@ -4,19 +4,19 @@ package meridian.cache.engine;
 public interface ExternalKeys {
     ExternalKeys NONE = new ExternalKeys() {
         @Override
-        public boolean areNamed(Command command, byte[][] words) {
+        public boolean areNamed(Command command, byte[][] args) {
             return false;
         }
 
         @Override
-        public boolean take(Cache cache, Client client, Command command, byte[][] words) {
+        public boolean take(Cache cache, Client client, Command command, byte[][] args) {
             return false;
         }
     };
 
     /** Is the command about any of them? */
-    boolean areNamed(Command command, byte[][] words);
+    boolean areNamed(Command command, byte[][] args);
 
     /** Answers the client, now or later. Returns false if the command is none of its business. */
-    boolean take(Cache cache, Client client, Command command, byte[][] words);
+    boolean take(Cache cache, Client client, Command command, byte[][] args);
 }

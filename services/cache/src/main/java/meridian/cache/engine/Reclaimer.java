@@ -13,7 +13,7 @@ final class Reclaimer {
     private static final int SAMPLES = 10;
 
     private final Cache cache;
-    private final Popularity popularity = new Popularity();
+    private final FrequencySketch popularity = new FrequencySketch();
     private final long[] walks = new long[Cache.DATABASES];
     private boolean filling;
     private int uses;

@@ -41,7 +41,7 @@ public final class Reply {
     }
 
     /** May there be maps, sets and the like? */
-    public boolean isThird() {
+    public boolean isResp3() {
         return third;
     }
 
@@ -177,7 +177,7 @@ public final class Reply {
         bulk(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    public void bulkOrNothing(byte @Nullable [] text) {
+    public void bulkOrNull(byte @Nullable [] text) {
         if (text == null) {
             nothing();
         } else {

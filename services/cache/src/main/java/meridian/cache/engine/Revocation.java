@@ -17,11 +17,11 @@ public final class Revocation {
     }
 
     private static boolean maySubscribe(Cache cache, Client client) {
-        for (Topics.Kind kind : Topics.Kind.values()) {
-            for (Topics.Topic topic : client.topics(kind)) {
-                byte[][] words = Words.of(kind.letter() + "subscribe", topic.name());
+        for (PubSub.Kind kind : PubSub.Kind.values()) {
+            for (PubSub.Topic topic : client.topics(kind)) {
+                byte[][] args = Args.of(kind.letter() + "subscribe", topic.name());
                 if (!cache.rules()
-                        .allows(client, Objects.requireNonNull(cache.commands().find(words[0])), words)) {
+                        .allows(client, Objects.requireNonNull(cache.commands().find(args[0])), args)) {
                     return false;
                 }
             }

@@ -7,7 +7,7 @@ import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 
 /** A part of a key's state. Whoever has merged the same ones, in any order and however often, has the same state. */
-record Delta(Key key, Head head, Map<Bytes, Register> fields) {
+record Delta(Key key, KeyHeader head, Map<Bytes, Register> fields) {
     void write(ByteWriter out) {
         head.write(out.varint(key.database()).bytes(key.name())).varint(fields.size());
         fields.forEach((name, field) -> field.write(out.bytes(name)));
@@ -15,7 +15,7 @@ record Delta(Key key, Head head, Map<Bytes, Register> fields) {
 
     static Delta read(ByteReader in) {
         Key key = new Key(in.number(), in.bytes());
-        Head head = Head.read(in);
+        KeyHeader head = KeyHeader.read(in);
         Map<Bytes, Register> fields = new HashMap<>();
         for (int left = in.count(); left > 0; left--) {
             fields.put(in.bytes(), Register.read(in));

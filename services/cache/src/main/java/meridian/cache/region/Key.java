@@ -19,8 +19,8 @@ record Key(int database, Bytes name) {
 
     /** Runs a command on it. */
     void apply(Cache cache, String command, Object... arguments) {
-        List<Object> words = new ArrayList<>(List.of(command, bytes()));
-        Collections.addAll(words, arguments);
-        cache.apply(cache.database(database), words.toArray());
+        List<Object> args = new ArrayList<>(List.of(command, bytes()));
+        Collections.addAll(args, arguments);
+        cache.apply(cache.database(database), args.toArray());
     }
 }

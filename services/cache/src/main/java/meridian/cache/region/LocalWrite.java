@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 import meridian.base.Bytes;
 import meridian.cache.data.Collection;
 import meridian.cache.data.Keyspace;
-import meridian.cache.data.Packing;
+import meridian.cache.data.ValueCodec;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Command;
 import org.jspecify.annotations.Nullable;
@@ -47,14 +47,14 @@ final class LocalWrite {
 
     private final States states;
     private final Key key;
-    private final Head head;
-    private final Stamp stamp;
+    private final KeyHeader head;
+    private final WriteTimestamp stamp;
     private final long now;
     private final Keyspace keys;
     private final long address;
     private final @Nullable Collection collection;
 
-    LocalWrite(Cache cache, States states, Key key, Head head, Stamp stamp) {
+    LocalWrite(Cache cache, States states, Key key, KeyHeader head, WriteTimestamp stamp) {
         this.states = states;
         this.key = key;
         this.head = head;
@@ -66,17 +66,17 @@ final class LocalWrite {
     }
 
     /** @param events what keyspace notifications say has happened to the key */
-    Delta delta(Command command, byte[][] words, Set<String> events) {
+    Delta delta(Command command, byte[][] args, Set<String> events) {
         if (EXPIRY.containsAll(events)) {
-            return new Delta(key, new Head(head.whole(), head.last(), expiry()), Map.of());
+            return new Delta(key, new KeyHeader(head.whole(), head.last(), expiry()), Map.of());
         }
-        Shape shape = address == Keyspace.NONE ? head.shape() : Shape.of(collection);
+        RegisterLayout shape = address == Keyspace.NONE ? head.shape() : RegisterLayout.of(collection);
         boolean blank = head.whole().shown() == null && states.fieldCount(key) == 0;
         if (shape != head.shape() && !blank) {
             return replacement();
         }
-        if (shape != Shape.WHOLE && BY_FIELD.contains(command.group())) {
-            return changed(head.whole(), shape, fields(shape, command.name(), words));
+        if (shape != RegisterLayout.WHOLE && BY_FIELD.contains(command.group())) {
+            return changed(head.whole(), shape, fields(shape, command.name(), args));
         }
         if (INCREMENTS.contains(command.name()) && address != Keyspace.NONE) {
             return head.whole()
@@ -87,46 +87,46 @@ final class LocalWrite {
         return replacement();
     }
 
-    private Delta changed(Register whole, Shape shape, Map<Bytes, Register> fields) {
+    private Delta changed(Register whole, RegisterLayout shape, Map<Bytes, Register> fields) {
         return new Delta(
                 key,
-                new Head(whole, Register.empty(stamp, shape.number), end() == head.end() ? head.expiry() : expiry()),
+                new KeyHeader(whole, Register.empty(stamp, shape.number), end() == head.end() ? head.expiry() : expiry()),
                 fields);
     }
 
     private Delta replacement() {
         if (address == Keyspace.NONE) {
-            return new Delta(key, Head.tombstone(stamp), Map.of());
+            return new Delta(key, KeyHeader.tombstone(stamp), Map.of());
         }
-        Shape shape = Shape.of(collection);
+        RegisterLayout shape = RegisterLayout.of(collection);
         Register whole = Register.empty(stamp, 0);
         if (collection == null) {
             whole = Register.of(stamp, text(), 0);
-        } else if (shape == Shape.WHOLE) {
-            whole = Register.of(stamp, Bytes.wrap(Packing.write(keys, address)), Head.PACKED);
+        } else if (shape == RegisterLayout.WHOLE) {
+            whole = Register.of(stamp, Bytes.wrap(ValueCodec.write(keys, address)), KeyHeader.PACKED);
         }
         return new Delta(
                 key,
-                new Head(whole, Register.empty(stamp, shape.number), expiry()),
-                Shape.names(collection).stream().collect(Collectors.toMap(name -> name, this::written)));
+                new KeyHeader(whole, Register.empty(stamp, shape.number), expiry()),
+                RegisterLayout.names(collection).stream().collect(Collectors.toMap(name -> name, this::written)));
     }
 
-    private Map<Bytes, Register> fields(Shape shape, String command, byte[][] words) {
+    private Map<Bytes, Register> fields(RegisterLayout shape, String command, byte[][] args) {
         // To set what is there already is a write, too: it wins over an earlier one of another region.
         boolean sets = command.equals("hset") || command.equals("hmset");
         Set<Bytes> names = new HashSet<>();
         if (NAMING.contains(command)) {
-            for (int i = 2; i < words.length; i += sets ? 2 : 1) {
-                names.add(shape.name(words[i]));
+            for (int i = 2; i < args.length; i += sets ? 2 : 1) {
+                names.add(shape.name(args[i]));
             }
         } else {
-            names.addAll(Shape.names(collection));
+            names.addAll(RegisterLayout.names(collection));
             states.names(key).stream().filter(shape::has).forEach(names::add);
         }
         Map<Bytes, Register> changed = new HashMap<>();
         for (Bytes name : names) {
             Register before = states.field(key, name);
-            Optional<Shape.Field> after = Shape.find(collection, name);
+            Optional<RegisterLayout.Field> after = RegisterLayout.find(collection, name);
             if (sets || !after.equals(shape.shown(before, now))) {
                 changed.put(
                         name,
@@ -139,7 +139,7 @@ final class LocalWrite {
     }
 
     private Register written(Bytes name) {
-        return Shape.find(collection, name)
+        return RegisterLayout.find(collection, name)
                 .map(field -> Register.of(stamp, field.value(), field.end()))
                 .orElseGet(() -> Register.empty(stamp, 0));
     }

@@ -8,8 +8,8 @@ import meridian.cache.engine.Cache;
 /** Makes what clients see of a key from its state. It does so by commands, so that copies, watchers and near caches hear of it. */
 record Projection(Cache cache, States states) {
     /** @param news what has become of the state that had this head */
-    void update(Head before, Delta news) {
-        Head head = news.head();
+    void update(KeyHeader before, Delta news) {
+        KeyHeader head = news.head();
         if (!head.whole().equals(before.whole()) || head.shape() != before.shape()) {
             rebuild(news.key());
         } else {
@@ -20,12 +20,12 @@ record Projection(Cache cache, States states) {
 
     void rebuild(Key key) {
         Delta all = states.delta(key, states.names(key));
-        Head head = all.head();
+        KeyHeader head = all.head();
         Bytes value = head.whole().shown();
-        if (head.shape() != Shape.WHOLE || value == null) {
+        if (head.shape() != RegisterLayout.WHOLE || value == null) {
             key.apply(cache, "del");
             showFields(all);
-        } else if (head.whole().tag() == Head.PACKED) {
+        } else if (head.whole().tag() == KeyHeader.PACKED) {
             key.apply(cache, "restore", 0, Dump.of(value.array()), "replace");
         } else {
             key.apply(cache, "set", (Object) value.array());
@@ -34,7 +34,7 @@ record Projection(Cache cache, States states) {
     }
 
     private void showFields(Delta delta) {
-        Shape shape = delta.head().shape();
+        RegisterLayout shape = delta.head().shape();
         delta.fields().forEach((name, register) -> {
             if (shape.has(name)) {
                 shape.shown(register, cache.now())
@@ -45,7 +45,7 @@ record Projection(Cache cache, States states) {
         });
     }
 
-    private void showEnd(Key key, Head head) {
+    private void showEnd(Key key, KeyHeader head) {
         Keyspace keys = cache.database(key.database()).keys();
         long address = keys.find(key.bytes());
         if (address == Keyspace.NONE || keys.end(address) == head.end()) {

@@ -16,7 +16,7 @@ import meridian.base.HybridClock;
 import meridian.base.Timestamp;
 import meridian.cache.data.Collection;
 import meridian.cache.data.Keyspace;
-import meridian.cache.data.Packing;
+import meridian.cache.data.ValueCodec;
 import meridian.cache.data.UndoLog;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.ChangeListener;
@@ -90,10 +90,10 @@ final class RegionReplica implements ChangeListener {
     }
 
     @Override
-    public void wrote(Database database, Command command, byte[][] words) {
+    public void wrote(Database database, Command command, byte[][] args) {
         if (DELETIONS.contains(command.name())) {
             // Also what is not here: another region may have it.
-            Arrays.stream(command.keys().find(words)).forEach(place -> remove(new Key(database, words[place])));
+            Arrays.stream(command.keys().find(args)).forEach(place -> remove(new Key(database, args[place])));
         } else if (regions.shareValues() && command.name().startsWith("flush")) {
             for (States.Scan scan = states.scan(); scan.hasMore(); ) {
                 scan.next(SWEPT_AT_ONCE).stream()
@@ -102,9 +102,9 @@ final class RegionReplica implements ChangeListener {
             }
         } else {
             if (regions.shareValues() && command.group() == Command.Group.STREAM) {
-                Arrays.stream(command.keys().find(words)).forEach(place -> compareStream(database, words[place]));
+                Arrays.stream(command.keys().find(args)).forEach(place -> compareStream(database, args[place]));
             }
-            new LinkedHashMap<>(changed).forEach((key, events) -> record(key, command, words, events));
+            new LinkedHashMap<>(changed).forEach((key, events) -> record(key, command, args, events));
         }
     }
 
@@ -113,18 +113,18 @@ final class RegionReplica implements ChangeListener {
         long address = database.keys().find(key);
         if (address != Keyspace.NONE
                 && !Objects.equals(
-                        Bytes.wrap(Packing.write(database.keys(), address)),
+                        Bytes.wrap(ValueCodec.write(database.keys(), address)),
                         states.head(new Key(database, key)).whole().value())) {
             changed(database, key, "xgroup");
         }
     }
 
-    private void record(Key key, Command command, byte[][] words, Set<String> events) {
+    private void record(Key key, Command command, byte[][] args, Set<String> events) {
         boolean ended = expire(key);
-        Head head = states.head(key);
+        KeyHeader head = states.head(key);
         // What another region wrote behind the key's end is left, and the command has not seen it.
         boolean survivors = ended && head.whole().stamp().isBefore(head.last().stamp());
-        write(new LocalWrite(cache, states, key, head, stampBehind(head)).delta(command, words, events));
+        write(new LocalWrite(cache, states, key, head, stampBehind(head)).delta(command, args, events));
         if (survivors) {
             projection.rebuild(key);
         }
@@ -140,13 +140,13 @@ final class RegionReplica implements ChangeListener {
 
     private void remove(Key key) {
         if (key.name().length() <= Keyspace.KEY_BYTES_MAX) {
-            write(new Delta(key, Head.tombstone(stampBehind(states.head(key).at(cache.now()))), Map.of()));
+            write(new Delta(key, KeyHeader.tombstone(stampBehind(states.head(key).at(cache.now()))), Map.of()));
         }
     }
 
-    private Stamp stampBehind(Head head) {
+    private WriteTimestamp stampBehind(KeyHeader head) {
         clock.observe(head.newest());
-        return new Stamp(clock.next().bits(), writer);
+        return new WriteTimestamp(clock.next().bits(), writer);
     }
 
     /** Returns whether anything has changed. */
@@ -158,7 +158,7 @@ final class RegionReplica implements ChangeListener {
 
     /** Returns whether the key's state has ended just now. */
     private boolean expire(Key key) {
-        return write(new Delta(key, Head.UNWRITTEN, Map.of()));
+        return write(new Delta(key, KeyHeader.UNWRITTEN, Map.of()));
     }
 
     private void settle(Key key) {
@@ -170,7 +170,7 @@ final class RegionReplica implements ChangeListener {
     void receive(Delta delta, String from) {
         cache.makeRoom();
         settle(delta.key());
-        Head before = states.head(delta.key());
+        KeyHeader before = states.head(delta.key());
         clock.observe(delta.head().newest());
         states.merge(delta).ifPresent(merged -> {
             projection.update(before, merged);
@@ -220,7 +220,7 @@ final class RegionReplica implements ChangeListener {
     private void sweepFields(Key key, long before) {
         for (Bytes name : states.names(key)) {
             Register field = states.field(key, name);
-            if (Shape.HASH.shown(field, before).isEmpty()
+            if (RegisterLayout.HASH.shown(field, before).isEmpty()
                     && new Timestamp(field.stamp().time()).unixMillis() < before) {
                 states.put(key, name, Register.UNWRITTEN);
             }

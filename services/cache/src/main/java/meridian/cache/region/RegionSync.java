@@ -23,7 +23,7 @@ public final class RegionSync {
     /** A message begins with the number of its shard. */
     public static final Service SERVICE = Service.named("cache-region", Service.Lane.BULK);
 
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
     private static final int PIECE = 1 << 20;
     private static final long HEARTBEAT_MILLIS = 1000;
 
@@ -65,7 +65,7 @@ public final class RegionSync {
      *
      * @param owners of the shard in the other regions
      */
-    public void look(Map<String, NodeId> owners) {
+    public void poll(Map<String, NodeId> owners) {
         RegionReplica own = replica;
         if (own == null) {
             own = new RegionReplica(cache, states, regions, region, this::spread);
@@ -74,7 +74,7 @@ public final class RegionSync {
         }
         peers.keySet().retainAll(owners.keySet());
         owners.forEach((name, owner) ->
-                peers.computeIfAbsent(name, _ -> new Peer(owner)).look(owner));
+                peers.computeIfAbsent(name, _ -> new Peer(owner)).poll(owner));
         int early = own.sweep(
                 cache.now() - GRACE_MILLIS, key -> peers.values().stream().allMatch(peer -> peer.knows(key)));
         figures = new Figures(
@@ -152,7 +152,7 @@ public final class RegionSync {
             this.owner = owner;
         }
 
-        void look(NodeId next) {
+        void poll(NodeId next) {
             owner = next;
             if (!busy && (batch.length > 0 || Math.abs(cache.now() - sent) >= HEARTBEAT_MILLIS)) {
                 send(0);
@@ -188,7 +188,7 @@ public final class RegionSync {
                     .bool(end == batch.length)
                     .bytes(Arrays.copyOfRange(batch, offset, end))
                     .toArray();
-            links.call(owner, SERVICE, message, PATIENCE)
+            links.call(owner, SERVICE, message, TIMEOUT)
                     .exceptionally(_ -> refusal())
                     .thenAcceptAsync(answer -> answered(new ByteReader(answer).u64(), end), loop);
         }

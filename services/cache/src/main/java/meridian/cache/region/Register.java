@@ -18,17 +18,17 @@ import org.jspecify.annotations.Nullable;
  * @param tag a number that is written with the value; who holds the register says what it means
  * @param increments what each writer has added since, by when it began to. A later write takes the place of these, too
  */
-record Register(Stamp stamp, @Nullable Bytes value, long tag, Map<Stamp, Increments> increments) {
-    static final Register UNWRITTEN = empty(Stamp.ZERO, 0);
+record Register(WriteTimestamp stamp, @Nullable Bytes value, long tag, Map<WriteTimestamp, Increments> increments) {
+    static final Register UNWRITTEN = empty(WriteTimestamp.ZERO, 0);
 
     /** @param count how many they are, so that the newer sum is known */
     record Increments(long count, BigDecimal sum) {}
 
-    static Register empty(Stamp stamp, long tag) {
+    static Register empty(WriteTimestamp stamp, long tag) {
         return of(stamp, null, tag);
     }
 
-    static Register of(Stamp stamp, @Nullable Bytes value, long tag) {
+    static Register of(WriteTimestamp stamp, @Nullable Bytes value, long tag) {
         return new Register(stamp, value, tag, Map.of());
     }
 
@@ -37,24 +37,24 @@ record Register(Stamp stamp, @Nullable Bytes value, long tag, Map<Stamp, Increme
         if (increments.isEmpty() && other.increments.isEmpty()) {
             return last;
         }
-        Map<Stamp, Increments> all = new TreeMap<>(increments);
+        Map<WriteTimestamp, Increments> all = new TreeMap<>(increments);
         other.increments.forEach((begin, theirs) -> all.merge(begin, theirs, (a, b) -> a.count > b.count ? a : b));
         all.keySet().removeIf(begin -> begin.isBefore(last.stamp));
         return new Register(last.stamp, last.value, last.tag, all);
     }
 
     /** With as much added as makes it show that; nothing unless both are numbers. */
-    Optional<Register> incrementedTo(Bytes next, Stamp now) {
+    Optional<Register> incrementedTo(Bytes next, WriteTimestamp now) {
         BigDecimal before = number(shown());
         BigDecimal after = number(next);
         if (before == null || after == null) {
             return Optional.empty();
         }
-        Stamp begin = increments.keySet().stream()
+        WriteTimestamp begin = increments.keySet().stream()
                 .filter(each -> each.writer() == now.writer())
                 .max(Comparator.naturalOrder())
                 .orElse(now);
-        Map<Stamp, Increments> all = new TreeMap<>(increments);
+        Map<WriteTimestamp, Increments> all = new TreeMap<>(increments);
         all.merge(
                 begin,
                 new Increments(1, after.subtract(before)),
@@ -91,12 +91,12 @@ record Register(Stamp stamp, @Nullable Bytes value, long tag, Map<Stamp, Increme
     }
 
     static Register read(ByteReader in) {
-        Stamp stamp = Stamp.read(in);
+        WriteTimestamp stamp = WriteTimestamp.read(in);
         Bytes value = in.bool() ? in.bytes() : null;
         long tag = in.varint();
-        Map<Stamp, Increments> increments = new TreeMap<>();
+        Map<WriteTimestamp, Increments> increments = new TreeMap<>();
         for (int left = in.count(); left > 0; left--) {
-            increments.put(Stamp.read(in), new Increments(in.varint(), new BigDecimal(in.text())));
+            increments.put(WriteTimestamp.read(in), new Increments(in.varint(), new BigDecimal(in.text())));
         }
         return new Register(stamp, value, tag, increments);
     }

@@ -30,12 +30,12 @@ final class States {
         this.fields = cache.addHiddenDatabases();
     }
 
-    Head head(Key key) {
+    KeyHeader head(Key key) {
         Keyspace keys = heads.get(key.database()).keys();
         long address = keys.find(key.bytes());
         return address == Keyspace.NONE
-                ? Head.UNWRITTEN
-                : Head.read(new ByteReader(keys.text(address).copy()));
+                ? KeyHeader.UNWRITTEN
+                : KeyHeader.read(new ByteReader(keys.text(address).copy()));
     }
 
     private Optional<ByteHash> fields(Key key) {
@@ -69,8 +69,8 @@ final class States {
     /** Returns what was news. */
     Optional<Delta> merge(Delta delta) {
         Key key = delta.key();
-        Head before = head(key);
-        Head after = before.merge(delta.head()).at(cache.now());
+        KeyHeader before = head(key);
+        KeyHeader after = before.merge(delta.head()).at(cache.now());
         if (!after.equals(before)) {
             cache.apply(
                     heads.get(key.database()),

@@ -79,23 +79,23 @@ final class RedisLibrary {
         if (arguments.narg() == 0) {
             return errorReply("Please specify at least one argument for this redis lib call");
         }
-        byte[][] words = new byte[arguments.narg()][];
+        byte[][] args = new byte[arguments.narg()][];
         long length = 0;
-        for (int i = 0; i < words.length; i++) {
+        for (int i = 0; i < args.length; i++) {
             LuaValue word = arguments.arg(i + 1);
             if (!word.isstring()) {
                 return errorReply("Lua redis lib command arguments must be strings or integers");
             }
-            words[i] = Conversion.text(word);
-            length += words[i].length;
+            args[i] = Conversion.text(word);
+            length += args[i].length;
             Limits.current().reserve(length);
         }
-        if (readOnly && writes(call.cache().commands().find(words[0]))) {
+        if (readOnly && writes(call.cache().commands().find(args[0]))) {
             return errorReply("ERR Write commands are not allowed from read-only scripts.");
         }
         ByteBuf out = Unpooled.buffer(0, Reply.BYTES_MAX);
         try {
-            call.cache().runInScript(call, words, out, resp3);
+            call.cache().runInScript(call, args, out, resp3);
             return Conversion.read(out);
         } finally {
             out.release();

@@ -44,7 +44,7 @@ final class LiveLease implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile long confirmedNanos;
     private volatile @Nullable KeyValue held;
-    private volatile String trouble = "no renewal was answered";
+    private volatile String error = "no renewal was answered";
     private int node;
     private boolean revoked;
 
@@ -127,7 +127,7 @@ final class LiveLease implements AutoCloseable {
         while (!end.isDone()) {
             long left = timeLeft().toNanos();
             if (left <= 0) {
-                lost.complete("no node confirmed it in time: " + trouble);
+                lost.complete("no node confirmed it in time: " + error);
             }
             if (lost.isDone()) {
                 return false;
@@ -147,7 +147,7 @@ final class LiveLease implements AutoCloseable {
     }
 
     String whyLost() {
-        return lost.getNow(trouble);
+        return lost.getNow(error);
     }
 
     /** How long whatever ran under a lost lease may take to end by itself. */
@@ -169,7 +169,7 @@ final class LiveLease implements AutoCloseable {
     private boolean renew() {
         long sent = ticker.nanos();
         try {
-            long seconds = remote.with(node, session -> look(session.within(timeToLive.dividedBy(RENEWALS_PER_LIFE))));
+            long seconds = remote.with(node, session -> poll(session.within(timeToLive.dividedBy(RENEWALS_PER_LIFE))));
             if (seconds > 0) {
                 confirmedNanos = sent;
             } else {
@@ -177,14 +177,14 @@ final class LiveLease implements AutoCloseable {
             }
             return true;
         } catch (RuntimeException e) {
-            trouble = String.valueOf(e.getMessage());
+            error = String.valueOf(e.getMessage());
             node++;
             return false;
         }
     }
 
     /** The seconds it lives on; 0 when it has ended, -1 when what it held is gone. */
-    private long look(ClusterConnection session) {
+    private long poll(ClusterConnection session) {
         long seconds = session.renew(id);
         KeyValue expected = held;
         boolean isThere = expected == null

@@ -5,7 +5,7 @@ package meridian.edge.balance;
  * request needs there. Small differences in latency and errors count for nothing: they are chance, and who is preferred for
  * them gets too many requests.
  */
-final class Adaptive extends Cheapest {
+final class Adaptive extends LeastCost {
     /** Up to so many times slower than the fastest one is ordinary. */
     private static final double SLOWNESS_ORDINARY = 2;
 
@@ -14,7 +14,7 @@ final class Adaptive extends Cheapest {
     /** One that always fails is as bad as one that takes this many times longer. */
     private static final double TRIES_MAX = 100;
 
-    Adaptive(Shares shares, Dice dice) {
+    Adaptive(Shares shares, SplitMix dice) {
         super(shares, dice);
     }
 

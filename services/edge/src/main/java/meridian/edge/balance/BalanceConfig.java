@@ -87,10 +87,10 @@ public record BalanceConfig(
         List<Endpoint> weighty = endpoints.stream()
                 .filter(endpoint -> endpoint.place().weight() > 0)
                 .toList();
-        return choosing(weighty.isEmpty() ? List.copyOf(endpoints) : weighty, ticker, new Dice(randomness));
+        return choosing(weighty.isEmpty() ? List.copyOf(endpoints) : weighty, ticker, new SplitMix(randomness));
     }
 
-    private Balancer choosing(List<Endpoint> endpoints, Ticker ticker, Dice dice) {
+    private Balancer choosing(List<Endpoint> endpoints, Ticker ticker, SplitMix dice) {
         Shares shares = new Shares(endpoints, ticker, this::weigh);
         return switch (by) {
             case ADAPTIVE -> new Adaptive(shares, dice);

@@ -18,10 +18,10 @@ final class Ketama implements Balancer {
     private static final long POINT = -1L << Integer.SIZE;
 
     private final long[] points;
-    private final Circle circle;
+    private final HashRing circle;
 
     Ketama(List<Endpoint> endpoints, Ticker ticker, BalanceConfig config) {
-        double[] parts = Circle.parts(endpoints);
+        double[] parts = HashRing.parts(endpoints);
         long[] pointsAndOwners = IntStream.range(0, parts.length)
                 .mapToObj(i -> points(endpoints.get(i), i, Math.max(1, Math.round(POINTS * parts.length * parts[i]))))
                 .flatMapToLong(own -> own)
@@ -30,12 +30,12 @@ final class Ketama implements Balancer {
         this.points = Arrays.stream(pointsAndOwners).map(both -> both & POINT).toArray();
         int[] owners =
                 Arrays.stream(pointsAndOwners).mapToInt(both -> (int) both).toArray();
-        this.circle = new Circle(endpoints, owners, ticker, config);
+        this.circle = new HashRing(endpoints, owners, ticker, config);
     }
 
     private static LongStream points(Endpoint endpoint, int owner, long count) {
-        long name = Dice.hash(endpoint.toString());
-        return LongStream.range(0, count).map(i -> point(Dice.mix(name + i)) | owner);
+        long name = SplitMix.hash(endpoint.toString());
+        return LongStream.range(0, count).map(i -> point(SplitMix.mix(name + i)) | owner);
     }
 
     private static long point(long spread) {
@@ -44,7 +44,7 @@ final class Ketama implements Balancer {
 
     @Override
     public Endpoint choose(int hash) {
-        long spread = Dice.mix(hash);
+        long spread = SplitMix.mix(hash);
         int found = Arrays.binarySearch(points, point(spread));
         return circle.from((found >= 0 ? found : -found - 1) % points.length, spread);
     }

@@ -1,8 +1,8 @@
 package meridian.edge.balance;
 
 /** The one with the fewest requests in flight for its share. */
-final class LeastRequests extends Cheapest {
-    LeastRequests(Shares shares, Dice dice) {
+final class LeastRequests extends LeastCost {
+    LeastRequests(Shares shares, SplitMix dice) {
         super(shares, dice);
     }
 

@@ -12,10 +12,10 @@ final class Maglev implements Balancer {
     /** A prime, so that every step through the table comes by all its places. */
     private static final int SIZE = 65_537;
 
-    private final Circle circle;
+    private final HashRing circle;
 
     Maglev(List<Endpoint> endpoints, Ticker ticker, BalanceConfig config) {
-        this.circle = new Circle(endpoints, table(endpoints), ticker, config);
+        this.circle = new HashRing(endpoints, table(endpoints), ticker, config);
     }
 
     private static int[] table(List<Endpoint> endpoints) {
@@ -39,7 +39,7 @@ final class Maglev implements Balancer {
 
     @Override
     public Endpoint choose(int hash) {
-        long spread = Dice.mix(hash);
+        long spread = SplitMix.mix(hash);
         return circle.from((int) Long.remainderUnsigned(spread, SIZE), spread);
     }
 
@@ -51,10 +51,10 @@ final class Maglev implements Balancer {
         private int saved;
 
         Turns(Endpoint endpoint) {
-            long name = Dice.hash(endpoint.toString());
+            long name = SplitMix.hash(endpoint.toString());
             this.weight = endpoint.weight();
-            this.place = (int) Long.remainderUnsigned(Dice.mix(name), SIZE);
-            this.step = 1 + (int) Long.remainderUnsigned(Dice.mix(name + 1), SIZE - 1);
+            this.place = (int) Long.remainderUnsigned(SplitMix.mix(name), SIZE);
+            this.step = 1 + (int) Long.remainderUnsigned(SplitMix.mix(name + 1), SIZE - 1);
         }
 
         /** The heaviest one has a turn in every round, the others save up for it. */

@@ -13,14 +13,14 @@ final class Nearest implements Balancer {
     private static final double HEALTH_ENOUGH = 0.7;
 
     private final List<Region> regions;
-    private final Dice dice;
+    private final SplitMix dice;
     private final Ticker ticker;
     private final BalanceConfig config;
 
     /** @param within makes what chooses among the endpoints of one region */
     Nearest(
             List<Endpoint> endpoints,
-            Dice dice,
+            SplitMix dice,
             Ticker ticker,
             BalanceConfig config,
             Function<List<Endpoint>, Balancer> within) {

@@ -1,7 +1,7 @@
 package meridian.edge.balance;
 
 /** Any, the heavier ones more often. */
-record RandomChoice(Shares shares, Dice dice) implements Balancer {
+record RandomChoice(Shares shares, SplitMix dice) implements Balancer {
     @Override
     public Endpoint choose(int hash) {
         shares.refresh();

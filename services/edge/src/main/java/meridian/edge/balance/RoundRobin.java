@@ -6,12 +6,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 /** Each in turn, whatever its weight. One that warms up lets turns pass, which others get at random. */
 final class RoundRobin implements Balancer {
     private final Shares shares;
-    private final Dice dice;
+    private final SplitMix dice;
     private final Duration slowStart;
     private final AtomicInteger turn = new AtomicInteger();
 
     /** @param shares equal ones, but for those who warm up */
-    RoundRobin(Shares shares, Dice dice, Duration slowStart) {
+    RoundRobin(Shares shares, SplitMix dice, Duration slowStart) {
         this.shares = shares;
         this.dice = dice;
         this.slowStart = slowStart;

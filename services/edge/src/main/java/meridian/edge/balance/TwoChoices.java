@@ -1,7 +1,7 @@
 package meridian.edge.balance;
 
 /** The better one of two drawn by weight: nearly as good as the best of all, and costs the same however many there are. */
-record TwoChoices(Shares shares, Dice dice, Cost cost) implements Balancer {
+record TwoChoices(Shares shares, SplitMix dice, Cost cost) implements Balancer {
     @Override
     public Endpoint choose(int hash) {
         long now = shares.refresh();

@@ -21,6 +21,6 @@ final class WeightedRoundRobin implements Balancer {
     @Override
     public Endpoint choose(int hash) {
         shares.refresh();
-        return shares.get(shares.at(Dice.fraction(place.getAndAdd(STEP))));
+        return shares.get(shares.at(SplitMix.fraction(place.getAndAdd(STEP))));
     }
 }

@@ -48,7 +48,7 @@ final class EdgeTopCommand implements Callable<Integer> {
     private int everySeconds;
 
     @Option(names = "--looks", paramLabel = "N", description = "Ends after so many tables (default: goes on).")
-    private long looks = Long.MAX_VALUE;
+    private long polls = Long.MAX_VALUE;
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
     private OutputFormat output = OutputFormat.text;
@@ -62,15 +62,15 @@ final class EdgeTopCommand implements Callable<Integer> {
 
     @Override
     public Integer call() throws InterruptedException {
-        if (everySeconds < 1 || looks < 1) {
+        if (everySeconds < 1 || polls < 1) {
             throw new Failure("--every and --looks begin at 1.");
         }
         Address address = address();
         CountDownLatch never = new CountDownLatch(1);
-        GatewayLook earlier = look(address);
-        for (long i = 0; i < looks; i++) {
+        GatewaySample earlier = poll(address);
+        for (long i = 0; i < polls; i++) {
             never.await(everySeconds, TimeUnit.SECONDS);
-            GatewayLook now = look(address);
+            GatewaySample now = poll(address);
             show(now, earlier);
             earlier = now;
         }
@@ -85,14 +85,14 @@ final class EdgeTopCommand implements Callable<Integer> {
         }
     }
 
-    private GatewayLook look(Address address) {
+    private GatewaySample poll(Address address) {
         return HttpJson.get("http://" + address + "/status", ANSWER_MAX)
-                .map(status -> GatewayLook.of(status, ticker.nanos()))
+                .map(status -> GatewaySample.of(status, ticker.nanos()))
                 .orElseThrow(() -> new Failure("No gateway answers at " + address + ". Does one run, with admin: \""
                         + address + "\" in its configuration? If it has another port there, say so by --admin."));
     }
 
-    private void show(GatewayLook now, GatewayLook earlier) {
+    private void show(GatewaySample now, GatewaySample earlier) {
         switch (output) {
             case json -> screen.json(now.json(earlier));
             case text -> {

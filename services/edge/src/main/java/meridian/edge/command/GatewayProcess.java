@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /** A gateway's life as a process of its own, without a node: it serves until somebody says stop, and ends in order. */
 final class GatewayProcess {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayProcess.class);
-    private static final Duration LOOK = Duration.ofMillis(50);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final Path file;
     private final Duration drainMax;
@@ -68,7 +68,7 @@ final class GatewayProcess {
         gateway.drain();
         CountDownLatch never = new CountDownLatch(1);
         while (gateway.underWay() > 0 && ticker.since(begun).compareTo(drainMax) < 0) {
-            never.await(LOOK.toMillis(), TimeUnit.MILLISECONDS);
+            never.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         }
         LOG.info("stopped with {} requests under way", gateway.underWay());
     }

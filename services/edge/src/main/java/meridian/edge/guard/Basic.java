@@ -19,8 +19,8 @@ final class Basic implements Login {
     private final Reply wrong;
     private final List<String> ownHeaders;
     private final Quota tries;
-    private final Vetting vetting;
-    private final Refreshed<Users> users;
+    private final CredentialVerifier vetting;
+    private final PeriodicRefresh<Users> users;
 
     Basic(String name, String realm, BasicConfig config, Ports ports) {
         this.config = config;
@@ -28,9 +28,9 @@ final class Basic implements Login {
         this.wrong = Login.unauthorized(challenge, "The name or the password is wrong.");
         this.ownHeaders = config.userHeader().stream().toList();
         this.tries = ports.quotas().open(name + "/tries", config.tries(), config.clientsMax());
-        this.vetting = new Vetting(
+        this.vetting = new CredentialVerifier(
                 "passwords", config.rememberedMax(), config.threads(), config.waitingMax(), ports.randomness());
-        this.users = new Refreshed<>(
+        this.users = new PeriodicRefresh<>(
                         "The users file " + config.users(),
                         () -> ports.disk().read(config.users()),
                         Users::parse,
@@ -53,11 +53,11 @@ final class Basic implements Login {
 
     @Override
     public @Nullable CompletionStage<Optional<Reply>> ask(Request request, String credentials) {
-        return vetting.vet(credentials, request.begun(), threads -> look(request, credentials, threads));
+        return vetting.vet(credentials, request.begun(), threads -> verify(request, credentials, threads));
     }
 
     /** A guess is paid for before it is looked at, and paid back if it was none. */
-    private CompletionStage<Verdict> look(Request request, String credentials, Executor threads) {
+    private CompletionStage<Verdict> verify(Request request, String credentials, Executor threads) {
         long client = Clients.number(request.client().address().getAddress());
         long now = request.begun();
         long wait = tries.take(client, now);

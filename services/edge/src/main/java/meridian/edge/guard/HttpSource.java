@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /** Reads what another server publishes. */
-final class HttpSource implements Refreshed.Source {
+final class HttpSource implements PeriodicRefresh.Source {
     private static final int OK = 200;
 
     private final URI address;

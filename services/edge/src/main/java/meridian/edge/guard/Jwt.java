@@ -23,8 +23,8 @@ final class Jwt implements Login {
     private final String challenge;
     private final Clock clock;
     private final Ticker ticker;
-    private final Vetting vetting;
-    private final Refreshed<TokenKeys> keys;
+    private final CredentialVerifier vetting;
+    private final PeriodicRefresh<TokenKeys> keys;
     private final List<String> ownHeaders;
 
     Jwt(String realm, JwtConfig config, Ports ports) {
@@ -33,15 +33,15 @@ final class Jwt implements Login {
         this.clock = ports.clock();
         this.ticker = ports.ticker();
         this.ownHeaders = config.headers().stream().map(ClaimHeader::header).toList();
-        this.vetting = new Vetting(
+        this.vetting = new CredentialVerifier(
                 "tokens", config.rememberedMax(), config.threads(), config.waitingMax(), ports.randomness());
         this.keys = keys(ports.disk());
     }
 
     /** A file is read now, so that mistakes are noticed; another server may be down just now. */
-    private Refreshed<TokenKeys> keys(Disk disk) {
+    private PeriodicRefresh<TokenKeys> keys(Disk disk) {
         boolean inFile = "file".equals(config.keys().getScheme());
-        Refreshed<TokenKeys> refreshed = new Refreshed<>(
+        PeriodicRefresh<TokenKeys> refreshed = new PeriodicRefresh<>(
                 "The key set " + config.keys(),
                 inFile
                         ? () -> disk.read(Path.of(config.keys()))
@@ -66,11 +66,11 @@ final class Jwt implements Login {
 
     @Override
     public @Nullable CompletionStage<Optional<Reply>> ask(Request request, String credentials) {
-        return vetting.vet(credentials, request.begun(), threads -> look(credentials, threads));
+        return vetting.vet(credentials, request.begun(), threads -> verify(credentials, threads));
     }
 
     /** Where no key fits, the keys may have changed, so they are read again before the token is refused. */
-    private CompletionStage<Verdict> look(String credentials, Executor threads) {
+    private CompletionStage<Verdict> verify(String credentials, Executor threads) {
         return CompletableFuture.supplyAsync(() -> verdict(credentials), threads)
                 .thenCompose(verdict -> verdict.isPresent()
                         ? CompletableFuture.completedFuture(verdict.get())

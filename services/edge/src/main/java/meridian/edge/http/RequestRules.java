@@ -30,11 +30,11 @@ public final class RequestRules {
         if (version.majorVersion() != 1) {
             return Reply.of(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED, "This speaks HTTP/1.1 and HTTP/2.");
         }
-        String trouble = target(request);
-        if (trouble == null) {
-            trouble = host(request, version.minorVersion() >= 1);
+        String error = target(request);
+        if (error == null) {
+            error = host(request, version.minorVersion() >= 1);
         }
-        return trouble == null ? transfer(request.headers()) : bad(trouble);
+        return error == null ? transfer(request.headers()) : bad(error);
     }
 
     private static @Nullable String target(HttpRequest request) {

@@ -23,7 +23,7 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import meridian.edge.http.AnswerEncoder;
+import meridian.edge.http.ResponseEncoder;
 import meridian.edge.http.RequestRules;
 import meridian.edge.http.Trailers;
 import meridian.edge.proxy.Deadlines.Deadline;
@@ -35,7 +35,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     private final Channel channel;
     private final Sender sender;
     private final LoopContext loop;
-    private final AnswerEncoder encoder = new AnswerEncoder();
+    private final ResponseEncoder encoder = new ResponseEncoder();
     private final Deadline deadline;
 
     /** What came while an earlier request was not answered yet. One read may bring many; no more is read then. */
@@ -58,7 +58,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     }
 
     /** Writes its answers. */
-    AnswerEncoder encoder() {
+    ResponseEncoder encoder() {
         return encoder;
     }
 

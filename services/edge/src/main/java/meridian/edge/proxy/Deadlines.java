@@ -47,7 +47,7 @@ public final class Deadlines {
     }
 
     /** After a pause of ours the others get until the next look, but not after each of many. */
-    void look() {
+    void poll() {
         long now = now();
         isForgiving = now - looked > LATE_NANOS && !isForgiving;
         looked = now;
@@ -88,8 +88,8 @@ public final class Deadlines {
             clear();
         }
 
-        public void in(Duration patience) {
-            due = now() + patience.toNanos();
+        public void in(Duration timeout) {
+            due = now() + timeout.toNanos();
         }
 
         void at(long tick) {

@@ -213,8 +213,8 @@ final class Exchange {
     }
 
     /** How long to wait for what comes next, whatever that is. */
-    void patience(Duration patience) {
-        long due = loop.deadlines().now() + patience.toNanos();
+    void setTimeout(Duration maxWait) {
+        long due = loop.deadlines().now() + maxWait.toNanos();
         deadline.at(end == NO_END || due - end < 0 ? due : end);
     }
 

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  */
 final class FileSender implements RequestHandler {
     private static final int PIECE_MAX = 256 << 10;
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Logger LOG = LoggerFactory.getLogger(FileSender.class);
 
     private final Action.Files files;
@@ -40,7 +40,7 @@ final class FileSender implements RequestHandler {
     }
 
     void begin() {
-        exchange.patience(PATIENCE);
+        exchange.setTimeout(TIMEOUT);
         feed();
         read(files::find, this::found);
     }
@@ -110,7 +110,7 @@ final class FileSender implements RequestHandler {
             return;
         }
         sent += piece.length;
-        exchange.patience(PATIENCE);
+        exchange.setTimeout(TIMEOUT);
         exchange.answer(new DefaultHttpContent(Unpooled.wrappedBuffer(piece)));
         exchange.client().flush();
         if (exchange.client().isWritable()) {

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import meridian.edge.proxy.Deadlines.Deadline;
 import meridian.edge.service.Attempt;
-import meridian.edge.service.Ending;
+import meridian.edge.service.AttemptOutcome;
 import org.jspecify.annotations.Nullable;
 
 /** A request that a second service gets too, to see how it fares. Nobody waits for its answer. */
@@ -24,9 +24,9 @@ final class MirroredRequest implements OriginUser, OriginPool.Taker {
 
     /**
      * @param body taken over
-     * @param patience for all of it
+     * @param timeout for all of it
      */
-    MirroredRequest(HttpRequest head, List<HttpContent> body, Attempt attempt, LoopContext loop, Duration patience) {
+    MirroredRequest(HttpRequest head, List<HttpContent> body, Attempt attempt, LoopContext loop, Duration timeout) {
         this.head = new DefaultHttpRequest(
                 head.protocolVersion(),
                 head.method(),
@@ -36,20 +36,20 @@ final class MirroredRequest implements OriginUser, OriginPool.Taker {
         this.attempt = attempt;
         this.origins = loop.origins();
         this.deadline = loop.deadlines().begin(this::timeUp);
-        deadline.in(patience);
+        deadline.in(timeout);
     }
 
     private void timeUp() {
         if (origin == null) {
             body.forEach(HttpContent::release);
-            end(Ending.CONNECT_FAILED);
+            end(AttemptOutcome.CONNECT_FAILED);
         } else {
             origin.giveUp();
-            end(Ending.TIMED_OUT);
+            end(AttemptOutcome.TIMED_OUT);
         }
     }
 
-    private void end(Ending ending) {
+    private void end(AttemptOutcome ending) {
         isOver = true;
         deadline.stop();
         attempt.ended(ending);
@@ -71,7 +71,7 @@ final class MirroredRequest implements OriginUser, OriginPool.Taker {
     public void unreachable(String why) {
         if (!isOver) {
             body.forEach(HttpContent::release);
-            end(Ending.CONNECT_FAILED);
+            end(AttemptOutcome.CONNECT_FAILED);
         }
     }
 
@@ -91,7 +91,7 @@ final class MirroredRequest implements OriginUser, OriginPool.Taker {
     @Override
     public void last(LastHttpContent part) {
         part.release();
-        end(Ending.COMPLETE);
+        end(AttemptOutcome.COMPLETE);
         if (origin != null) {
             origins.give(origin);
         }
@@ -106,7 +106,7 @@ final class MirroredRequest implements OriginUser, OriginPool.Taker {
     @Override
     public void broken(String why) {
         if (!isOver) {
-            end(Ending.BROKEN);
+            end(AttemptOutcome.BROKEN);
         }
     }
 

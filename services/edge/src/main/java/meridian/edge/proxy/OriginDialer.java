@@ -39,7 +39,7 @@ final class OriginDialer {
 
     void dial(Service service, Endpoint endpoint, Caller caller) {
         Address address = endpoint.place().address();
-        Duration patience = service.config().timeouts().connect();
+        Duration timeout = service.config().timeouts().connect();
         OriginTls security = plans.get().security().get(service.name());
         ChannelFutureListener reached = connecting -> {
             if (connecting.isSuccess()) {
@@ -51,12 +51,12 @@ final class OriginDialer {
         };
         bootstrap
                 .clone()
-                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) patience.toMillis())
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())
                 .handler(new ChannelInitializer<>() {
                     @Override
                     protected void initChannel(Channel channel) {
                         if (security != null) {
-                            channel.pipeline().addLast(security.newHandler(channel, address, patience));
+                            channel.pipeline().addLast(security.newHandler(channel, address, timeout));
                         }
                         caller.prepare(channel);
                     }

@@ -8,7 +8,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.Map;
 import meridian.edge.balance.Endpoint;
-import meridian.edge.http.AnswerDecoder;
+import meridian.edge.http.ResponseDecoder;
 import meridian.edge.service.Service;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +83,7 @@ final class OriginPool {
     }
 
     private void speak(Channel channel, Service service, Endpoint endpoint) {
-        AnswerDecoder decoder = new AnswerDecoder(new HttpDecoderConfig()
+        ResponseDecoder decoder = new ResponseDecoder(new HttpDecoderConfig()
                 .setMaxInitialLineLength(LINE_MAX)
                 .setMaxHeaderSize(HEADERS_MAX)
                 .setMaxChunkSize(PIECE_MAX));

@@ -19,8 +19,8 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Consumer;
 import meridian.edge.balance.Endpoint;
-import meridian.edge.http.AnswerDecoder;
-import meridian.edge.http.AnswerRules;
+import meridian.edge.http.ResponseDecoder;
+import meridian.edge.http.ResponseRules;
 import meridian.edge.http.Trailers;
 import meridian.edge.proxy.Deadlines.Deadline;
 import org.jspecify.annotations.Nullable;
@@ -35,13 +35,13 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
     private final OriginPool home;
     private final Duration restMax;
     private final Deadline deadline;
-    private final @Nullable AnswerDecoder decoder;
+    private final @Nullable ResponseDecoder decoder;
     private @Nullable OriginUser user;
     private boolean persistent;
     private boolean hasServed;
 
     /** Why nothing can be sent any more. */
-    private @Nullable String trouble;
+    private @Nullable String error;
 
     private boolean isInterim;
     private int interims;
@@ -57,7 +57,7 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
             OriginPool home,
             Duration restMax,
             Deadlines deadlines,
-            @Nullable AnswerDecoder decoder) {
+            @Nullable ResponseDecoder decoder) {
         this.channel = channel;
         this.endpoint = endpoint;
         this.home = home;
@@ -137,13 +137,13 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
 
     /** Can it serve another request? Asked when an answer is over. What has come after it nobody has asked for. */
     boolean isPersistent() {
-        return persistent && trouble == null && channel.isActive() && decoder != null && !decoder.hasMore();
+        return persistent && error == null && channel.isActive() && decoder != null && !decoder.hasMore();
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         OriginUser current = user;
-        if (trouble != null && !channel.isActive()) {
+        if (error != null && !channel.isActive()) {
             // An answer without a length seems to end where its connection breaks.
             ReferenceCountUtil.release(message);
             return;
@@ -177,12 +177,12 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
 
     private @Nullable String refuse(HttpResponse head) {
         if (decoder == null) {
-            AnswerRules.clean(head.headers());
+            ResponseRules.clean(head.headers());
         }
         if (head.status().codeClass() == HttpStatusClass.INFORMATIONAL && ++interims > INTERIMS_MAX) {
             return "more than " + INTERIMS_MAX + " heads came before it";
         }
-        return asked == null ? null : AnswerRules.refuse(asked, head);
+        return asked == null ? null : ResponseRules.refuse(asked, head);
     }
 
     private void head(OriginUser current, HttpResponse head) {
@@ -229,7 +229,7 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
         if (user == null) {
             home.forget(this);
         }
-        fail(trouble == null ? "it closed the connection" : trouble);
+        fail(error == null ? "it closed the connection" : error);
     }
 
     @Override
@@ -242,7 +242,7 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
         String why = String.valueOf(cause.getMessage());
         if (decoder != null && cause instanceof IOException && channel.isActive()) {
             // Who takes no more of a request may have answered it. Once that is read the connection ends by itself.
-            trouble = why;
+            error = why;
         } else {
             fail(why);
         }

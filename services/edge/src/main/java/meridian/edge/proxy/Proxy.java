@@ -55,7 +55,7 @@ public final class Proxy {
             Disk disk) {
         for (EventLoop loop : loops.all()) {
             Deadlines deadlines = new Deadlines(ticker);
-            loops.every(loop, Deadlines.EVERY, deadlines::look);
+            loops.every(loop, Deadlines.EVERY, deadlines::poll);
             OriginDialer dialer = new OriginDialer(loops.client(loop), plans);
             OriginPool origins = new OriginPool(dialer, deadlines);
             contexts.put(
@@ -79,8 +79,8 @@ public final class Proxy {
     }
 
     /** Lets clients read the answers that are still on their way to them, and leave. */
-    public void seeOff(Duration patience) {
-        clients.newCloseFuture().awaitUninterruptibly(patience.toNanos(), TimeUnit.NANOSECONDS);
+    public void seeOff(Duration timeout) {
+        clients.newCloseFuture().awaitUninterruptibly(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private LoopContext contextOf(Channel channel) {
@@ -125,7 +125,7 @@ public final class Proxy {
             LoopContext loop = contextOf(channel);
             Deadline deadline = loop.deadlines().begin(channel::close);
             deadline.in(loop.snapshot().http().headIdle());
-            return new FirstBytes(deadline, isHttp2 -> serve(channel, isHttp2));
+            return new ProtocolDetector(deadline, isHttp2 -> serve(channel, isHttp2));
         }
 
         private void serve(Channel channel, boolean isHttp2) {

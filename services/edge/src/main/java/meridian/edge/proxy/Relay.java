@@ -19,7 +19,7 @@ import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import meridian.edge.service.Attempt;
 import meridian.edge.service.Choice;
-import meridian.edge.service.Ending;
+import meridian.edge.service.AttemptOutcome;
 import meridian.edge.service.RetryConfig.Hedge;
 import meridian.edge.service.Service;
 import meridian.edge.service.ServiceConfig;
@@ -108,7 +108,7 @@ final class Relay implements RequestHandler {
                 UpstreamAttempt next = new UpstreamAttempt(this, attempt);
                 asked.add(next);
                 if (asked.size() == 1) {
-                    exchange.patience(config().timeouts().connect());
+                    exchange.setTimeout(config().timeouts().connect());
                 }
                 loop.origins().take(service, attempt.endpoint(), next);
             }
@@ -161,7 +161,7 @@ final class Relay implements RequestHandler {
             sent();
         } else {
             // Once it is answered, each side may wait for the other to say something.
-            exchange.patience(
+            exchange.setTimeout(
                     answering == null
                             ? snapshot.http().bodyIdle()
                             : config().timeouts().idle());
@@ -170,7 +170,7 @@ final class Relay implements RequestHandler {
 
     /** An origin has the whole request. */
     private void sent() {
-        exchange.patience(config().timeouts().answer());
+        exchange.setTimeout(config().timeouts().answer());
         match.route().mirror(exchange.request()).ifPresent(this::copyTo);
     }
 
@@ -179,13 +179,13 @@ final class Relay implements RequestHandler {
         if (!isCopied && !isUpgrade && exchange.body().isWhole()) {
             isCopied = true;
             Service other = snapshot.service(mirror);
-            Duration patience = other.config().timeouts().answer();
+            Duration timeout = other.config().timeouts().answer();
             if (other.choose(exchange.request(), List.of()) instanceof Attempt attempt) {
                 loop.origins()
                         .take(
                                 other,
                                 attempt.endpoint(),
-                                new MirroredRequest(head, exchange.body().copy(), attempt, loop, patience));
+                                new MirroredRequest(head, exchange.body().copy(), attempt, loop, timeout));
             }
         }
     }
@@ -219,16 +219,16 @@ final class Relay implements RequestHandler {
     void answered(UpstreamAttempt by, HttpResponse answer) {
         boolean isPoor = config().retries().statuses().contains(answer.status().code());
         if (isPoor && isRepeatable() && (asked.size() > 1 || mayAskAnother())) {
-            by.abandon(Ending.COMPLETE);
+            by.abandon(AttemptOutcome.COMPLETE);
             asked.remove(by);
             askIfNobodyIs();
             return;
         }
         answering = by;
         asked.remove(by);
-        asked.forEach(rival -> rival.abandon(Ending.CLIENT_LEFT));
+        asked.forEach(rival -> rival.abandon(AttemptOutcome.CLIENT_LEFT));
         asked.clear();
-        exchange.patience(config().timeouts().idle());
+        exchange.setTimeout(config().timeouts().idle());
         hasSwitched = isUpgrade && answer.status().equals(HttpResponseStatus.SWITCHING_PROTOCOLS);
         HopByHopHeaders.remove(answer.headers(), hasSwitched);
         exchange.answer(answer);
@@ -257,7 +257,7 @@ final class Relay implements RequestHandler {
 
     void answer(HttpContent part) {
         exchange.answer(part);
-        exchange.patience(config().timeouts().idle());
+        exchange.setTimeout(config().timeouts().idle());
         OriginSide origin = origin();
         if (origin != null && !exchange.client().isWritable()) {
             origin.read(false);
@@ -288,9 +288,9 @@ final class Relay implements RequestHandler {
         Tunnel.dig(
                 exchange.client().channel(),
                 origin.channel(),
-                () -> exchange.patience(config().timeouts().idle()),
+                () -> exchange.setTimeout(config().timeouts().idle()),
                 () -> {
-                    by.end(Ending.COMPLETE);
+                    by.end(AttemptOutcome.COMPLETE);
                     exchange.over(Result.COMPLETE);
                 });
     }
@@ -300,22 +300,22 @@ final class Relay implements RequestHandler {
         if (isStale && answering == null && isRepeatable() && exchange.body().isWhole()) {
             attempts--;
         }
-        failed(by, Ending.BROKEN, why);
+        failed(by, AttemptOutcome.BROKEN, why);
     }
 
-    void failed(UpstreamAttempt by, Ending ending, String why) {
+    void failed(UpstreamAttempt by, AttemptOutcome ending, String why) {
         asked.remove(by);
         if (answering != null) {
             exchange.abort();
             return;
         }
         // Nobody can have acted where nobody could be reached.
-        boolean mayBeRepeated = ending == Ending.CONNECT_FAILED || isRepeatable();
+        boolean mayBeRepeated = ending == AttemptOutcome.CONNECT_FAILED || isRepeatable();
         if (!asked.isEmpty() || (mayBeRepeated && mayAskAnother())) {
             askIfNobodyIs();
         } else {
             exchange.reply(Reply.of(
-                    ending == Ending.TIMED_OUT || exchange.isLate()
+                    ending == AttemptOutcome.TIMED_OUT || exchange.isLate()
                             ? HttpResponseStatus.GATEWAY_TIMEOUT
                             : HttpResponseStatus.BAD_GATEWAY,
                     "The service " + service.name() + " did not answer: " + why + "."));
@@ -330,7 +330,7 @@ final class Relay implements RequestHandler {
         }
         List<UpstreamAttempt> late = List.copyOf(asked);
         boolean isSent = late.stream().anyMatch(each -> each.origin() != null);
-        Ending ending = isSent ? Ending.TIMED_OUT : Ending.CONNECT_FAILED;
+        AttemptOutcome ending = isSent ? AttemptOutcome.TIMED_OUT : AttemptOutcome.CONNECT_FAILED;
         late.forEach(each -> each.abandon(ending));
         asked.clear();
         failed(late.getLast(), ending, "its time was up");
@@ -340,9 +340,9 @@ final class Relay implements RequestHandler {
     @Override
     public void leave() {
         if (answering != null) {
-            answering.abandon(Ending.CLIENT_LEFT);
+            answering.abandon(AttemptOutcome.CLIENT_LEFT);
         }
-        asked.forEach(each -> each.abandon(Ending.CLIENT_LEFT));
+        asked.forEach(each -> each.abandon(AttemptOutcome.CLIENT_LEFT));
         asked.clear();
     }
 }

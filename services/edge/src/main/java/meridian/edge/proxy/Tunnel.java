@@ -10,8 +10,8 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpRequestEncoder;
 import io.netty.util.ReferenceCountUtil;
 import java.util.List;
-import meridian.edge.http.AnswerDecoder;
-import meridian.edge.http.AnswerEncoder;
+import meridian.edge.http.ResponseDecoder;
+import meridian.edge.http.ResponseEncoder;
 import meridian.edge.http.RequestDecoder;
 
 /** Two connections that have left HTTP behind: what comes on one goes out on the other. Who reads slowly slows down who writes (back-pressure). */
@@ -33,10 +33,10 @@ final class Tunnel extends ChannelInboundHandlerAdapter {
     static void dig(Channel client, Channel origin, Runnable alive, Runnable over) {
         leaveHttp(
                 client.pipeline().addLast(new Tunnel(origin, alive, over)),
-                List.of(ClientConnection.class, AnswerEncoder.class, RequestDecoder.class));
+                List.of(ClientConnection.class, ResponseEncoder.class, RequestDecoder.class));
         leaveHttp(
                 origin.pipeline().addLast(new Tunnel(client, alive, over)),
-                List.of(OriginSide.class, HttpRequestEncoder.class, AnswerDecoder.class));
+                List.of(OriginSide.class, HttpRequestEncoder.class, ResponseDecoder.class));
         client.config().setAutoRead(true);
         origin.config().setAutoRead(true);
     }

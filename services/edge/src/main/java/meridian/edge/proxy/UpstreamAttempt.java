@@ -5,7 +5,7 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.util.Objects;
 import meridian.edge.service.Attempt;
-import meridian.edge.service.Ending;
+import meridian.edge.service.AttemptOutcome;
 import org.jspecify.annotations.Nullable;
 
 /** One origin's chance to answer a request. */
@@ -39,8 +39,8 @@ final class UpstreamAttempt implements OriginUser, OriginPool.Taker {
 
     @Override
     public void unreachable(String why) {
-        if (end(Ending.CONNECT_FAILED)) {
-            relay.failed(this, Ending.CONNECT_FAILED, why);
+        if (end(AttemptOutcome.CONNECT_FAILED)) {
+            relay.failed(this, AttemptOutcome.CONNECT_FAILED, why);
         }
     }
 
@@ -71,7 +71,7 @@ final class UpstreamAttempt implements OriginUser, OriginPool.Taker {
         OriginSide side = Objects.requireNonNull(origin, "who answers is connected");
         if (relay.hasSwitched()) {
             relay.tunnel(this, side);
-        } else if (end(Ending.COMPLETE)) {
+        } else if (end(AttemptOutcome.COMPLETE)) {
             relay.answerOver(part, side);
         } else {
             part.release();
@@ -91,13 +91,13 @@ final class UpstreamAttempt implements OriginUser, OriginPool.Taker {
     @Override
     public void broken(String why) {
         boolean wasUsed = origin != null && origin.hasServed();
-        if (end(Ending.BROKEN)) {
+        if (end(AttemptOutcome.BROKEN)) {
             relay.broken(this, why, wasUsed);
         }
     }
 
     /** Says once what came of it; false if that was said before. */
-    boolean end(Ending ending) {
+    boolean end(AttemptOutcome ending) {
         if (over) {
             return false;
         }
@@ -107,9 +107,9 @@ final class UpstreamAttempt implements OriginUser, OriginPool.Taker {
     }
 
     /** Gives up on this origin, whatever it may still say. */
-    void abandon(Ending ending) {
+    void abandon(AttemptOutcome ending) {
         if (end(ending) && origin != null) {
-            if (ending == Ending.TIMED_OUT) {
+            if (ending == AttemptOutcome.TIMED_OUT) {
                 origin.giveUp();
             } else {
                 origin.abandon();

@@ -39,7 +39,7 @@ public final class Attempt implements Choice {
         service.answered(now, latencyNanos);
     }
 
-    public void ended(Ending ending) {
+    public void ended(AttemptOutcome ending) {
         Invariant.check(!over, "an attempt ended twice");
         over = true;
         boolean isAnswered = status != 0;

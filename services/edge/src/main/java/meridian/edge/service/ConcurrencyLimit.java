@@ -75,13 +75,13 @@ final class ConcurrencyLimit {
         }
         limit = Math.clamp(limit, config.limitMin(), config.limitMax());
         if (now - believedSince >= BELIEF.toNanos()) {
-            lookAgain(now);
+            pollAgain(now);
         }
         current = (int) limit;
     }
 
     /** For one window the queue is let run dry: otherwise the time spent in it would slowly pass for the fastest. */
-    private void lookAgain(long now) {
+    private void pollAgain(long now) {
         believedSince = now;
         fastestBefore = fastest;
         fastest = Double.MAX_VALUE;

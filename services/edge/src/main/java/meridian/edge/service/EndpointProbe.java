@@ -39,7 +39,7 @@ final class EndpointProbe implements Probe {
     public void ask(Address endpoint, Duration timeout) throws IOException {
         Address address =
                 health.port().map(port -> new Address(endpoint.host(), port)).orElse(endpoint);
-        try (Conversation conversation = new Conversation(address, timeout, ticker)) {
+        try (ProbeConnection conversation = new ProbeConnection(address, timeout, ticker)) {
             boolean isWell = false;
             try {
                 talk(conversation, address);
@@ -52,7 +52,7 @@ final class EndpointProbe implements Probe {
         }
     }
 
-    private void talk(Conversation conversation, Address address) throws IOException {
+    private void talk(ProbeConnection conversation, Address address) throws IOException {
         SslContext current = tls;
         if (current != null) {
             conversation.secure(current, new Address(config.certifiedName().orElse(address.host()), address.port()));
@@ -73,12 +73,12 @@ final class EndpointProbe implements Probe {
         }
     }
 
-    private void http(Conversation conversation, Address address) throws IOException {
-        int bodyMax = health.text().isPresent() ? Question.BODY_MAX : 0;
-        Question question = new Question(
+    private void http(ProbeConnection conversation, Address address) throws IOException {
+        int bodyMax = health.text().isPresent() ? ProbeRequest.BODY_MAX : 0;
+        ProbeRequest question = new ProbeRequest(
                 HttpMethod.GET, health.path(), host(address), EmptyHttpHeaders.INSTANCE, Bytes.EMPTY, bodyMax);
-        Question.Answer answer =
-                speaksHttp2() ? Http2Question.ask(conversation, question, tls != null) : question.ask(conversation);
+        ProbeRequest.Answer answer =
+                speaksHttp2() ? Http2Probe.ask(conversation, question, tls != null) : question.ask(conversation);
         if (!health.accepts(answer.status())) {
             throw new IOException("it answered " + answer.status() + " to " + health.path());
         }
@@ -88,9 +88,9 @@ final class EndpointProbe implements Probe {
         }
     }
 
-    private void grpc(Conversation conversation, Address address) throws IOException {
-        Question question = GrpcHealth.question(health.grpcService(), host(address));
-        GrpcHealth.check(Http2Question.ask(conversation, question, tls != null));
+    private void grpc(ProbeConnection conversation, Address address) throws IOException {
+        ProbeRequest question = GrpcHealth.question(health.grpcService(), host(address));
+        GrpcHealth.check(Http2Probe.ask(conversation, question, tls != null));
     }
 
     private String host(Address address) {

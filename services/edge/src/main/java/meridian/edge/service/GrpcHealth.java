@@ -23,11 +23,11 @@ final class GrpcHealth {
 
     private GrpcHealth() {}
 
-    static Question question(String service, String host) {
+    static ProbeRequest question(String service, String host) {
         HttpHeaders headers = new DefaultHttpHeaders()
                 .set(HttpHeaderNames.CONTENT_TYPE, "application/grpc")
                 .set(HttpHeaderNames.TE, "trailers");
-        return new Question(HttpMethod.POST, PATH, host, headers, framed(request(service)), Question.BODY_MAX);
+        return new ProbeRequest(HttpMethod.POST, PATH, host, headers, framed(request(service)), ProbeRequest.BODY_MAX);
     }
 
     private static byte[] request(String service) {
@@ -55,7 +55,7 @@ final class GrpcHealth {
                 .array());
     }
 
-    static void check(Question.Answer answer) throws IOException {
+    static void check(ProbeRequest.Answer answer) throws IOException {
         String status = answer.headers().get(STATUS);
         if (!"0".equals(status)) {
             throw new IOException(

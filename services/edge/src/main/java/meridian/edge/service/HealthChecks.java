@@ -45,7 +45,7 @@ final class HealthChecks {
      *
      * @return when it wants to be called again
      */
-    long tend(long now) {
+    long maintain(long now) {
         List<ServiceEndpoint> ready = new ArrayList<>();
         long next = take(now, ready);
         ready.forEach(member -> executor.execute(() -> check(member)));

@@ -22,7 +22,7 @@ public final class Service implements AutoCloseable {
     private final Ticker ticker;
     private final CircuitBreaker circuitBreaker;
     private final ServiceEndpoints members;
-    private final Upkeep upkeep;
+    private final EndpointMonitor upkeep;
     private volatile ServiceConfig config;
 
     public Service(String name, ServiceConfig config, Ticker ticker, Randomness randomness) {
@@ -31,7 +31,7 @@ public final class Service implements AutoCloseable {
         this.ticker = ticker;
         this.circuitBreaker = new CircuitBreaker(name, config, ticker);
         this.members = new ServiceEndpoints(name, config, ticker, randomness);
-        this.upkeep = new Upkeep(name, config, members, ticker, randomness);
+        this.upkeep = new EndpointMonitor(name, config, members, ticker, randomness);
         members.place(config.endpoints());
     }
 
@@ -113,8 +113,8 @@ public final class Service implements AutoCloseable {
     }
 
     /** What is done from time to time; {@link #start} has a thread that calls it. */
-    long tend() {
-        return upkeep.tend(ticker.nanos());
+    long maintain() {
+        return upkeep.maintain(ticker.nanos());
     }
 
     long nanos() {

@@ -113,7 +113,7 @@ final class ServiceEndpoints {
      *
      * @return when there is something to do again
      */
-    synchronized long tend(long now) {
+    synchronized long maintain(long now) {
         boolean isChanged = false;
         for (ServiceEndpoint member : all) {
             isChanged |= member.returns(now);

@@ -10,10 +10,10 @@ import meridian.base.Disk;
  * comes then is up to the handler that it is given.
  */
 public final class Listener implements AutoCloseable {
-    private final Reception reception;
+    private final ConnectionInitializer reception;
     private final ListeningSockets sockets;
 
-    private Listener(Reception reception, ListeningSockets sockets) {
+    private Listener(ConnectionInitializer reception, ListeningSockets sockets) {
         this.reception = reception;
         this.sockets = sockets;
     }
@@ -26,7 +26,7 @@ public final class Listener implements AutoCloseable {
      */
     public static Listener open(
             Loops loops, ListenerConfig config, List<String> protocols, Disk disk, ChannelHandler connection) {
-        Reception reception = new Reception(config, protocols, disk, connection);
+        ConnectionInitializer reception = new ConnectionInitializer(config, protocols, disk, connection);
         try {
             return new Listener(reception, loops.accept(config.address(), reception));
         } catch (IllegalArgumentException e) {

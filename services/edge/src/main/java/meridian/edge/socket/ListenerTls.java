@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import meridian.base.Disk;
 import meridian.server.FileContents;
-import meridian.server.Identity;
+import meridian.server.CertifiedKey;
 import meridian.server.ReloadedFiles;
 
 /** TLS for those who connect to a listener. When the files change, connections made from then on use what is in them. */
@@ -89,7 +89,7 @@ public final class ListenerTls implements AutoCloseable {
         Map<String, SslContext> byName = new LinkedHashMap<>();
         List<SslContext> all = new ArrayList<>();
         for (KeyFiles files : config.certificates()) {
-            Identity identity = contents.identity(files.certificate(), files.key());
+            CertifiedKey identity = contents.identity(files.certificate(), files.key());
             SslContext context = context(identity, contents);
             all.add(context);
             for (String name : identity.names()) {
@@ -99,7 +99,7 @@ public final class ListenerTls implements AutoCloseable {
         return new Certificates(Map.copyOf(byName), all.getFirst());
     }
 
-    private SslContext context(Identity identity, FileContents contents) throws GeneralSecurityException, SSLException {
+    private SslContext context(CertifiedKey identity, FileContents contents) throws GeneralSecurityException, SSLException {
         SslContextBuilder builder = SslContextBuilder.forServer(identity.key(), identity.chain())
                 .sslProvider(provider)
                 .protocols(

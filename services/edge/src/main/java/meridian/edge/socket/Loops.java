@@ -62,7 +62,7 @@ public final class Loops implements AutoCloseable {
     }
 
     /** Accepts connections from now on. */
-    ListeningSockets accept(Address address, Reception reception) {
+    ListeningSockets accept(Address address, ConnectionInitializer reception) {
         ServerBootstrap server = sockets.server(reception)
                 .handler(reception.door())
                 .option(ChannelOption.SO_BACKLOG, config.backlogMax())
@@ -78,7 +78,7 @@ public final class Loops implements AutoCloseable {
         return sockets.loops()
                 .userTimeout()
                 .flatMap(option -> config.silenceMax()
-                        .map(patience -> Map.of(option, (int) Math.min(patience.toMillis(), Integer.MAX_VALUE))))
+                        .map(timeout -> Map.of(option, (int) Math.min(timeout.toMillis(), Integer.MAX_VALUE))))
                 .orElse(Map.of());
     }
 

@@ -15,7 +15,7 @@ import javax.net.ssl.SSLException;
 import meridian.base.Address;
 import meridian.base.Disk;
 import meridian.server.FileContents;
-import meridian.server.Identity;
+import meridian.server.CertifiedKey;
 import meridian.server.ReloadedFiles;
 
 /** TLS to the origins of one service. When the files change, connections made from then on use what is in them. */
@@ -70,7 +70,7 @@ public final class OriginTls implements AutoCloseable {
         }
         if (config.certificate().isPresent()) {
             KeyFiles files = config.certificate().get();
-            Identity own = contents.identity(files.certificate(), files.key());
+            CertifiedKey own = contents.identity(files.certificate(), files.key());
             builder.keyManager(own.key(), own.chain());
         }
         return builder.build();

@@ -26,23 +26,23 @@ import org.slf4j.LoggerFactory;
 final class ProxyHeader extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyHeader.class);
 
-    private final Duration patience;
+    private final Duration timeout;
     private final BooleanSupplier begin;
     private @Nullable Future<?> deadline;
 
     /** @param begin adds the handlers that come next; false if the connection is not wanted */
-    ProxyHeader(Duration patience, BooleanSupplier begin) {
-        this.patience = patience;
+    ProxyHeader(Duration timeout, BooleanSupplier begin) {
+        this.timeout = timeout;
         this.begin = begin;
     }
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        deadline = context.executor().schedule(() -> giveUp(context), patience.toNanos(), TimeUnit.NANOSECONDS);
+        deadline = context.executor().schedule(() -> giveUp(context), timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     private void giveUp(ChannelHandlerContext context) {
-        LOG.info("{} sent no PROXY header within {}; closed", context.channel().remoteAddress(), patience);
+        LOG.info("{} sent no PROXY header within {}; closed", context.channel().remoteAddress(), timeout);
         context.close();
     }
 

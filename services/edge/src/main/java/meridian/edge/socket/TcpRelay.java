@@ -50,11 +50,11 @@ public final class TcpRelay extends ChannelInitializer<Channel> {
         client.pipeline()
                 .addLast(
                         new IdleStateHandler(0, 0, config.idleMax().toNanos(), TimeUnit.NANOSECONDS),
-                        new Search(this, secure));
+                        new UpstreamSelector(this, secure));
     }
 
     /** On the loop of the client, so that nothing has to go from one to another. */
-    ChannelFuture connect(Channel client, Address origin, Reach reach) {
+    ChannelFuture connect(Channel client, Address origin, UpstreamConnector reach) {
         return loops.client(client.eventLoop())
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
                         Math.min(config.connectMax().toMillis(), Integer.MAX_VALUE))

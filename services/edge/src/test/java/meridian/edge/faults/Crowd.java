@@ -44,10 +44,10 @@ final class Crowd implements AutoCloseable {
     }
 
     /** Whoever is not done by then waits for something that will never come. */
-    void end(Duration patience) throws InterruptedException {
+    void end(Duration timeout) throws InterruptedException {
         isEnough = true;
         for (Thread client : clients) {
-            if (!client.join(patience)) {
+            if (!client.join(timeout)) {
                 throw new AssertionError(client.getName() + " still waits for an answer");
             }
         }

@@ -38,7 +38,7 @@ class FaultsTest {
     private static final Logger LOG = LoggerFactory.getLogger(FaultsTest.class);
 
     /** More than all attempts together may take, on a machine that is busy with other things. */
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Testimony testimony = new Testimony(Machine.ticker());
     private final SeededRandomness randomness = new SeededRandomness(SEED);
@@ -79,13 +79,13 @@ class FaultsTest {
             Gateway gateway = Gateway.start(configs.getFirst(), GatewayContext.alone());
             int port = gateway.address("web").getPort();
             int safePort = gateway.address("safe").getPort();
-            crowd.add(PLAIN_CLIENTS, () -> new PlainAsker(port, PATIENCE));
-            crowd.add(STREAM_CLIENTS, () -> new StreamAsker(http, safePort, PATIENCE));
+            crowd.add(PLAIN_CLIENTS, () -> new PlainAsker(port, TIMEOUT));
+            crowd.add(STREAM_CLIENTS, () -> new StreamAsker(http, safePort, TIMEOUT));
             Thread swapping = Thread.ofVirtual().start(() -> swap(gateway, configs));
             strike(new Misfortune(testimony, List.of(one, other, well), randomness.fork()));
             swapping.join();
             stop(gateway);
-            crowd.end(PATIENCE);
+            crowd.end(TIMEOUT);
         }
         LOG.info(
                 "{} requests, {} faults",
@@ -114,7 +114,7 @@ class FaultsTest {
         testimony.ends("stopped");
         gateway.drain();
         long begin = testimony.now();
-        while (gateway.underWay() > 0 && testimony.now() - begin < PATIENCE.toNanos()) {
+        while (gateway.underWay() > 0 && testimony.now() - begin < TIMEOUT.toNanos()) {
             Misfortune.last(Duration.ofMillis(10));
         }
         gateway.close();

@@ -36,7 +36,7 @@ class MemoryTest {
     private static final long USED_BYTES_MAX = 48L << 20;
     private static final int PIECE_BYTES = 1 << 16;
     private static final String OWN = "GET /own HTTP/1.1\nHost: a\n\n";
-    private static final Duration LOOK = Duration.ofMillis(300);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
     private static Gateway gateway(int port) {
         return gateway("""
@@ -96,7 +96,7 @@ class MemoryTest {
         long before = -1;
         while (taken.get() == 0 || taken.get() != before) {
             before = taken.get();
-            Misfortune.last(LOOK);
+            Misfortune.last(POLL_INTERVAL);
         }
         assertThat(used() - usedBefore).isLessThan(USED_BYTES_MAX);
         return before;

@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 /** Speaks HTTP/1.1 on one connection for as long as that lasts. */
 final class PlainAsker implements Asker {
     private final int port;
-    private final Duration patience;
+    private final Duration timeout;
     private @Nullable Socket socket;
     private Message.@Nullable Reader in;
 
-    /** @param patience longer than the gateway takes at worst */
-    PlainAsker(int port, Duration patience) {
+    /** @param timeout longer than the gateway takes at worst */
+    PlainAsker(int port, Duration timeout) {
         this.port = port;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     @Override
@@ -58,7 +58,7 @@ final class PlainAsker implements Asker {
         if (socket == null || in == null) {
             Socket connected = new Socket(InetAddress.getLoopbackAddress(), port);
             connected.setTcpNoDelay(true);
-            connected.setSoTimeout((int) patience.toMillis());
+            connected.setSoTimeout((int) timeout.toMillis());
             socket = connected;
             in = new Message.Reader(new BufferedInputStream(connected.getInputStream()));
         }

@@ -16,18 +16,18 @@ import java.time.Duration;
 final class StreamAsker implements Asker {
     private final HttpClient client;
     private final URI uri;
-    private final Duration patience;
+    private final Duration maxWait;
 
-    StreamAsker(HttpClient client, int port, Duration patience) {
+    StreamAsker(HttpClient client, int port, Duration maxWait) {
         this.client = client;
         this.uri = URI.create("https://localhost:" + port + "/");
-        this.patience = patience;
+        this.maxWait = maxWait;
     }
 
     @Override
     public Outcome ask(Question question) {
         HttpRequest request = HttpRequest.newBuilder(uri)
-                .timeout(patience)
+                .timeout(maxWait)
                 .header("x-id", question.id())
                 .header("x-want", String.valueOf(question.answerBytes()))
                 .method(question.method().name(), BodyPublishers.ofByteArray(question.body()))

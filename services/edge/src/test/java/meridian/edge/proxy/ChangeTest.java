@@ -19,7 +19,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.edge.Gateway;
 import meridian.edge.GatewayConfig;
 import meridian.edge.GatewayContext;
@@ -127,7 +127,7 @@ class ChangeTest {
             return () -> {};
         };
         gateway.close();
-        Ports ports = Ports.ofMachine();
+        Environment ports = Environment.ofMachine();
         gateway = Gateway.start(
                 Gateways.config(yaml(WEB, first)),
                 new GatewayContext(

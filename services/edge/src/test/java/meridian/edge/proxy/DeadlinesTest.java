@@ -11,8 +11,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class DeadlinesTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
-    private static final Duration LOOK = Duration.ofMillis(100);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     private long now;
     private boolean isOver;
@@ -21,9 +21,9 @@ class DeadlinesTest {
     private final Deadline deadline = deadlines.begin(() -> isOver = true);
 
     @BeforeEach
-    void look() {
+    void poll() {
         channel.eventLoop()
-                .scheduleWithFixedDelay(deadlines::look, LOOK.toNanos(), LOOK.toNanos(), TimeUnit.NANOSECONDS);
+                .scheduleWithFixedDelay(deadlines::poll, POLL_INTERVAL.toNanos(), POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @AfterEach
@@ -39,29 +39,29 @@ class DeadlinesTest {
 
     @Test
     void a_wait_ends_when_its_time_is_up() {
-        deadline.in(PATIENCE);
-        for (Duration passed = LOOK; passed.compareTo(PATIENCE) < 0; passed = passed.plus(LOOK)) {
-            pass(LOOK);
+        deadline.in(TIMEOUT);
+        for (Duration passed = POLL_INTERVAL; passed.compareTo(TIMEOUT) < 0; passed = passed.plus(POLL_INTERVAL)) {
+            pass(POLL_INTERVAL);
             assertThat(isOver).isFalse();
         }
-        pass(LOOK);
+        pass(POLL_INTERVAL);
         assertThat(isOver).isTrue();
     }
 
     @Test
     void what_came_while_the_loop_was_held_up_came_in_time() {
-        deadline.in(PATIENCE);
-        pass(PATIENCE.multipliedBy(3));
+        deadline.in(TIMEOUT);
+        pass(TIMEOUT.multipliedBy(3));
         assertThat(isOver).as("before the loop could read").isFalse();
-        pass(LOOK);
+        pass(POLL_INTERVAL);
         assertThat(isOver).as("though nothing came").isTrue();
     }
 
     @Test
     void waits_end_on_a_loop_that_is_held_up_again_and_again() {
-        deadline.in(PATIENCE);
-        pass(PATIENCE);
-        pass(PATIENCE);
+        deadline.in(TIMEOUT);
+        pass(TIMEOUT);
+        pass(TIMEOUT);
         assertThat(isOver).isTrue();
     }
 }

@@ -11,7 +11,7 @@ import java.util.List;
 
 /** An address that nobody can connect to, nor learn why: its queue is full and nobody accepts, at least for a while. */
 final class DeafOrigin implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 200;
+    private static final int TIMEOUT_MILLIS = 200;
     private static final int QUEUE_MAX = 16;
 
     private final ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
@@ -23,7 +23,7 @@ final class DeafOrigin implements AutoCloseable {
             Socket waiting = new Socket();
             queue.add(waiting);
             try {
-                waiting.connect(socket.getLocalSocketAddress(), PATIENCE_MILLIS);
+                waiting.connect(socket.getLocalSocketAddress(), TIMEOUT_MILLIS);
             } catch (SocketTimeoutException _) {
                 isFull = true;
             }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** A client goes on sending a request until he hears that it is refused. His other requests must not suffer from that. */
 @Tag("node")
 class RefusedStreamTest {
-    private static final int PATIENCE_SECONDS = 10;
+    private static final int TIMEOUT_SECONDS = 10;
     private static final int RESETS_MAX = 5;
     private static final byte[] POST =
             Streams.headers(":method", "POST", ":scheme", "http", ":path", "/", ":authority", "a");
@@ -67,7 +67,7 @@ class RefusedStreamTest {
 
     private static void await(CountDownLatch latch) {
         try {
-            assertThat(latch.await(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+            assertThat(latch.await(TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -23,7 +23,7 @@ final class Streams implements AutoCloseable {
 
     private static final int ANY = -1;
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 10_000;
     private static final int RECEIVED_MAX = 4096;
     private static final int LENGTH_CONTINUES = 127;
 
@@ -34,7 +34,7 @@ final class Streams implements AutoCloseable {
 
     private Streams(Socket socket) throws IOException {
         this.socket = socket;
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         socket.setTcpNoDelay(true);
         in = new DataInputStream(socket.getInputStream());
         out = new DataOutputStream(socket.getOutputStream());

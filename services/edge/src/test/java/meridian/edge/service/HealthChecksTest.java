@@ -53,7 +53,7 @@ class HealthChecksTest {
     /** As often as it takes until all that is due was asked. */
     private void round() {
         for (int i = 0; i < 3; i++) {
-            healthChecks.tend(ticker.nanos());
+            healthChecks.maintain(ticker.nanos());
         }
         ticker.advance(Duration.ofSeconds(10));
     }
@@ -145,12 +145,12 @@ class HealthChecksTest {
     void only_so_many_are_asked_at_the_same_time() {
         List<Runnable> waiting = new ArrayList<>();
         HealthChecks slow = healthChecks(waiting::add);
-        slow.tend(ticker.nanos());
-        long next = slow.tend(ticker.nanos());
+        slow.maintain(ticker.nanos());
+        long next = slow.maintain(ticker.nanos());
         assertThat(waiting).hasSize(2);
         assertThat(next).as("soon").isLessThan(Duration.ofSeconds(1).toNanos());
         waiting.removeFirst().run();
-        slow.tend(ticker.nanos());
+        slow.maintain(ticker.nanos());
         assertThat(waiting).hasSize(2);
     }
 }

@@ -20,13 +20,13 @@ class OutlierDetectorTest {
     @Test
     void who_does_not_answer_is_left_alone_for_a_while() {
         services.ask(service, 1, 2, FAST, 503);
-        service.tend();
+        service.maintain();
         assertThat(Services.ports(service)).containsExactly(1, 2, 3);
         services.ask(service, 1, 1, FAST, 503);
-        service.tend();
+        service.maintain();
         assertThat(Services.ports(service)).containsExactly(2, 3);
         services.ticker.advance(Duration.ofSeconds(30));
-        service.tend();
+        service.maintain();
         assertThat(Services.ports(service)).containsExactly(1, 2, 3);
     }
 
@@ -36,7 +36,7 @@ class OutlierDetectorTest {
             services.ask(service, 1, 2, FAST, 503);
             services.ask(service, 1, 1, FAST, 200);
         }
-        service.tend();
+        service.maintain();
         assertThat(Services.ports(service)).containsExactly(1, 2, 3);
     }
 
@@ -44,13 +44,13 @@ class OutlierDetectorTest {
     void each_time_that_follows_soon_is_longer() {
         assertThat(ejectedFor()).isEqualTo(Duration.ofSeconds(30));
         services.ticker.advance(Duration.ofSeconds(30));
-        service.tend();
+        service.maintain();
         assertThat(ejectedFor()).isEqualTo(Duration.ofSeconds(50));
     }
 
     private Duration ejectedFor() {
         services.ask(service, 1, 3, FAST, 502);
-        service.tend();
+        service.maintain();
         return service.status().endpoints().getFirst().ejectedFor().orElseThrow();
     }
 
@@ -59,7 +59,7 @@ class OutlierDetectorTest {
         services.ask(service, 1, 3, FAST, 503);
         services.ask(service, 2, 3, FAST, 503);
         services.ask(service, 3, 3, FAST, 503);
-        service.tend();
+        service.maintain();
         assertThat(service.status().endpoints())
                 .extracting(ServiceStatus.EndpointStatus::ejectedFor)
                 .filteredOn(Optional::isPresent)
@@ -70,7 +70,7 @@ class OutlierDetectorTest {
     void the_only_endpoint_is_never_left_alone() {
         Service alone = services.service("{endpoints: '127.0.0.1:1', outliers: {share-max: 100}}");
         services.ask(alone, 1, 100, FAST, 503);
-        alone.tend();
+        alone.maintain();
         assertThat(Services.ports(alone)).containsExactly(1);
     }
 
@@ -123,6 +123,6 @@ class OutlierDetectorTest {
 
     private void compare() {
         services.ticker.advance(INTERVAL);
-        service.tend();
+        service.maintain();
     }
 }

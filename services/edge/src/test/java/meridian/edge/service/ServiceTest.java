@@ -48,7 +48,7 @@ class ServiceTest {
         Service whole = services.service(TWO + ", breaker: {requests-max: 1}}");
         Attempt attempt = Services.attempt(whole);
         assertThat(Services.refusal(whole)).contains("503", "breaker.requests-max allows (1)");
-        attempt.ended(Ending.COMPLETE);
+        attempt.ended(AttemptOutcome.COMPLETE);
         Services.attempt(whole);
 
         Service each = services.service(TWO + ", breaker: {endpoint-requests-max: 1}}");
@@ -102,7 +102,7 @@ class ServiceTest {
         assertThat(service.mayRetry()).isTrue();
         Services.attempt(service, tried);
         assertThat(service.mayRetry()).isFalse();
-        retry.ended(Ending.COMPLETE);
+        retry.ended(AttemptOutcome.COMPLETE);
         assertThat(service.status().retries()).isEqualTo(1);
     }
 
@@ -111,7 +111,7 @@ class ServiceTest {
         Service service = services.service(TWO + ", retries: {budget: 100, budget-min: 1}}");
         for (int i = 0; i < 5; i++) {
             Attempt first = Services.attempt(service);
-            first.ended(Ending.BROKEN);
+            first.ended(AttemptOutcome.BROKEN);
             assertThat(service.mayRetry()).isTrue();
             Services.attempt(service, first.endpoint());
         }
@@ -121,11 +121,11 @@ class ServiceTest {
     @Test
     void who_left_says_nothing_about_the_endpoint() {
         Service service = services.service("{endpoints: '127.0.0.1:1'}");
-        Services.attempt(service).ended(Ending.CLIENT_LEFT);
-        Services.attempt(service).ended(Ending.BROKEN);
+        Services.attempt(service).ended(AttemptOutcome.CLIENT_LEFT);
+        Services.attempt(service).ended(AttemptOutcome.BROKEN);
         Attempt answered = Services.attempt(service);
         answered.answered(200);
-        answered.ended(Ending.CLIENT_LEFT);
+        answered.ended(AttemptOutcome.CLIENT_LEFT);
         ServiceStatus.EndpointStatus status = service.status().endpoints().getFirst();
         assertThat(status.ended()).isEqualTo(2);
         assertThat(status.failed()).isEqualTo(1);
@@ -135,8 +135,8 @@ class ServiceTest {
     @Test
     void an_attempt_ends_once() {
         Attempt attempt = Services.attempt(services.service(TWO + "}"));
-        attempt.ended(Ending.COMPLETE);
-        assertThatThrownBy(() -> attempt.ended(Ending.BROKEN)).hasMessageContaining("ended twice");
+        attempt.ended(AttemptOutcome.COMPLETE);
+        assertThatThrownBy(() -> attempt.ended(AttemptOutcome.BROKEN)).hasMessageContaining("ended twice");
     }
 
     @Test
@@ -151,7 +151,7 @@ class ServiceTest {
         assertThat(service.status().endpoints())
                 .extracting(status -> status.place().address().port(), ServiceStatus.EndpointStatus::ended)
                 .containsExactly(tuple(2, 3L), tuple(3, 0L));
-        underWay.ended(Ending.COMPLETE);
+        underWay.ended(AttemptOutcome.COMPLETE);
         assertThat(service.status().active()).isZero();
     }
 
@@ -163,7 +163,7 @@ class ServiceTest {
         service.drain(drained);
         assertThat(Services.ports(service)).containsExactly(2);
         assertThat(drained.inFlight()).isEqualTo(1);
-        underWay.ended(Ending.COMPLETE);
+        underWay.ended(AttemptOutcome.COMPLETE);
         service.drain(Services.endpoint(service, 2));
         assertThat(Services.refusal(service)).contains("no endpoints");
         service.readmit(drained);
@@ -177,7 +177,7 @@ class ServiceTest {
         assertThat(Services.ports(service)).containsExactly(2);
         assertThat(service.status().endpoints().getFirst().ejectedFor()).isEqualTo(Optional.of(Duration.ofMinutes(1)));
         services.ticker.advance(Duration.ofMinutes(1));
-        service.tend();
+        service.maintain();
         assertThat(Services.ports(service)).containsExactly(1, 2);
     }
 
@@ -256,7 +256,7 @@ class ServiceTest {
             for (int i = 0; i < service.config().detector().unansweredMax(); i++) {
                 Attempt attempt = Services.attempt(service, others);
                 assertThat(attempt.endpoint()).isSameAs(silent);
-                attempt.ended(Ending.BROKEN);
+                attempt.ended(AttemptOutcome.BROKEN);
             }
             awaitPorts(service, good);
         }

@@ -74,7 +74,7 @@ final class Services {
             assertThat(attempt.endpoint()).isSameAs(wanted);
             ticker.advance(latency);
             attempt.answered(status);
-            attempt.ended(Ending.COMPLETE);
+            attempt.ended(AttemptOutcome.COMPLETE);
         }
     }
 
@@ -84,7 +84,7 @@ final class Services {
         for (int i = 0; i < 50; i++) {
             Attempt attempt = attempt(service);
             ports.add(attempt.endpoint().place().address().port());
-            attempt.ended(Ending.CLIENT_LEFT);
+            attempt.ended(AttemptOutcome.CLIENT_LEFT);
         }
         return ports;
     }

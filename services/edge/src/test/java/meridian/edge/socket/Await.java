@@ -7,7 +7,7 @@ import meridian.base.Machine;
 import meridian.base.Ticker;
 
 final class Await {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private Await() {}
 
@@ -15,8 +15,8 @@ final class Await {
         Ticker ticker = Machine.ticker();
         long begun = ticker.nanos();
         while (!holds.getAsBoolean()) {
-            if (ticker.since(begun).compareTo(PATIENCE) > 0) {
-                throw new AssertionError("not within " + PATIENCE + ": " + what);
+            if (ticker.since(begun).compareTo(TIMEOUT) > 0) {
+                throw new AssertionError("not within " + TIMEOUT + ": " + what);
             }
             LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
         }

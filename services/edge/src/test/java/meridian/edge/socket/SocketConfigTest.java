@@ -9,7 +9,7 @@ import java.time.Duration;
 import meridian.base.Address;
 import meridian.base.Network;
 import meridian.server.EventLoops;
-import meridian.server.config.BadConfig;
+import meridian.server.config.InvalidConfigException;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Fields;
 import org.junit.jupiter.api.Test;
@@ -60,7 +60,7 @@ class SocketConfigTest {
     @Test
     void a_listener_that_speaks_tls_needs_a_certificate() {
         assertThatThrownBy(() -> read("{address: 'a:443', tls: {oldest: tls-1-3}}", ListenerConfig::read))
-                .isInstanceOf(BadConfig.class)
+                .isInstanceOf(InvalidConfigException.class)
                 .hasMessageContaining("give at least one with its key");
     }
 }

@@ -34,8 +34,8 @@ import meridian.net.Transport;
 public final class Blobs {
     private static final Service WRITE = Service.named("chunk-write", Service.Lane.BULK);
     private static final Service READ = Service.named("chunk-read", Service.Lane.BULK);
-    private static final Duration WRITE_PATIENCE = Duration.ofSeconds(20);
-    private static final Duration READ_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
     /** Chunks that wait for their second copy: of one upload, and of all. */
     private static final int WINDOW = 8;
@@ -98,7 +98,7 @@ public final class Blobs {
         return members.get().stream()
                 .filter(ClusterMember::isAlive)
                 .collect(Collectors.toMap(
-                        ClusterMember::node, member -> member.roundTrip().orElse(READ_PATIENCE)));
+                        ClusterMember::node, member -> member.roundTrip().orElse(READ_TIMEOUT)));
     }
 
     /**
@@ -141,7 +141,7 @@ public final class Blobs {
                             }
                         }))
                         .toList())
-                .orTimeout(WRITE_PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                .orTimeout(WRITE_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 .whenComplete((_, _) -> unacknowledged.release());
     }
 
@@ -152,7 +152,7 @@ public final class Blobs {
             if (room.tryAcquire(stalled.contains(node) ? 0 : STALL.toMillis(), TimeUnit.MILLISECONDS)) {
                 CompletableFuture<?> sent = node.equals(links.self())
                         ? local.append(record)
-                        : links.call(node, WRITE, record, WRITE_PATIENCE);
+                        : links.call(node, WRITE, record, WRITE_TIMEOUT);
                 return sent.whenComplete((_, _) -> room.release()).thenRun(() -> stalled.remove(node));
             }
         } catch (InterruptedException _) {
@@ -191,7 +191,7 @@ public final class Blobs {
     private List<NodeId> nearestFirst(Blob blob) {
         Map<NodeId, Duration> reached = distances();
         List<NodeId> nodes = new ArrayList<>(blob.nodes());
-        nodes.sort(Comparator.comparing(node -> reached.getOrDefault(node, WRITE_PATIENCE)));
+        nodes.sort(Comparator.comparing(node -> reached.getOrDefault(node, WRITE_TIMEOUT)));
         return nodes;
     }
 
@@ -202,7 +202,7 @@ public final class Blobs {
             try {
                 return await(
                         node.equals(links.self())
-                                ? local.read(chunk, from, to).orTimeout(READ_PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                                ? local.read(chunk, from, to).orTimeout(READ_TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                                 : links.call(
                                         node,
                                         READ,
@@ -211,7 +211,7 @@ public final class Blobs {
                                                 .varint(from)
                                                 .varint(to)
                                                 .toArray(),
-                                        READ_PATIENCE));
+                                        READ_TIMEOUT));
             } catch (UncheckedIOException _) {
                 nodes.add(nodes.removeFirst());
             }

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import meridian.base.Bytes;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.base.Timestamp;
 import meridian.cluster.Table;
 import meridian.files.chunk.Blob;
@@ -24,11 +24,11 @@ import meridian.s3.S3Error;
 import meridian.store.KeyValue;
 
 /** Objects. Their bytes go to the disks first; then one transaction makes them visible. */
-public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Ports ports) {
+public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Environment ports) {
     /** Up to here a body lies in the metadata. */
     static final int INLINE_MAX = 16 << 10;
 
-    private static final int LOOKS_MAX = 20;
+    private static final int POLLS_MAX = 20;
 
     /** Throws unless the version that is there may be replaced or deleted. It holds at the moment of the write. */
     public interface Precondition {
@@ -67,7 +67,7 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Port
         return new Uid(ports.clock().unixMillis(), ports.randomness().nextLong());
     }
 
-    public ObjectVersion put(ObjectName name, Payload payload, Labels labels, Precondition condition)
+    public ObjectVersion put(ObjectName name, Payload payload, ObjectMetadata labels, Precondition condition)
             throws IOException {
         Uid body = newId();
         if (payload.sizeMax() <= INLINE_MAX) {
@@ -143,7 +143,7 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Port
             ObjectName source,
             String id,
             ObjectName target,
-            Function<ObjectVersion, Labels> labels,
+            Function<ObjectVersion, ObjectMetadata> labels,
             Precondition condition) {
         return meta.transact(txn -> {
             ObjectVersion original = ObjectVersion.of(txn.unchanged(row(source, id)));
@@ -177,7 +177,7 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Port
             ObjectVersion version = ObjectVersion.of(row);
             txn.put(
                     row.key(),
-                    version.with(new Labels(version.labels().headers(), tags)).encode());
+                    version.with(new ObjectMetadata(version.labels().headers(), tags)).encode());
         });
     }
 
@@ -201,7 +201,7 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Port
 
     /** A body never changes, so rows that are there fit together. If one is gone the object was replaced, and it looks again. */
     public Opened open(ObjectName name, String id, BiFunction<ObjectVersion, Manifest, Span> wanted) {
-        for (int look = 0; look < LOOKS_MAX; look++) {
+        for (int look = 0; look < POLLS_MAX; look++) {
             ObjectVersion version = get(name, id);
             Optional<Opened> opened = meta.get(Tables.body(version.body()))
                     .map(Manifest::of)

@@ -15,11 +15,11 @@ import meridian.store.KeyValue;
  * @param versioned else it is the version called null
  * @param body {@link Uid#NONE} for a delete marker
  */
-public record ObjectVersion(long time, boolean versioned, Uid body, long size, Digests digests, Labels labels) {
+public record ObjectVersion(long time, boolean versioned, Uid body, long size, Digests digests, ObjectMetadata labels) {
     public static final String NULL = "null";
-    static final ObjectVersion MARKER = draft(Uid.NONE, 0, Digests.NONE, Labels.NONE);
+    static final ObjectVersion MARKER = draft(Uid.NONE, 0, Digests.NONE, ObjectMetadata.NONE);
 
-    static ObjectVersion draft(Uid body, long size, Digests digests, Labels labels) {
+    static ObjectVersion draft(Uid body, long size, Digests digests, ObjectMetadata labels) {
         return new ObjectVersion(0, false, body, size, digests, labels);
     }
 
@@ -40,7 +40,7 @@ public record ObjectVersion(long time, boolean versioned, Uid body, long size, D
         return Instant.ofEpochSecond(new Timestamp(time).unixMillis() / 1000);
     }
 
-    ObjectVersion with(Labels other) {
+    ObjectVersion with(ObjectMetadata other) {
         return new ObjectVersion(time, versioned, body, size, digests, other);
     }
 
@@ -52,6 +52,6 @@ public record ObjectVersion(long time, boolean versioned, Uid body, long size, D
 
     static ObjectVersion of(KeyValue row) {
         ByteReader in = RowFormat.reader(row);
-        return new ObjectVersion(in.u64(), in.bool(), Uid.read(in), in.varint(), Digests.read(in), Labels.read(in));
+        return new ObjectVersion(in.u64(), in.bool(), Uid.read(in), in.varint(), Digests.read(in), ObjectMetadata.read(in));
     }
 }

@@ -14,7 +14,7 @@ import meridian.store.KeyValue;
  * @param algorithm of its checksum; empty for none
  * @param fullObject is that of all bytes, and not of the parts' checksums?
  */
-public record Upload(ObjectName name, Uid id, Labels labels, String algorithm, boolean fullObject) {
+public record Upload(ObjectName name, Uid id, ObjectMetadata labels, String algorithm, boolean fullObject) {
     public Instant initiated() {
         return Instant.ofEpochMilli(id.high());
     }
@@ -32,6 +32,6 @@ public record Upload(ObjectName name, Uid id, Labels labels, String algorithm, b
 
     static Upload of(KeyValue row) {
         ByteReader in = RowFormat.reader(row);
-        return new Upload(ObjectName.parse(in.text()), Uid.read(in), Labels.read(in), in.text(), in.bool());
+        return new Upload(ObjectName.parse(in.text()), Uid.read(in), ObjectMetadata.read(in), in.text(), in.bool());
     }
 }

@@ -17,7 +17,7 @@ public record Uploads(ObjectStore objects) {
     private static final long PART_BYTES_MIN = 5 << 20;
     private static final int GAPS_MAX = 100;
 
-    public Upload create(ObjectName name, Labels labels, String algorithm, boolean fullObject) {
+    public Upload create(ObjectName name, ObjectMetadata labels, String algorithm, boolean fullObject) {
         Upload upload = new Upload(name, objects.newId(), labels, algorithm, fullObject);
         objects.meta().update(txn -> {
             Buckets.get(txn, name.bucket());

@@ -8,7 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
-import meridian.base.Ports;
+import meridian.base.Environment;
 import meridian.base.Timestamp;
 import meridian.store.KeyValue;
 
@@ -22,11 +22,11 @@ public final class WriterEpochs {
 
     private final MetaStore meta;
     private final Bytes self;
-    private final Ports ports;
+    private final Environment ports;
     private final Map<Long, Integer> uploads = new HashMap<>();
     private long current;
 
-    public WriterEpochs(MetaStore meta, NodeId self, Ports ports) {
+    public WriterEpochs(MetaStore meta, NodeId self, Environment ports) {
         this.meta = meta;
         this.self = Bytes.utf8(self.name());
         this.ports = ports;

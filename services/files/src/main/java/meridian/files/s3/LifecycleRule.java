@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import meridian.files.meta.Labels;
+import meridian.files.meta.ObjectMetadata;
 import meridian.files.meta.ObjectVersion;
 import meridian.files.meta.Upload;
 import meridian.s3.S3Error;
@@ -61,7 +61,7 @@ public final class LifecycleRule {
         return days;
     }
 
-    private boolean concerns(String key, Labels labels) {
+    private boolean concerns(String key, ObjectMetadata labels) {
         return enabled && key.startsWith(prefix) && labels.tags().entrySet().containsAll(tags.entrySet());
     }
 

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Gatherers;
 import meridian.access.Permission;
-import meridian.files.meta.Labels;
+import meridian.files.meta.ObjectMetadata;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.ObjectVersion;
 import meridian.s3.ObjectName;
@@ -22,7 +22,7 @@ record ObjectApi(ObjectStore objects, S3Access access) {
 
     void put(S3Request request) throws IOException {
         S3Error.InvalidArgument.unless(!request.query.containsKey("partNumber"), "A part needs an uploadId.");
-        Labels labels = ObjectHeaders.labels(request.headers());
+        ObjectMetadata labels = ObjectHeaders.labels(request.headers());
         Optional<CopySource> source = CopySource.of(request, access);
         if (source.isPresent()) {
             ObjectVersion copy = copy(request, source.get(), labels);
@@ -42,10 +42,10 @@ record ObjectApi(ObjectStore objects, S3Access access) {
     }
 
     /** Bytes move only if they belong elsewhere, or need another checksum. */
-    private ObjectVersion copy(S3Request request, CopySource source, Labels given) throws IOException {
-        Function<ObjectVersion, Labels> labels = original -> {
+    private ObjectVersion copy(S3Request request, CopySource source, ObjectMetadata given) throws IOException {
+        Function<ObjectVersion, ObjectMetadata> labels = original -> {
             CopySource.check(request, original);
-            return new Labels(
+            return new ObjectMetadata(
                     (replaces(request, "metadata") ? given : original.labels()).headers(),
                     (replaces(request, "tagging") ? given : original.labels()).tags());
         };

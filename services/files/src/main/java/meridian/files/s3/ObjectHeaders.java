@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.files.meta.Labels;
+import meridian.files.meta.ObjectMetadata;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
 
@@ -32,7 +32,7 @@ final class ObjectHeaders {
         });
     }
 
-    static Labels labels(Map<String, String> headers) {
+    static ObjectMetadata labels(Map<String, String> headers) {
         refuseUnimplemented(headers);
         Map<String, String> kept = new TreeMap<>(headers);
         kept.keySet().removeIf(name -> !KEPT.contains(name) && !name.startsWith("x-amz-meta-"));
@@ -47,7 +47,7 @@ final class ObjectHeaders {
                 kept.toString().length() <= METADATA_MAX, "An object's headers have at most 4 KiB.");
         // Throws for what could never be sent back.
         kept.forEach(new DefaultHttpHeaders()::set);
-        return new Labels(kept, checked(S3Request.parameters(headers.getOrDefault("x-amz-tagging", ""))));
+        return new ObjectMetadata(kept, checked(S3Request.parameters(headers.getOrDefault("x-amz-tagging", ""))));
     }
 
     static Map<String, String> tags(Xml tagging) {

@@ -121,7 +121,7 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
         request.exchange.trust();
         return new S3Request.Signed(
                 token.<Caller>map(each -> new Caller.Token(each.content().user(), id))
-                        .orElse(Caller.NOBODY),
+                        .orElse(Caller.ANONYMOUS),
                 Optional.of(key),
                 signature);
     }

@@ -38,7 +38,7 @@ final class S3Request {
     Signed signed = Signed.ANONYMOUS;
 
     record Signed(Caller caller, Optional<SigV4> key, String signature) {
-        static final Signed ANONYMOUS = new Signed(Caller.STRANGER, Optional.empty(), "");
+        static final Signed ANONYMOUS = new Signed(Caller.UNAUTHENTICATED, Optional.empty(), "");
     }
 
     /** @param domain hosts below it name a bucket */

@@ -116,7 +116,7 @@ final class TimeQueryCommand implements Callable<Integer> {
                     result.delay().map(Durations::of).orElse("-"),
                     Integer.toString(result.answers()),
                     result.kernelStamps() ? "kernel" : "own",
-                    result.trouble()));
+                    result.failure()));
         }
         return rows;
     }
@@ -152,7 +152,7 @@ final class TimeQueryCommand implements Callable<Integer> {
                 .put("delaySeconds", seconds(result.delay()))
                 .put("answers", result.answers())
                 .put("kernelStamps", result.kernelStamps())
-                .put("trouble", result.trouble());
+                .put("trouble", result.failure());
     }
 
     private static ObjectNode json(NtpQuery.Verdict verdict) {

@@ -19,10 +19,10 @@ public interface Contact {
         return false;
     }
 
-    record Call(InetSocketAddress server, Proof proof) {}
+    record Call(InetSocketAddress server, PacketAuthenticator proof) {}
 
     /** One that is asked where the configuration says. */
-    record Direct(Address server, Proof proof) implements Contact {
+    record Direct(Address server, PacketAuthenticator proof) implements Contact {
         /** The name is looked up each time, since a server may move. */
         @Override
         public Call next() {

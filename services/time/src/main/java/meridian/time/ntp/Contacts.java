@@ -41,14 +41,14 @@ public record Contacts(Secrets secrets, Ticker ticker, Randomness randomness, Se
         return new Contact.Direct(server.address(), proof(server));
     }
 
-    private Proof proof(TimeConfig.Server server) {
-        return server.key().map(number -> proof(server, number)).orElse(Proof.NONE);
+    private PacketAuthenticator proof(TimeConfig.Server server) {
+        return server.key().map(number -> proof(server, number)).orElse(PacketAuthenticator.NONE);
     }
 
-    private Proof proof(TimeConfig.Server server, int number) {
+    private PacketAuthenticator proof(TimeConfig.Server server, int number) {
         return secrets.keys()
                 .find(number)
-                .<Proof>map(Proof.ByKey::new)
+                .<PacketAuthenticator>map(PacketAuthenticator.ByKey::new)
                 .orElseThrow(() -> new IllegalArgumentException("time.servers: " + server.address()
                         + " is to be asked with key " + Integer.toUnsignedString(number)
                         + ", which time.key-file does not have"));

@@ -15,25 +15,25 @@ public final class NtpClient {
     private final TimeSockets sockets;
     private final Ticker ticker;
     private final Randomness randomness;
-    private final Duration patience;
+    private final Duration timeout;
 
-    public NtpClient(TimeSockets sockets, Ticker ticker, Randomness randomness, Duration patience) {
+    public NtpClient(TimeSockets sockets, Ticker ticker, Randomness randomness, Duration timeout) {
         this.sockets = sockets;
         this.ticker = ticker;
         this.randomness = randomness;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     public Reply ask(InetSocketAddress server) {
-        return ask(server, Proof.NONE, Optional.empty());
+        return ask(server, PacketAuthenticator.NONE, Optional.empty());
     }
 
     /** @param earlier the last answer, if it came from this server: it is asked when exactly that left */
-    public Reply ask(InetSocketAddress server, Proof proof, Optional<Question.Earlier> earlier) {
+    public Reply ask(InetSocketAddress server, PacketAuthenticator proof, Optional<NtpRequest.Earlier> earlier) {
         if (server.isUnresolved()) {
             return new Reply.Unreachable("no address is known for " + server.getHostString());
         }
-        Question question = new Question(
+        NtpRequest question = new NtpRequest(
                 randomness.nextLong(),
                 proof,
                 earlier.filter(answer -> answer.server().equals(server)));
@@ -48,10 +48,10 @@ public final class NtpClient {
     }
 
     /** What is foreign may have been sent to keep us from hearing the answer, so we go on listening. */
-    private Reply answer(TimeSocket socket, Question question) throws IOException {
-        long deadline = ticker.nanos() + patience.toNanos();
+    private Reply answer(TimeSocket socket, NtpRequest question) throws IOException {
+        long deadline = ticker.nanos() + timeout.toNanos();
         Reply last = new Reply.Silence();
-        for (long left = patience.toNanos(); left > 0; left = deadline - ticker.nanos()) {
+        for (long left = timeout.toNanos(); left > 0; left = deadline - ticker.nanos()) {
             Optional<TimeSocket.Arrival> arrival = socket.receive(Duration.ofNanos(left));
             if (arrival.isPresent()) {
                 last = question.read(arrival.get().packet(), arrival.get().stamps());

@@ -11,7 +11,7 @@ import meridian.base.Ticker;
 import meridian.time.Exchange;
 import meridian.time.Selection;
 import meridian.time.SourceMemory;
-import meridian.time.Span;
+import meridian.time.TimeInterval;
 import meridian.time.socket.Kernel;
 import meridian.time.socket.StampClock;
 import meridian.time.socket.TimeSockets;
@@ -26,10 +26,10 @@ public final class NtpQuery implements AutoCloseable {
     private final TimeSockets sockets;
     private final NtpClient client;
 
-    public NtpQuery(Clock machine, Ticker ticker, Randomness randomness, Duration patience) {
+    public NtpQuery(Clock machine, Ticker ticker, Randomness randomness, Duration timeout) {
         this.clocks = new StampClock(machine, ticker);
         this.sockets = new TimeSockets(Kernel.load(), machine, ticker);
-        this.client = new NtpClient(sockets, ticker, randomness, patience);
+        this.client = new NtpClient(sockets, ticker, randomness, timeout);
     }
 
     /** Asks every server so many times, and gives up on one that does not answer. */
@@ -47,7 +47,7 @@ public final class NtpQuery implements AutoCloseable {
 
     /** What the servers say together: the span in which a majority of those that answer agrees. */
     private static Optional<Verdict> verdict(List<Asked> asked, StampClock.Reading reading) {
-        List<Span> spans =
+        List<TimeInterval> spans =
                 asked.stream().flatMap(one -> one.span(reading).stream()).toList();
         return Selection.agreed(spans, 1).map(truth -> {
             int agreeing = (int)
@@ -56,11 +56,11 @@ public final class NtpQuery implements AutoCloseable {
         });
     }
 
-    private static Duration offset(Span truth, StampClock.Reading reading) {
+    private static Duration offset(TimeInterval truth, StampClock.Reading reading) {
         return Duration.ofNanos(truth.middle() - reading.wall());
     }
 
-    private static Duration bound(Span truth) {
+    private static Duration bound(TimeInterval truth) {
         return Duration.ofNanos(truth.width() / 2 + 1);
     }
 
@@ -88,7 +88,7 @@ public final class NtpQuery implements AutoCloseable {
             String leap,
             int answers,
             boolean kernelStamps,
-            String trouble) {}
+            String failure) {}
 
     /** What they say together. */
     public record Verdict(Duration offset, Duration bound, int agreeing, int asked) {}
@@ -97,7 +97,7 @@ public final class NtpQuery implements AutoCloseable {
         private final Address server;
         private final SourceMemory memory = new SourceMemory();
         private int answers;
-        private @Nullable String trouble;
+        private @Nullable String failure;
         private boolean kernelStamps;
 
         Asked(Address server) {
@@ -105,7 +105,7 @@ public final class NtpQuery implements AutoCloseable {
         }
 
         boolean isWorthwhile() {
-            return trouble == null;
+            return failure == null;
         }
 
         void ask() {
@@ -115,16 +115,16 @@ public final class NtpQuery implements AutoCloseable {
                 kernelStamps = answer.kernelStamps();
                 answers++;
             } else {
-                trouble = reply.complaint();
+                failure = reply.complaint();
             }
         }
 
-        Optional<Span> span(StampClock.Reading reading) {
+        Optional<TimeInterval> span(StampClock.Reading reading) {
             return memory.span().map(span -> span.at(reading.tick()).widened(reading.error()));
         }
 
         Result result(StampClock.Reading reading) {
-            Optional<Span> span = span(reading);
+            Optional<TimeInterval> span = span(reading);
             Optional<Exchange.Upstream> upstream = memory.latest().map(Exchange::upstream);
             return new Result(
                     server,
@@ -136,7 +136,7 @@ public final class NtpQuery implements AutoCloseable {
                     upstream.map(known -> known.leap().text()).orElse(""),
                     answers,
                     kernelStamps,
-                    trouble == null ? "" : trouble);
+                    failure == null ? "" : failure);
         }
     }
 }

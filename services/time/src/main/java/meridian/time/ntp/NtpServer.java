@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import meridian.base.Address;
 import meridian.time.TimeStatus;
-import meridian.time.socket.AnswerSocket;
+import meridian.time.socket.ResponseSocket;
 import meridian.time.socket.TimeSockets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,21 +21,21 @@ public final class NtpServer implements AutoCloseable {
     private static final Duration CLOSING_MAX = Duration.ofSeconds(1);
 
     private final Address listen;
-    private final AnswerSocket socket;
-    private final NtpAnswerer answerer;
+    private final ResponseSocket socket;
+    private final NtpResponder answerer;
     private final Thread thread;
     private final LongAdder answered = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final LongAdder dropped = new LongAdder();
 
-    private NtpServer(Address listen, AnswerSocket socket, NtpAnswerer answerer) {
+    private NtpServer(Address listen, ResponseSocket socket, NtpResponder answerer) {
         this.listen = listen;
         this.socket = socket;
         this.answerer = answerer;
         this.thread = Thread.ofPlatform().daemon().name("time-server").unstarted(this::serve);
     }
 
-    public static NtpServer open(Address listen, TimeSockets sockets, NtpAnswerer answerer) throws IOException {
+    public static NtpServer open(Address listen, TimeSockets sockets, NtpResponder answerer) throws IOException {
         NtpServer server =
                 new NtpServer(listen, sockets.answering(new InetSocketAddress(listen.host(), listen.port())), answerer);
         server.thread.start();
@@ -60,15 +60,15 @@ public final class NtpServer implements AutoCloseable {
     }
 
     private void answer(ByteBuffer packet, InetAddress from) throws ClosedChannelException {
-        NtpAnswerer.Outcome outcome = answerer.answer(packet, from, socket::came);
-        Allowance.Grant grant = outcome.grant();
-        if (grant == Allowance.Grant.SILENCE) {
+        NtpResponder.Outcome outcome = answerer.answer(packet, from, socket::came);
+        ClientRateLimit.Grant grant = outcome.grant();
+        if (grant == ClientRateLimit.Grant.SILENCE) {
             dropped.increment();
             return;
         }
         try {
             send(packet, outcome);
-            (grant == Allowance.Grant.ANSWER ? answered : refused).increment();
+            (grant == ClientRateLimit.Grant.ANSWER ? answered : refused).increment();
         } catch (ClosedChannelException e) {
             throw e;
         } catch (IOException e) {
@@ -77,7 +77,7 @@ public final class NtpServer implements AutoCloseable {
         }
     }
 
-    private void send(ByteBuffer packet, NtpAnswerer.Outcome outcome) throws IOException {
+    private void send(ByteBuffer packet, NtpResponder.Outcome outcome) throws IOException {
         if (outcome.wantsSequel()) {
             socket.sendStamped(packet).ifPresent(left -> answerer.left(outcome.mark(), left));
         } else {

@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Asks one server again and again, on a thread of its own: calls of the kernel would hold a virtual one's carrier. */
 public final class Poller implements AutoCloseable {
     /** So often it is seen whether the machine slept, or its clock was set. */
-    private static final Duration LOOK = Duration.ofSeconds(1);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /** Servers should not hear from all their clients at once, so a pause is up to so large a part longer or shorter. */
     private static final double JITTER = 1.0 / 16;
@@ -25,19 +25,19 @@ public final class Poller implements AutoCloseable {
     private final Source source;
     private final TrueTime time;
     private final NtpClient client;
-    private final Pace pace;
+    private final PollInterval pace;
     private final Ticker ticker;
     private final Randomness randomness;
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile Duration poll;
-    private Optional<Question.Earlier> earlier = Optional.empty();
+    private Optional<NtpRequest.Earlier> earlier = Optional.empty();
 
     public Poller(
             Contact contact,
             Source source,
             TrueTime time,
             NtpClient client,
-            Pace pace,
+            PollInterval pace,
             Ticker ticker,
             Randomness randomness) {
         this.contact = contact;
@@ -70,7 +70,7 @@ public final class Poller implements AutoCloseable {
         try {
             Contact.Call call = contact.next();
             Reply reply = client.ask(call.server(), call.proof(), earlier);
-            earlier = Question.Earlier.of(call.server(), reply);
+            earlier = NtpRequest.Earlier.of(call.server(), reply);
             heard(call.server().getAddress(), reply);
             if (contact.heard(reply, time.isOutvoted(source))) {
                 time.forget(source);
@@ -91,7 +91,7 @@ public final class Poller implements AutoCloseable {
         long pause = pace.pause().toNanos();
         long until = ticker.nanos() + (long) (pause * (1 + JITTER * (2 * randomness.nextDouble() - 1)));
         for (long left = until - ticker.nanos(); left > 0; left = until - ticker.nanos()) {
-            if (closed.await(Math.min(left, LOOK.toNanos()), TimeUnit.NANOSECONDS)) {
+            if (closed.await(Math.min(left, POLL_INTERVAL.toNanos()), TimeUnit.NANOSECONDS)) {
                 return;
             }
             time.watch();

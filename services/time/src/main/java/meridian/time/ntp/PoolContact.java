@@ -21,7 +21,7 @@ final class PoolContact implements Contact {
     public Call next() throws IOException {
         InetSocketAddress asked = server == null ? pool.take() : server;
         server = asked;
-        return new Call(asked, Proof.NONE);
+        return new Call(asked, PacketAuthenticator.NONE);
     }
 
     @Override

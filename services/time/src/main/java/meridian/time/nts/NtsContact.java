@@ -8,7 +8,7 @@ import meridian.base.Address;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
 import meridian.time.ntp.Contact;
-import meridian.time.ntp.Proof;
+import meridian.time.ntp.PacketAuthenticator;
 import meridian.time.ntp.Reply;
 import org.jspecify.annotations.Nullable;
 
@@ -30,7 +30,7 @@ public final class NtsContact implements Contact {
     private int failures;
     private Duration retry = RETRY_FIRST;
     private long retryAt;
-    private String trouble = "";
+    private String error = "";
 
     /** @param server where keys are to be had */
     public NtsContact(Address server, KeyExchange exchange, Ticker ticker, Randomness randomness) {
@@ -51,7 +51,7 @@ public final class NtsContact implements Contact {
     public Call next() throws IOException {
         NtsGrant usable = usable();
         byte[] cookie = usable.take().orElseThrow(() -> new IOException("the server gave no cookies"));
-        Proof proof = new NtsProof(usable, cookie, random(NtsProof.UNIQUE_BYTES), random(NONCE_BYTES));
+        PacketAuthenticator proof = new NtsAuthenticator(usable, cookie, random(NtsAuthenticator.UNIQUE_BYTES), random(NONCE_BYTES));
         Address asked = usable.server();
         return new Call(new InetSocketAddress(asked.host(), asked.port()), proof);
     }
@@ -62,7 +62,7 @@ public final class NtsContact implements Contact {
             return known;
         }
         if (ticker.nanos() - retryAt < 0) {
-            throw new IOException(trouble);
+            throw new IOException(error);
         }
         NtsGrant fresh = exchange();
         grant = fresh;
@@ -74,12 +74,12 @@ public final class NtsContact implements Contact {
     private NtsGrant exchange() throws IOException {
         retryAt = ticker.nanos() + retry.toNanos();
         retry = retry.multipliedBy(2).compareTo(RETRY_LAST) < 0 ? retry.multipliedBy(2) : RETRY_LAST;
-        trouble = "it does not answer with the keys that it gave us";
+        error = "it does not answer with the keys that it gave us";
         try {
             return exchange.with(server);
         } catch (IOException e) {
-            trouble = "no keys from " + server + ": " + e.getMessage();
-            throw new IOException(trouble, e);
+            error = "no keys from " + server + ": " + e.getMessage();
+            throw new IOException(error, e);
         }
     }
 

@@ -23,16 +23,16 @@ public final class NtsKeyExchange {
 
     private final SSLSocketFactory sockets;
     private final Ticker ticker;
-    private final Duration patience;
+    private final Duration timeout;
 
-    public NtsKeyExchange(SSLSocketFactory sockets, Ticker ticker, Duration patience) {
+    public NtsKeyExchange(SSLSocketFactory sockets, Ticker ticker, Duration timeout) {
         this.sockets = sockets;
         this.ticker = ticker;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
     public NtsGrant with(Address server) throws IOException {
-        long deadline = ticker.nanos() + patience.toNanos();
+        long deadline = ticker.nanos() + timeout.toNanos();
         try (Socket plain = new Socket()) {
             plain.connect(new InetSocketAddress(server.host(), server.port()), left(deadline));
             plain.setSoTimeout(left(deadline));
@@ -77,7 +77,7 @@ public final class NtsKeyExchange {
     private int left(long deadline) throws IOException {
         long millis = Duration.ofNanos(deadline - ticker.nanos()).toMillis();
         if (millis <= 0) {
-            throw new IOException("no answer within " + patience.toMillis() + " ms");
+            throw new IOException("no answer within " + timeout.toMillis() + " ms");
         }
         return Math.toIntExact(millis);
     }

@@ -10,17 +10,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One port of an ordinary clock: hears who tells the time, follows the best, or tells it where it may and nobody better
- * does. It computes and nothing else; packets go over a {@link Wire}, and time comes with every call. For one thread at a
+ * does. It computes and nothing else; packets go over a {@link PtpTransport}, and time comes with every call. For one thread at a
  * time.
  */
 public final class PtpPort {
     private final PtpSettings settings;
     private final PortIdentity us;
     private final OwnTime own;
-    private final Wire wire;
-    private final Findings findings;
+    private final PtpTransport wire;
+    private final MeasurementListener findings;
     private final Randomness randomness;
-    private final Foreigners foreigners = new Foreigners(PtpSettings.ANNOUNCEMENTS_MISSED);
+    private final ForeignMasters foreigners = new ForeignMasters(PtpSettings.ANNOUNCEMENTS_MISSED);
     private final Subscriptions subscriptions;
     private final long startedListening;
     private ClockQuality quality = ClockQuality.RECEIVER;
@@ -31,8 +31,8 @@ public final class PtpPort {
             PtpSettings settings,
             PortIdentity us,
             OwnTime own,
-            Wire wire,
-            Findings findings,
+            PtpTransport wire,
+            MeasurementListener findings,
             Randomness randomness,
             long now) {
         this.settings = settings;
@@ -160,15 +160,15 @@ public final class PtpPort {
         };
     }
 
-    private Signaling.Clause grant(Signaling.Clause wish, InetAddress from, long now) {
-        return transmitter == null ? wish.granted(0) : transmitter.grant(wish, from, now);
+    private Signaling.Clause grant(Signaling.Clause wanted, InetAddress from, long now) {
+        return transmitter == null ? wanted.granted(0) : transmitter.grant(wanted, from, now);
     }
 
     private void answer(Management question) {
         if (question.target().covers(us) && question.action() != Management.RESPONSE) {
             new DataSets(settings, us, ours(), Optional.ofNullable(receiver), state())
                     .answer(question)
-                    .ifPresent(answer -> wire.send(answer.bytes(), Wire.ALL));
+                    .ifPresent(answer -> wire.send(answer.bytes(), PtpTransport.ALL));
         }
     }
 

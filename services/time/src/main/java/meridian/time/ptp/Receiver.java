@@ -14,7 +14,7 @@ final class Receiver {
     private static final long NANOS_PER_SECOND = Duration.ofSeconds(1).toNanos();
 
     /** Without a measurement for so long, something is amiss. */
-    private static final long PATIENCE = 4 * NANOS_PER_SECOND;
+    private static final long TIMEOUT = 4 * NANOS_PER_SECOND;
 
     /** Requests may be as far apart as this, as a power of two of seconds: further than the default profile allows. */
     private static final int DELAY_INTERVAL_MOST = 5;
@@ -27,8 +27,8 @@ final class Receiver {
     private final InetAddress address;
     private final PortIdentity us;
     private final OwnTime own;
-    private final Wire wire;
-    private final Findings findings;
+    private final PtpTransport wire;
+    private final MeasurementListener findings;
     private final Randomness randomness;
     private Announce master;
     private @Nullable Heard sync;
@@ -49,13 +49,13 @@ final class Receiver {
             Announce master,
             Optional<InetAddress> alone,
             OwnTime own,
-            Wire wire,
-            Findings findings,
+            PtpTransport wire,
+            MeasurementListener findings,
             Randomness randomness,
             long now) {
         this.settings = settings;
         this.isAskedAlone = alone.isPresent();
-        this.address = alone.orElse(Wire.ALL);
+        this.address = alone.orElse(PtpTransport.ALL);
         this.us = us;
         this.master = master;
         this.own = own;
@@ -63,7 +63,7 @@ final class Receiver {
         this.findings = findings;
         this.randomness = randomness;
         this.requestDue = now;
-        this.missedDue = now + PATIENCE;
+        this.missedDue = now + TIMEOUT;
         findings.follows(master);
     }
 
@@ -159,7 +159,7 @@ final class Receiver {
         delayInterval = Math.clamp(message.header().interval(delayInterval), DELAY_INTERVAL_LEAST, DELAY_INTERVAL_MOST);
         request = null;
         measured(asked, message.received() - message.header().correctionNanos());
-        missedDue = now + PATIENCE + (long) Math.scalb(2.0 * NANOS_PER_SECOND, delayInterval);
+        missedDue = now + TIMEOUT + (long) Math.scalb(2.0 * NANOS_PER_SECOND, delayInterval);
     }
 
     private boolean answers(Message.DelayResponse message, Request asked) {
@@ -171,7 +171,7 @@ final class Receiver {
     private void measured(Request asked, long received) {
         long ahead = master.aheadOfUtc(settings.utcOffset()).toNanos();
         Heard heard = asked.after();
-        Passage passage = new Passage(
+        DelayMeasurement passage = new DelayMeasurement(
                 heard.origin().orElseThrow() - ahead, heard.stamp(), asked.left(), received - ahead, master);
         hasMeasured = true;
         delay = Math.max(0, passage.delay() / 2);
@@ -181,7 +181,7 @@ final class Receiver {
 
     void live(long now) {
         if (now - missedDue >= 0) {
-            missedDue = now + PATIENCE;
+            missedDue = now + TIMEOUT;
             findings.missed(
                     sync == null
                             ? "the clock that is announced sends no time"

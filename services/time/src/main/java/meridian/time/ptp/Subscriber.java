@@ -22,7 +22,7 @@ final class Subscriber {
     }
 
     static Subscriber everybody(ClockQuality quality, long now) {
-        Subscriber subscriber = new Subscriber(Wire.ALL, false, quality);
+        Subscriber subscriber = new Subscriber(PtpTransport.ALL, false, quality);
         subscriber.announcements.flow(PtpSettings.LOG_ANNOUNCE_INTERVAL, Long.MAX_VALUE, now);
         subscriber.times.flow(PtpSettings.LOG_SYNC_INTERVAL, Long.MAX_VALUE, now);
         return subscriber;

@@ -32,11 +32,11 @@ final class Subscriptions {
 
     private final int domain;
     private final PortIdentity us;
-    private final Wire wire;
+    private final PtpTransport wire;
     private final Map<InetAddress, Master> masters = new LinkedHashMap<>();
     private int sequence;
 
-    Subscriptions(PtpSettings settings, PortIdentity us, Wire wire) {
+    Subscriptions(PtpSettings settings, PortIdentity us, PtpTransport wire) {
         this.domain = settings.domain();
         this.us = us;
         this.wire = wire;

@@ -27,7 +27,7 @@ final class Transmitter {
     private final PtpSettings settings;
     private final PortIdentity us;
     private final OwnTime own;
-    private final Wire wire;
+    private final PtpTransport wire;
     private final Subscriber everybody;
     private final Map<InetAddress, Subscriber> others = new HashMap<>();
     private ClockQuality quality;
@@ -35,7 +35,7 @@ final class Transmitter {
     /** Before this no times are told, so that nobody takes them for better than they are: announcements may get lost. */
     private long timesFrom;
 
-    Transmitter(PtpSettings settings, PortIdentity us, ClockQuality quality, OwnTime own, Wire wire, long now) {
+    Transmitter(PtpSettings settings, PortIdentity us, ClockQuality quality, OwnTime own, PtpTransport wire, long now) {
         this.settings = settings;
         this.us = us;
         this.own = own;
@@ -81,13 +81,13 @@ final class Transmitter {
     }
 
     /** Takes up somebody who wants to be told the time alone, if there is room and he does not want it too often. */
-    Signaling.Clause grant(Signaling.Clause wish, InetAddress from, long now) {
+    Signaling.Clause grant(Signaling.Clause wanted, InetAddress from, long now) {
         // With fewer announcements it would hear too late that our time got worse.
-        int most = wish.type() == Header.ANNOUNCE ? PtpSettings.LOG_ANNOUNCE_INTERVAL : INTERVAL_MOST;
-        boolean isPossible = wish.interval() >= INTERVAL_LEAST
-                && wish.interval() <= most
+        int most = wanted.type() == Header.ANNOUNCE ? PtpSettings.LOG_ANNOUNCE_INTERVAL : INTERVAL_MOST;
+        boolean isPossible = wanted.interval() >= INTERVAL_LEAST
+                && wanted.interval() <= most
                 && (others.containsKey(from) || others.size() < SUBSCRIBERS_MAX);
-        Signaling.Clause grant = wish.granted(isPossible ? GRANT_SECONDS_MAX : 0);
+        Signaling.Clause grant = wanted.granted(isPossible ? GRANT_SECONDS_MAX : 0);
         long until = now + Duration.ofSeconds(grant.seconds()).toNanos();
         switch (grant.type()) {
             // What delays are is told whoever may ask, as long as we tell the time.
@@ -95,7 +95,7 @@ final class Transmitter {
             case Header.ANNOUNCE -> subscribe(grant, from).announce(quality, grant.interval(), until, now);
             case Header.SYNC -> subscribe(grant, from).times().flow(grant.interval(), until, now);
             default -> {
-                return wish.granted(0);
+                return wanted.granted(0);
             }
         }
         return grant;
@@ -163,7 +163,7 @@ final class Transmitter {
         long received = atomic(heard.tick() + heard.error());
         Message answer =
                 new Message.DelayResponse(from.isPresent() ? header.toOne() : header, received, asked.source());
-        wire.send(answer.bytes(), from.orElse(Wire.ALL));
+        wire.send(answer.bytes(), from.orElse(PtpTransport.ALL));
     }
 
     private Header timed(int type, int flags, int sequence, int interval) {

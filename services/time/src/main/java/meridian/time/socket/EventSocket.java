@@ -14,7 +14,7 @@ public interface EventSocket extends Closeable {
     Stamp send(byte[] packet, InetAddress to) throws IOException;
 
     /** Waits for a packet, without taking it. */
-    void await(Duration patience) throws IOException;
+    void await(Duration timeout) throws IOException;
 
     /** The next packet, which stays as it is until the next call, and when it came, or a moment after that. */
     Optional<Arrival> receive() throws IOException;

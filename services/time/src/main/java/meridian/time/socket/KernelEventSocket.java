@@ -107,8 +107,8 @@ public final class KernelEventSocket implements EventSocket {
     }
 
     @Override
-    public void await(Duration patience) throws IOException {
-        kernel.poll(descriptor, Math.clamp(patience.toMillis(), 1, Integer.MAX_VALUE));
+    public void await(Duration timeout) throws IOException {
+        kernel.poll(descriptor, Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE));
     }
 
     @Override

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
-import meridian.time.ntp.Question;
+import meridian.time.ntp.NtpRequest;
 
 /**
  * Has the kernel stamp the packets: when the question is given to the network card's driver, and when the answer comes from
@@ -55,16 +55,16 @@ final class KernelSocket implements TimeSocket {
     }
 
     @Override
-    public Optional<Arrival> receive(Duration patience) throws IOException {
-        long deadline = clocks.ticker().nanos() + patience.toNanos();
-        for (long left = patience.toNanos();
+    public Optional<Arrival> receive(Duration timeout) throws IOException {
+        long deadline = clocks.ticker().nanos() + timeout.toNanos();
+        for (long left = timeout.toNanos();
                 left > 0;
                 left = deadline - clocks.ticker().nanos()) {
             kernel.poll(descriptor, (int) Math.min(TimeUnit.NANOSECONDS.toMillis(left) + 1, Integer.MAX_VALUE));
             takeSentStamp();
             Optional<ByteBuffer> packet = message.receive();
             if (packet.isPresent()) {
-                Question.Stamps stamps = stamps(clocks.ticker().nanos(), message.stamp());
+                NtpRequest.Stamps stamps = stamps(clocks.ticker().nanos(), message.stamp());
                 return Optional.of(new Arrival(packet.get(), stamps));
             }
         }
@@ -82,8 +82,8 @@ final class KernelSocket implements TimeSocket {
      * The kernel's stamps, where it gave both and they can be true. They cannot when the machine's clock was set in
      * between, or is not the one that we read.
      */
-    private Question.Stamps stamps(long heard, OptionalLong heardStamp) {
-        Question.Stamps own = new Question.Stamps(sent, heard, 0, false);
+    private NtpRequest.Stamps stamps(long heard, OptionalLong heardStamp) {
+        NtpRequest.Stamps own = new NtpRequest.Stamps(sent, heard, 0, false);
         if (sentStamp.isEmpty() || heardStamp.isEmpty()) {
             return own;
         }
@@ -95,7 +95,7 @@ final class KernelSocket implements TimeSocket {
         long left = readAtSend.tickOf(sentStamp.getAsLong());
         long came = now.tickOf(heardStamp.getAsLong());
         boolean inside = left >= sent - error && left <= came && came <= heard + error;
-        return inside ? new Question.Stamps(Math.max(left, sent), Math.min(came, heard), error, true) : own;
+        return inside ? new NtpRequest.Stamps(Math.max(left, sent), Math.min(came, heard), error, true) : own;
     }
 
     @Override

@@ -34,9 +34,9 @@ public final class PlainEventSocket implements EventSocket {
     }
 
     @Override
-    public void await(Duration patience) throws IOException {
+    public void await(Duration timeout) throws IOException {
         DatagramPacket packet = new DatagramPacket(new byte[TimeSocket.PACKET_MAX], TimeSocket.PACKET_MAX);
-        socket.setSoTimeout(Math.clamp(patience.toMillis(), 1, Integer.MAX_VALUE));
+        socket.setSoTimeout(Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE));
         try {
             socket.receive(packet);
             next = new Arrival(

@@ -9,7 +9,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
 import meridian.base.Ticker;
-import meridian.time.ntp.Question;
+import meridian.time.ntp.NtpRequest;
 
 /** Goes anywhere, and stamps packets itself: a little before they leave, a little after they come. */
 final class PlainSocket implements TimeSocket {
@@ -36,15 +36,15 @@ final class PlainSocket implements TimeSocket {
     }
 
     @Override
-    public Optional<Arrival> receive(Duration patience) throws IOException {
-        socket.setSoTimeout(Math.clamp(patience.toMillis(), 1, Integer.MAX_VALUE));
+    public Optional<Arrival> receive(Duration timeout) throws IOException {
+        socket.setSoTimeout(Math.clamp(timeout.toMillis(), 1, Integer.MAX_VALUE));
         DatagramPacket packet = new DatagramPacket(received, received.length);
         try {
             socket.receive(packet);
         } catch (SocketTimeoutException e) {
             return Optional.empty();
         }
-        Question.Stamps stamps = new Question.Stamps(sent, ticker.nanos(), 0, false);
+        NtpRequest.Stamps stamps = new NtpRequest.Stamps(sent, ticker.nanos(), 0, false);
         return Optional.of(new Arrival(ByteBuffer.wrap(received, 0, packet.getLength()), stamps));
     }
 

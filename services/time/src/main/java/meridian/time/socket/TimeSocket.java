@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Optional;
-import meridian.time.ntp.Question;
+import meridian.time.ntp.NtpRequest;
 
 /**
  * A socket for one question to one server, from a port of its own, which nobody can guess. It takes packets of that server
@@ -18,8 +18,8 @@ public interface TimeSocket extends Closeable {
     void send(byte[] packet) throws IOException;
 
     /** The next packet, or nothing when none comes in time. What is received stays as it is until the next call. */
-    Optional<Arrival> receive(Duration patience) throws IOException;
+    Optional<Arrival> receive(Duration timeout) throws IOException;
 
     /** @param stamps when the question left and this came */
-    record Arrival(ByteBuffer packet, Question.Stamps stamps) {}
+    record Arrival(ByteBuffer packet, NtpRequest.Stamps stamps) {}
 }

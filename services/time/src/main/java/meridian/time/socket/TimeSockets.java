@@ -27,16 +27,16 @@ public final class TimeSockets implements AutoCloseable {
     }
 
     /** A socket that hears questions. */
-    public AnswerSocket answering(InetSocketAddress listen) throws IOException {
+    public ResponseSocket answering(InetSocketAddress listen) throws IOException {
         if (stamping.isPresent()) {
             try {
-                return KernelAnswerSocket.open(stamping.get().kernel(), listen, clocks);
+                return KernelResponseSocket.open(stamping.get().kernel(), listen, clocks);
             } catch (IOException e) {
                 // A plain one says better what is wrong, if it is not this kind of sockets.
                 log.debug("The kernel has no socket for {} that stamps", listen, e);
             }
         }
-        return new PlainAnswerSocket(listen, clocks.ticker());
+        return new PlainResponseSocket(listen, clocks.ticker());
     }
 
     /** The kernel, if it stamps packets. */

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.Machine;
 import meridian.time.ScriptedServer;
-import meridian.time.Span;
+import meridian.time.TimeInterval;
 import meridian.time.socket.Kernel;
 import meridian.time.socket.TimeSocket;
 import meridian.time.socket.TimeSockets;
@@ -23,7 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class NtpClientTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** The kernel begins to stamp a moment after it is told to. */
     private static final int UNTIL_STAMPED = 1_000;
@@ -40,22 +40,22 @@ class NtpClientTest {
     void an_answer_tells_the_time(boolean withKernel) throws Exception {
         try (ScriptedServer server = ScriptedServer.telling(0)) {
             long before = Machine.ticker().nanos();
-            Reply reply = client(withKernel, PATIENCE).ask(server.socketAddress());
+            Reply reply = client(withKernel, TIMEOUT).ask(server.socketAddress());
             long after = Machine.ticker().nanos();
             assertThat(reply).isInstanceOf(Reply.Answer.class);
             Reply.Answer answer = (Reply.Answer) reply;
             assertThat(answer.exchange().asked()).isBetween(before, after);
             assertThat(answer.exchange().heard()).isBetween(answer.exchange().asked(), after);
             long wall = Machine.clock().unixNanos();
-            Span span = answer.exchange().span().at(Machine.ticker().nanos());
-            assertThat(span.widened(PATIENCE.toNanos()).contains(wall)).isTrue();
+            TimeInterval span = answer.exchange().span().at(Machine.ticker().nanos());
+            assertThat(span.widened(TIMEOUT.toNanos()).contains(wall)).isTrue();
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void the_kernel_stamps_where_it_is_asked_to(boolean withKernel) throws Exception {
-        NtpClient client = client(withKernel, PATIENCE);
+        NtpClient client = client(withKernel, TIMEOUT);
         try (ScriptedServer server = ScriptedServer.telling(0)) {
             boolean stamped = Stream.generate(() -> client.ask(server.socketAddress()))
                     .limit(UNTIL_STAMPED)
@@ -73,7 +73,7 @@ class NtpClientTest {
                 new byte[2 * TimeSocket.PACKET_MAX],
                 ScriptedServer.answer(otherThan(question), 3_600).bytes(),
                 ScriptedServer.answer(question, 0).bytes()))) {
-            Reply reply = client(withKernel, PATIENCE).ask(server.socketAddress());
+            Reply reply = client(withKernel, TIMEOUT).ask(server.socketAddress());
             assertThat(reply)
                     .asInstanceOf(type(Reply.Answer.class))
                     .satisfies(answer -> assertThat(answer.exchange().sent())
@@ -83,7 +83,7 @@ class NtpClientTest {
     }
 
     private static NtpPacket otherThan(NtpPacket question) {
-        return NtpPacket.read(ByteBuffer.wrap(new Question(question.transmit() + 1).packet()));
+        return NtpPacket.read(ByteBuffer.wrap(new NtpRequest(question.transmit() + 1).packet()));
     }
 
     @ParameterizedTest
@@ -110,22 +110,22 @@ class NtpClientTest {
     @ValueSource(booleans = {true, false})
     void a_port_on_which_nobody_listens_is_told_at_once(boolean withKernel) throws Exception {
         Address nobody = ScriptedServer.nobody();
-        Reply reply = client(withKernel, PATIENCE).ask(new InetSocketAddress(nobody.host(), nobody.port()));
+        Reply reply = client(withKernel, TIMEOUT).ask(new InetSocketAddress(nobody.host(), nobody.port()));
         assertThat(reply).isEqualTo(new Reply.Unreachable("nobody listens there"));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_name_without_an_address_is_told(boolean withKernel) throws Exception {
-        Reply reply = client(withKernel, PATIENCE).ask(InetSocketAddress.createUnresolved("nowhere.invalid", 123));
+        Reply reply = client(withKernel, TIMEOUT).ask(InetSocketAddress.createUnresolved("nowhere.invalid", 123));
         assertThat(reply.complaint()).isEqualTo("no address is known for nowhere.invalid");
     }
 
-    private NtpClient client(boolean withKernel, Duration patience) {
+    private NtpClient client(boolean withKernel, Duration timeout) {
         Optional<Kernel> kernel = withKernel ? Kernel.load() : Optional.empty();
         assumeTrue(kernel.isPresent() == withKernel, "there is no Linux to stamp packets");
         TimeSockets sockets = new TimeSockets(kernel, Machine.clock(), Machine.ticker());
         opened.add(sockets);
-        return new NtpClient(sockets, Machine.ticker(), Machine.randomness(), patience);
+        return new NtpClient(sockets, Machine.ticker(), Machine.randomness(), timeout);
     }
 }

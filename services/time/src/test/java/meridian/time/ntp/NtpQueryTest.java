@@ -10,9 +10,9 @@ import meridian.time.ScriptedServer;
 import org.junit.jupiter.api.Test;
 
 class NtpQueryTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    private final NtpQuery query = new NtpQuery(Machine.clock(), Machine.ticker(), Machine.randomness(), PATIENCE);
+    private final NtpQuery query = new NtpQuery(Machine.clock(), Machine.ticker(), Machine.randomness(), TIMEOUT);
 
     @Test
     void one_server_tells_how_wrong_the_machine_is() throws Exception {
@@ -22,7 +22,7 @@ class NtpQueryTest {
             assertThat(result.answers()).isEqualTo(2);
             assertThat(result.reference()).isEqualTo("MERI");
             assertThat(result.stratum()).isEqualTo(1);
-            assertThat(result.trouble()).isEmpty();
+            assertThat(result.failure()).isEmpty();
             assertNear(result.offset().orElseThrow(), Duration.ofHours(1));
             assertThat(report.verdict().orElseThrow().offset())
                     .isEqualTo(result.offset().orElseThrow());
@@ -47,7 +47,7 @@ class NtpQueryTest {
         Address nobody = ScriptedServer.nobody();
         NtpQuery.Report report = query.ask(List.of(nobody), 3);
         assertThat(report.results().getFirst().answers()).isZero();
-        assertThat(report.results().getFirst().trouble()).isNotEmpty();
+        assertThat(report.results().getFirst().failure()).isNotEmpty();
         assertThat(report.results().getFirst().offset()).isEmpty();
         assertThat(report.verdict()).isEmpty();
     }

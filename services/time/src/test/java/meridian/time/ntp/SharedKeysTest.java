@@ -53,13 +53,13 @@ class SharedKeysTest {
     void a_packet_is_proved_by_whoever_has_the_key(String algorithm, int proof, int whole) {
         SharedKey key = SharedKey.parse("7 " + algorithm + " HEX:" + SECRET);
         SharedKey other = SharedKey.parse("7 " + algorithm + " HEX:" + SECRET.replace("0f", "0e"));
-        byte[] header = new Question(5).packet();
+        byte[] header = new NtpRequest(5).packet();
         byte[] sealed = PacketMac.seal(header, key);
         assertThat(sealed).hasSize(NtpPacket.BYTES + Integer.BYTES + proof);
         PacketMac seal = PacketMac.read(behindHeader(sealed), NtpPacket.VERSION).orElseThrow();
         assertThat(seal.isOf(header, key)).isTrue();
         assertThat(seal.isOf(header, other)).isFalse();
-        assertThat(seal.isOf(new Question(6).packet(), key)).isFalse();
+        assertThat(seal.isOf(new NtpRequest(6).packet(), key)).isFalse();
         byte[] long3 = ByteBuffer.allocate(NtpPacket.BYTES + Integer.BYTES + whole)
                 .put(header)
                 .putInt(7)
@@ -85,7 +85,7 @@ class SharedKeysTest {
     @Test
     void an_answer_without_the_right_proof_is_foreign() {
         SharedKey key = SharedKey.parse("7 AES128 HEX:" + SECRET);
-        Question question = new Question(5, new Proof.ByKey(key));
+        NtpRequest question = new NtpRequest(5, new PacketAuthenticator.ByKey(key));
         NtpPacket asked = NtpPacket.read(ByteBuffer.wrap(question.packet()));
         byte[] answer = ScriptedServer.answer(asked, 0).bytes();
         assertThat(read(question, PacketMac.seal(answer, key))).isInstanceOf(Reply.Answer.class);
@@ -95,7 +95,7 @@ class SharedKeysTest {
         assertThat(read(question, forged)).isInstanceOf(Reply.Foreign.class);
     }
 
-    private static Reply read(Question question, byte[] packet) {
-        return question.read(ByteBuffer.wrap(packet), new Question.Stamps(0, 1_000_000, 0, false));
+    private static Reply read(NtpRequest question, byte[] packet) {
+        return question.read(ByteBuffer.wrap(packet), new NtpRequest.Stamps(0, 1_000_000, 0, false));
     }
 }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.Collections;
 import meridian.base.Address;
 import meridian.testkit.SeededRandomness;
-import meridian.time.ntp.Question;
+import meridian.time.ntp.NtpRequest;
 import meridian.time.ntp.Reply;
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +44,7 @@ class NtsContactTest {
 
     @Test
     void no_two_questions_are_alike() throws IOException {
-        byte[] header = new Question(1).packet();
+        byte[] header = new NtpRequest(1).packet();
         assertThat(contact.next().proof().prove(header))
                 .isNotEqualTo(contact.next().proof().prove(header));
     }

@@ -41,13 +41,13 @@ import org.junit.jupiter.api.Test;
 /** With a server of TLS on loopback that answers as a test wants. */
 class NtsKeyExchangeTest {
     private static final byte[] GOOD = HexFormat.of().parseHex("80010002000080040002000f000500040102030480000000");
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final Duration LITTLE_PATIENCE = Duration.ofMillis(500);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration LITTLE_TIMEOUT = Duration.ofMillis(500);
 
     @Test
     void both_sides_make_the_same_keys() throws Exception {
         Server server = new Server("ntske/1", out -> out.write(GOOD));
-        NtsGrant grant = exchange(server.authorities(), PATIENCE).with(server.address());
+        NtsGrant grant = exchange(server.authorities(), TIMEOUT).with(server.address());
         assertThat(grant.server()).isEqualTo(new Address("127.0.0.1", 123));
         assertThat(grant.take()).hasValueSatisfying(cookie -> assertThat(cookie).containsExactly(1, 2, 3, 4));
         ExtendedSSLSession session = server.session.get();
@@ -67,23 +67,23 @@ class NtsKeyExchangeTest {
     @Test
     void a_server_that_nobody_vouches_for_is_refused() throws Exception {
         Server server = new Server("ntske/1", out -> out.write(GOOD));
-        assertThatThrownBy(() -> exchange(Authorities.known(), PATIENCE).with(server.address()))
+        assertThatThrownBy(() -> exchange(Authorities.known(), TIMEOUT).with(server.address()))
                 .isInstanceOf(IOException.class);
     }
 
     @Test
     void a_server_of_something_else_is_refused() throws Exception {
         Server server = new Server("http/1.1", out -> out.write(GOOD));
-        assertThatThrownBy(() -> exchange(server.authorities(), PATIENCE).with(server.address()))
+        assertThatThrownBy(() -> exchange(server.authorities(), TIMEOUT).with(server.address()))
                 .isInstanceOf(IOException.class);
     }
 
     @Test
     void an_answer_that_breaks_off_or_does_not_come_or_never_ends_is_given_up() throws Exception {
-        assertGivenUp(PATIENCE, out -> out.write(GOOD, 0, GOOD.length - 4), "breaks off");
-        assertGivenUp(LITTLE_PATIENCE, out -> sleep(), "");
+        assertGivenUp(TIMEOUT, out -> out.write(GOOD, 0, GOOD.length - 4), "breaks off");
+        assertGivenUp(LITTLE_TIMEOUT, out -> sleep(), "");
         assertGivenUp(
-                LITTLE_PATIENCE,
+                LITTLE_TIMEOUT,
                 out -> {
                     for (int i = 0; i < 1_000; i++) {
                         out.write(new byte[] {0x11, 0x11, 0, 0});
@@ -92,7 +92,7 @@ class NtsKeyExchangeTest {
                     }
                 },
                 "");
-        assertGivenUp(PATIENCE, out -> out.write(new byte[] {0x12, 0, (byte) 0xff, (byte) 0xff}, 0, 4), "");
+        assertGivenUp(TIMEOUT, out -> out.write(new byte[] {0x12, 0, (byte) 0xff, (byte) 0xff}, 0, 4), "");
     }
 
     private static void sleep() throws IOException {
@@ -110,15 +110,15 @@ class NtsKeyExchangeTest {
         }
     }
 
-    private static void assertGivenUp(Duration patience, Script script, String why) throws Exception {
+    private static void assertGivenUp(Duration timeout, Script script, String why) throws Exception {
         Server server = new Server("ntske/1", script);
-        assertThatThrownBy(() -> exchange(server.authorities(), patience).with(server.address()))
+        assertThatThrownBy(() -> exchange(server.authorities(), timeout).with(server.address()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining(why);
     }
 
-    private static NtsKeyExchange exchange(Authorities authorities, Duration patience) {
-        return new NtsKeyExchange(authorities.sockets(), Machine.ticker(), patience);
+    private static NtsKeyExchange exchange(Authorities authorities, Duration timeout) {
+        return new NtsKeyExchange(authorities.sockets(), Machine.ticker(), timeout);
     }
 
     @FunctionalInterface

@@ -33,11 +33,11 @@ class PtpPortTest {
     private final SeededRandomness randomness = new SeededRandomness(1);
     private final List<Message> sent = new ArrayList<>();
     private final List<byte[]> packets = new ArrayList<>();
-    private final List<Passage> measured = new ArrayList<>();
+    private final List<DelayMeasurement> measured = new ArrayList<>();
     private final List<String> missed = new ArrayList<>();
     private Optional<Duration> bound = Optional.of(Duration.ofNanos(900_000));
     private InetAddress from = OTHER;
-    private InetAddress sentTo = Wire.ALL;
+    private InetAddress sentTo = PtpTransport.ALL;
     private long now;
 
     private PtpPort port = port(true);
@@ -135,7 +135,7 @@ class PtpPortTest {
         assertThat(port.state()).isEqualTo(PtpPort.State.CALIBRATING);
         measure();
         assertThat(port.state()).isEqualTo(PtpPort.State.RECEIVING);
-        Passage passage = measured.getFirst();
+        DelayMeasurement passage = measured.getFirst();
         assertThat(passage.sent()).isEqualTo(463 * SECOND);
         assertThat(passage.received()).isEqualTo(463 * SECOND + 2_000);
         assertThat(passage.delay()).isEqualTo(2_000);
@@ -291,12 +291,12 @@ class PtpPortTest {
     void too_much_is_not_granted() {
         transmit();
         from = FRIEND;
-        for (Signaling.Clause wish : List.of(
+        for (Signaling.Clause wanted : List.of(
                 Signaling.Clause.request(Header.SYNC, -5, 10),
                 Signaling.Clause.request(Header.SYNC, 5, 10),
                 Signaling.Clause.request(Header.ANNOUNCE, 2, 10),
                 Signaling.Clause.request(Header.MANAGEMENT, 0, 10))) {
-            assertThat(granted(wish)).as(wish.toString()).isZero();
+            assertThat(granted(wanted)).as(wanted.toString()).isZero();
         }
         for (int i = 1; i <= Transmitter.SUBSCRIBERS_MAX + 1; i++) {
             from = address("10.1." + i / 256 + "." + i % 256);
@@ -327,8 +327,8 @@ class PtpPortTest {
         assertThat(granted(Signaling.Clause.request(Header.ANNOUNCE, 1, 10))).isZero();
     }
 
-    private int granted(Signaling.Clause wish) {
-        ask(wish);
+    private int granted(Signaling.Clause wanted) {
+        ask(wanted);
         return ((Signaling) sent.getLast()).clauses().getFirst().seconds();
     }
 
@@ -383,7 +383,7 @@ class PtpPortTest {
     private void grant(List<Signaling.Clause> wishes) {
         Header header = Header.request(Header.SIGNALING, 0, MASTER, 3).toOne();
         hear(new Signaling(
-                header, US, wishes.stream().map(wish -> wish.granted(300)).toList()));
+                header, US, wishes.stream().map(wanted -> wanted.granted(300)).toList()));
     }
 
     @Test
@@ -427,9 +427,9 @@ class PtpPortTest {
     }
 
     private static byte[] manyWishes() {
-        Signaling.Clause wish = Signaling.Clause.request(Header.SYNC, 0, 300);
+        Signaling.Clause wanted = Signaling.Clause.request(Header.SYNC, 0, 300);
         Header header = Header.request(Header.SIGNALING, 0, ASKER, 3).toOne();
-        return new Signaling(header, US, Collections.nCopies(20, wish)).bytes();
+        return new Signaling(header, US, Collections.nCopies(20, wanted)).bytes();
     }
 
     /** Some bytes are others, and some are missing or too many. */
@@ -478,7 +478,7 @@ class PtpPortTest {
     }
 
     /** What goes out is looked at, and never larger than the largest message there is. */
-    private final class Recorder implements Wire, Findings {
+    private final class Recorder implements PtpTransport, MeasurementListener {
         @Override
         public Stamp sendStamped(byte[] packet, InetAddress to) {
             send(packet, to);
@@ -499,7 +499,7 @@ class PtpPortTest {
         }
 
         @Override
-        public void measured(Passage passage) {
+        public void measured(DelayMeasurement passage) {
             measured.add(passage);
         }
 

@@ -12,16 +12,16 @@ class SignalingTest {
     private static final PortIdentity TARGET = new PortIdentity(0x001122fffe334455L, 1);
     private static final Header HEADER =
             Header.request(Header.SIGNALING, 0, new PortIdentity(7, 1), 3).toOne();
-    private static final Signaling.Clause WISH = Signaling.Clause.request(Header.ANNOUNCE, 1, 300);
+    private static final Signaling.Clause REQUEST = Signaling.Clause.request(Header.ANNOUNCE, 1, 300);
     private static final String TARGET_BYTES = "001122fffe3344550001";
 
     @Test
     void what_is_wanted_lies_in_the_packet_as_the_standard_says() {
-        assertThat(written(WISH)).isEqualTo("00040006" + "b0010000012c");
-        assertThat(written(WISH.granted(60))).isEqualTo("00050008" + "b0010000003c0001");
+        assertThat(written(REQUEST)).isEqualTo("00040006" + "b0010000012c");
+        assertThat(written(REQUEST.granted(60))).isEqualTo("00050008" + "b0010000003c0001");
         assertThat(written(new Signaling.Clause(Signaling.Kind.CANCEL, Header.SYNC, 0, 0)))
                 .isEqualTo("00060002" + "0000");
-        assertThat(written(WISH.acknowledged())).isEqualTo("00070002" + "b000");
+        assertThat(written(REQUEST.acknowledged())).isEqualTo("00070002" + "b000");
     }
 
     private static String written(Signaling.Clause clause) {
@@ -34,7 +34,7 @@ class SignalingTest {
     @Test
     void what_is_not_known_or_too_short_or_not_whole_is_passed_over() {
         assertThat(read("80000002" + "ffff" + "00040002" + "b001" + "00040006" + "b0010000012c" + "00040006" + "b001"))
-                .containsExactly(WISH);
+                .containsExactly(REQUEST);
     }
 
     @Test
@@ -50,7 +50,7 @@ class SignalingTest {
 
     @Test
     void nobody_can_want_more_than_fits_into_an_answer() {
-        byte[] many = new Signaling(HEADER, TARGET, Collections.nCopies(20, WISH)).bytes();
+        byte[] many = new Signaling(HEADER, TARGET, Collections.nCopies(20, REQUEST)).bytes();
         Signaling read = (Signaling) Message.read(ByteBuffer.wrap(many)).orElseThrow();
         assertThat(read.clauses()).hasSize(Signaling.CLAUSES_MAX);
     }

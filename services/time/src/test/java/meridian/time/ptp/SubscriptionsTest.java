@@ -17,7 +17,7 @@ class SubscriptionsTest {
     private static final PortIdentity CLOCK = new PortIdentity(9, 1);
     private static final InetAddress ONE = Network.parse("10.0.0.1").first();
     private static final InetAddress OTHER = Network.parse("10.0.0.2").first();
-    private static final InetAddress STRANGER = Network.parse("10.0.0.3").first();
+    private static final InetAddress UNAUTHENTICATED = Network.parse("10.0.0.3").first();
 
     private final List<InetAddress> asked = new ArrayList<>();
     private final List<Signaling.Clause> wishes = new ArrayList<>();
@@ -56,9 +56,9 @@ class SubscriptionsTest {
     @Test
     void nobody_can_grant_more_than_was_asked_for() {
         live(0);
-        Signaling.Clause wish = wishes.getFirst();
+        Signaling.Clause request = wishes.getFirst();
         subscriptions.granted(
-                new Signaling.Clause(Signaling.Kind.GRANT, wish.type(), wish.interval(), Integer.MAX_VALUE), ONE, now);
+                new Signaling.Clause(Signaling.Kind.GRANT, request.type(), request.interval(), Integer.MAX_VALUE), ONE, now);
         announce(ONE);
         now += 30 * SECOND;
         announce(ONE);
@@ -69,10 +69,10 @@ class SubscriptionsTest {
     @Test
     void strangers_are_not_heard() {
         live(0);
-        announce(STRANGER);
+        announce(UNAUTHENTICATED);
         assertThat(subscriptions.address(CLOCK)).isEmpty();
-        assertThat(subscriptions.cancelled(wishes.getFirst(), STRANGER, now)).isFalse();
-        subscriptions.granted(wishes.getFirst().granted(60), STRANGER, now);
+        assertThat(subscriptions.cancelled(wishes.getFirst(), UNAUTHENTICATED, now)).isFalse();
+        subscriptions.granted(wishes.getFirst().granted(60), UNAUTHENTICATED, now);
         live(2);
         assertThat(asked).containsExactly(ONE, OTHER);
     }
@@ -89,7 +89,7 @@ class SubscriptionsTest {
         subscriptions.live(now, Optional.of(CLOCK));
     }
 
-    private final class Recorder implements Wire {
+    private final class Recorder implements PtpTransport {
         @Override
         public Stamp sendStamped(byte[] packet, InetAddress to) {
             throw new AssertionError("nobody needs to know when that left");

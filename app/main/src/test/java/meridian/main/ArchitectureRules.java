@@ -1,0 +1,367 @@
+package meridian.main;
+
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noFields;
+
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.lang.ArchCondition;
+import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.lang.ConditionEvents;
+import com.tngtech.archunit.lang.SimpleConditionEvent;
+import java.io.FileInputStream;
+import java.io.FileOutputStream;
+import java.io.FileReader;
+import java.io.FileWriter;
+import java.io.RandomAccessFile;
+import java.lang.foreign.Linker;
+import java.lang.reflect.Method;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** The laws of {@code docs/ARCHITECTURE.md} that can be read off the classes. */
+final class ArchitectureRules {
+    /** Which rooms a room may use: those on lower floors, and of these only what its work needs. */
+    private static final Map<String, List<String>> MAY_USE = Map.ofEntries(
+            Map.entry("base", List.of()),
+            Map.entry("server", List.of("base")),
+            Map.entry("access", List.of("base", "server")),
+            Map.entry("net", List.of("base", "server")),
+            Map.entry("raft", List.of("base", "server", "net")),
+            Map.entry("paxos", List.of("base")),
+            Map.entry("store", List.of("base", "server", "access", "raft", "paxos")),
+            Map.entry("command", List.of("protocol", "base")),
+            Map.entry("component", List.of("base", "server", "access", "net", "store", "command", "cluster")),
+            Map.entry("cluster", List.of("base", "net", "raft", "store")),
+            Map.entry("time", List.of("base", "server", "net", "command", "cluster", "component")),
+            Map.entry(
+                    "coordination",
+                    List.of("protocol", "base", "server", "access", "store", "command", "cluster", "component")),
+            Map.entry("edge", List.of("base", "server", "store", "command", "cluster", "component")),
+            Map.entry("s3", List.of("base", "server", "access", "command")),
+            Map.entry(
+                    "backup",
+                    List.of(
+                            "base",
+                            "server",
+                            "net",
+                            "raft",
+                            "store",
+                            "command",
+                            "cluster",
+                            "component",
+                            "s3",
+                            "spaces")),
+            Map.entry(
+                    "log",
+                    List.of(
+                            "spaces",
+                            "s3",
+                            "base",
+                            "server",
+                            "access",
+                            "net",
+                            "raft",
+                            "store",
+                            "command",
+                            "cluster",
+                            "component")),
+            Map.entry(
+                    "cache",
+                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+            Map.entry(
+                    "spaces",
+                    List.of(
+                            "protocol",
+                            "base",
+                            "server",
+                            "access",
+                            "net",
+                            "raft",
+                            "paxos",
+                            "store",
+                            "command",
+                            "cluster",
+                            "component")),
+            Map.entry(
+                    "files",
+                    List.of(
+                            "s3",
+                            "spaces",
+                            "protocol",
+                            "base",
+                            "server",
+                            "access",
+                            "net",
+                            "raft",
+                            "store",
+                            "command",
+                            "cluster",
+                            "component")),
+            Map.entry(
+                    "etcd",
+                    List.of(
+                            "spaces",
+                            "protocol",
+                            "base",
+                            "server",
+                            "access",
+                            "raft",
+                            "store",
+                            "component",
+                            "coordination")),
+            Map.entry(
+                    "console",
+                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+            Map.entry("node", List.of("base", "server", "access", "net", "raft", "store", "cluster", "component")),
+            Map.entry(
+                    "main",
+                    List.of(
+                            "base",
+                            "server",
+                            "component",
+                            "node",
+                            "cli",
+                            "time",
+                            "coordination",
+                            "edge",
+                            "log",
+                            "cache",
+                            "spaces",
+                            "files",
+                            "backup",
+                            "etcd",
+                            "console")),
+            Map.entry(
+                    "cli",
+                    List.of(
+                            "protocol",
+                            "base",
+                            "server",
+                            "access",
+                            "raft",
+                            "store",
+                            "command",
+                            "component",
+                            "cluster",
+                            "spaces",
+                            "etcd",
+                            "node")),
+            Map.entry("client", List.of("protocol")));
+
+    static final ArchRule FLOORS_POINT_DOWN =
+            classes().that(resideInAPackage("meridian..")).should(useOnlyLowerRooms());
+
+    static final ArchRule ONLY_RAFT_KNOWS_RATIS = onlyIn("meridian.raft", "org.apache.ratis..");
+
+    static final ArchRule ONLY_STORE_KNOWS_ROCKSDB = onlyIn("meridian.store", "org.rocksdb..");
+
+    static final ArchRule ONLY_LOG_KNOWS_KAFKA = onlyIn("meridian.kafka", "org.apache.kafka..");
+
+    static final ArchRule ONLY_ONE_ROOM_KNOWS_OPENTELEMETRY = onlyIn("meridian.server.trace", "io.opentelemetry..");
+
+    static final ArchRule ONLY_CACHE_KNOWS_LUA = onlyIn("meridian.cache", "org.luaj..");
+
+    /** Passwords are hashed in one place. */
+    static final ArchRule ONLY_ONE_ROOM_HASHES_PASSWORDS = onlyIn("meridian.access", "org.bouncycastle.crypto..");
+
+    /** The command line and the Java client talk to nodes as others do, so they know the stubs, but nothing of servers. */
+    static final ArchRule ONLY_FACES_KNOW_THEIR_PROTOCOL = noClasses()
+            .that(resideInAPackage("meridian..")
+                    .and(not(resideInAnyPackage(
+                            "meridian.etcd..", "meridian.cli..", "meridian.client..", "meridian..command.."))))
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("io.grpc..", "io.etcd.."));
+
+    static final ArchRule CLIENTS_ARE_NO_SERVERS = noClasses()
+            .that(resideInAnyPackage("meridian.cli..", "meridian.client..", "meridian..command.."))
+            .should()
+            .dependOnClassesThat(simpleName("Server")
+                    .or(simpleName("ServerBuilder"))
+                    .or(simpleName("BindableService"))
+                    .or(resideInAPackage("io.netty.bootstrap..")));
+
+    static final ArchRule ONLY_THE_NODE_CHOOSES_LOGGING = onlyIn("meridian.node", "ch.qos.logback..");
+
+    static final ArchRule ONLY_ONE_ROOM_CHOOSES_METRICS =
+            onlyIn("meridian.server", "io.micrometer.prometheusmetrics..");
+
+    /** Where a mistake takes the whole process down. What lies outside the heap is another matter. */
+    static final ArchRule ONLY_TIME_CALLS_THE_KERNEL = noClasses()
+            .that(resideInAPackage("meridian..").and(not(resideInAPackage("meridian.time.."))))
+            .should()
+            .dependOnClassesThat()
+            .areAssignableTo(Linker.class);
+
+    /** The Java client uses no room that has the ports, so it has one such class of its own. */
+    private static final DescribedPredicate<JavaClass> THE_MACHINE =
+            named("meridian.base.Machine", "meridian.client.Machine");
+
+    static final ArchRule ONLY_ONE_CLASS_READS_THE_CLOCK = noClasses()
+            .that(resideInAPackage("meridian..").and(not(THE_MACHINE)))
+            .should()
+            .callMethod(System.class, "currentTimeMillis")
+            .orShould()
+            .callMethod(System.class, "nanoTime")
+            .orShould()
+            .callMethod(Instant.class, "now")
+            .orShould()
+            .callMethod(LocalDateTime.class, "now");
+
+    static final ArchRule ONLY_ONE_CLASS_ASKS_FOR_RANDOMNESS = noClasses()
+            .that(resideInAPackage("meridian..").and(not(THE_MACHINE)))
+            .should()
+            .dependOnClassesThat()
+            .areAssignableTo(Random.class)
+            .orShould()
+            .dependOnClassesThat()
+            .belongToAnyOf(ThreadLocalRandom.class, SecureRandom.class)
+            .orShould()
+            .callMethod(UUID.class, "randomUUID")
+            .orShould()
+            .callMethod(Math.class, "random");
+
+    /**
+     * Files are reached through the Disk port, which tests can make fail. Beside its real implementation these may look at
+     * the file system themselves: the lock on a data folder, which belongs to the process and not to the data; the search
+     * for a port's owner, which reads what the kernel shows; the check of TLS files at start; and the launch of processes.
+     */
+    static final ArchRule THE_DISK_IS_REACHED_THROUGH_ITS_PORT = noClasses()
+            .that(resideInAPackage("meridian..")
+                    .and(not(named(
+                            "meridian.base.FileDisk",
+                            "meridian.node.FolderLock",
+                            "meridian.server.PortOwner",
+                            "meridian.net.Tls",
+                            "meridian.cli.local.NodeLauncher"))))
+            .should()
+            .dependOnClassesThat()
+            .belongToAnyOf(
+                    Files.class,
+                    FileChannel.class,
+                    RandomAccessFile.class,
+                    FileInputStream.class,
+                    FileOutputStream.class,
+                    FileReader.class,
+                    FileWriter.class);
+
+    /** What applying a command runs through: the same on every replica, so there is nothing to ask but the command. */
+    static final ArchRule STATE_MACHINES_COMPUTE = noClasses()
+            .that(resideInAnyPackage("meridian.store..", "meridian.access..")
+                    .and(simpleName("Applier")
+                            .or(simpleName("CommandRunner"))
+                            .or(simpleName("TransactionRunner"))
+                            .or(simpleName("WriteOverlay"))
+                            .or(simpleName("AccessOverlay"))
+                            .or(simpleName("Authorizer"))
+                            .or(simpleName("StoreAuthorizer"))
+                            .or(simpleName("LeaseOverlay"))
+                            .or(simpleName("DedupOverlay"))))
+            .should()
+            .dependOnClassesThat(resideInAnyPackage("java.util.concurrent..", "java.nio.file..", "org.slf4j..")
+                    .or(named(
+                            "java.lang.Thread",
+                            "meridian.base.Clock",
+                            "meridian.base.Ticker",
+                            "meridian.base.Randomness",
+                            "meridian.base.Disk",
+                            "meridian.base.Machine")));
+
+    /**
+     * A pause hopes that something will have happened; wait for it, with a limit, instead. A founder that asks for its
+     * peers again and again has nothing else to wait for: they are other machines that nobody may have started yet. Neither
+     * has who asks servers for the time, which want to be asked slowly.
+     */
+    static final ArchRule NOBODY_SLEEPS = noClasses()
+            .that(resideInAPackage("meridian..")
+                    .and(not(named("meridian.raft.ClusterBootstrap", "meridian.time.ntp.NtpQuery"))))
+            .should()
+            .callMethod(Thread.class, "sleep", long.class)
+            .orShould()
+            .callMethod(Thread.class, "sleep", Duration.class);
+
+    static final ArchRule NO_STATIC_STATE = noFields()
+            .that()
+            .areDeclaredInClassesThat(resideInAPackage("meridian.."))
+            .should()
+            .beStatic()
+            .andShould()
+            .notBeFinal();
+
+    static final ArchRule NO_REFLECTION = noClasses()
+            .that(resideInAPackage("meridian.."))
+            .should()
+            .callMethod(Class.class, "forName", String.class)
+            .orShould()
+            .dependOnClassesThat()
+            .belongToAnyOf(Method.class);
+
+    static final ArchRule NULL_IS_MARKED_EVERYWHERE =
+            classes().that(resideInAPackage("meridian..")).should(beInMarkedPackage());
+
+    private ArchitectureRules() {}
+
+    private static ArchRule onlyIn(String room, String... libraries) {
+        return noClasses()
+                .that(resideInAPackage("meridian..").and(not(resideInAPackage(room + ".."))))
+                .should()
+                .dependOnClassesThat(resideInAnyPackage(libraries));
+    }
+
+    private static DescribedPredicate<JavaClass> named(String... names) {
+        List<String> wanted = List.of(names);
+        return DescribedPredicate.describe(
+                "named " + wanted, type -> wanted.contains(outermost(type).getName()));
+    }
+
+    private static JavaClass outermost(JavaClass type) {
+        return type.getEnclosingClass().map(ArchitectureRules::outermost).orElse(type);
+    }
+
+    private static String room(JavaClass type) {
+        return Stream.of(type.getPackageName().split("\\.")).skip(1).findFirst().orElse("");
+    }
+
+    private static ArchCondition<JavaClass> useOnlyLowerRooms() {
+        return new ArchCondition<>("use only rooms on lower floors") {
+            @Override
+            public void check(JavaClass type, ConditionEvents events) {
+                List<String> allowed = MAY_USE.getOrDefault(room(type), List.of());
+                type.getDirectDependenciesFromSelf().stream()
+                        .filter(dependency ->
+                                dependency.getTargetClass().getPackageName().startsWith("meridian."))
+                        .filter(dependency -> !room(dependency.getTargetClass()).equals(room(type)))
+                        .filter(dependency -> !allowed.contains(room(dependency.getTargetClass())))
+                        .forEach(dependency ->
+                                events.add(SimpleConditionEvent.violated(type, dependency.getDescription())));
+            }
+        };
+    }
+
+    private static ArchCondition<JavaClass> beInMarkedPackage() {
+        return new ArchCondition<>("be in a package marked @NullMarked") {
+            @Override
+            public void check(JavaClass type, ConditionEvents events) {
+                if (!type.getPackage().isAnnotatedWith(NullMarked.class)) {
+                    events.add(SimpleConditionEvent.violated(type, type.getName() + " is in an unmarked package"));
+                }
+            }
+        };
+    }
+}

@@ -1,0 +1,94 @@
+package meridian.main;
+
+import ch.qos.logback.classic.LoggerContext;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
+import io.opentelemetry.api.trace.SpanKind;
+import java.lang.foreign.Linker;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Random;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.bouncycastle.crypto.digests.SHA256Digest;
+import org.luaj.vm2.LuaValue;
+import org.rocksdb.Options;
+
+/** Canaries: each breaks a law, so that a law which cannot find anything is found out itself. */
+final class RuleViolations {
+    private RuleViolations() {}
+
+    static final class KnowsRatis {
+        RaftPeerId peer() {
+            return RaftPeerId.valueOf("n1");
+        }
+    }
+
+    static final class KnowsRocks {
+        Options options() {
+            return new Options();
+        }
+    }
+
+    static final class HashesPasswords {
+        SHA256Digest digest() {
+            return new SHA256Digest();
+        }
+    }
+
+    static final class ChoosesLogging {
+        LoggerContext context() {
+            return new LoggerContext();
+        }
+    }
+
+    static final class ChoosesMetrics {
+        PrometheusMeterRegistry registry() {
+            return new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+        }
+    }
+
+    static final class CallsTheKernel {
+        Linker linker() {
+            return Linker.nativeLinker();
+        }
+    }
+
+    static final class ReadsTheClock {
+        long now() {
+            return System.nanoTime();
+        }
+    }
+
+    static final class ThrowsDice {
+        int dice() {
+            return new Random().nextInt();
+        }
+    }
+
+    static final class WritesFiles {
+        boolean poll() {
+            return Files.exists(Path.of("/"));
+        }
+    }
+
+    static final class Sleeps {
+        void rest() throws InterruptedException {
+            Thread.sleep(0);
+        }
+    }
+
+    static final class Remembers {
+        static int count = 0;
+
+        private Remembers() {}
+    }
+
+    static final class Reflects {
+        Class<?> find() throws ClassNotFoundException {
+            return Class.forName("java.lang.String");
+        }
+    }
+
+    record KnowsEngines(TopicPartition kafka, LuaValue lua, SpanKind openTelemetry) {}
+}

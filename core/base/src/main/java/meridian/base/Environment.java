@@ -1,0 +1,13 @@
+package meridian.base;
+
+/** All that a program asks the machine for: what tests replace. */
+public record Environment(Clock clock, Ticker ticker, Randomness randomness, Disk disk) {
+    public static Environment ofMachine() {
+        return new Environment(Machine.clock(), Machine.ticker(), Machine.randomness(), Machine.disk());
+    }
+
+    /** The same with another clock. */
+    public Environment with(Clock other) {
+        return new Environment(other, ticker, randomness, disk);
+    }
+}

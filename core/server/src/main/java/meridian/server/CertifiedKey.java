@@ -1,0 +1,74 @@
+package meridian.server;
+
+import java.io.ByteArrayInputStream;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import meridian.base.Bytes;
+
+/**
+ * A certificate with its key.
+ *
+ * @param chain the certificate, behind it those that vouch for it
+ */
+public record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
+    /** @throws GeneralSecurityException when these are no certificate and key, or not of each other */
+    public static CertifiedKey parse(Bytes certificate, Bytes key) throws GeneralSecurityException {
+        List<X509Certificate> chain = certificates(certificate);
+        X509Certificate own = chain.getFirst();
+        byte[] encoded = PemKey.read(key, own.getPublicKey());
+        PrivateKey parsed = KeyFactory.getInstance(own.getPublicKey().getAlgorithm())
+                .generatePrivate(new PKCS8EncodedKeySpec(encoded));
+        CertifiedKey identity = new CertifiedKey(chain, parsed);
+        identity.checkThatBothBelongTogether();
+        return identity;
+    }
+
+    public static List<X509Certificate> certificates(Bytes pem) throws GeneralSecurityException {
+        List<X509Certificate> certificates = new ArrayList<>();
+        for (var each :
+                CertificateFactory.getInstance("X.509").generateCertificates(new ByteArrayInputStream(pem.array()))) {
+            certificates.add((X509Certificate) each);
+        }
+        if (certificates.isEmpty()) {
+            throw new GeneralSecurityException("there is no certificate in the file");
+        }
+        return certificates;
+    }
+
+    /** While files are being replaced, one may be new and the other old. */
+    private void checkThatBothBelongTogether() throws GeneralSecurityException {
+        byte[] sample = {1};
+        Signature signature = Signature.getInstance(
+                switch (key.getAlgorithm()) {
+                    case "RSA" -> "SHA256withRSA";
+                    case "EC" -> "SHA256withECDSA";
+                    default -> key.getAlgorithm();
+                });
+        signature.initSign(key);
+        signature.update(sample);
+        byte[] signed = signature.sign();
+        signature.initVerify(chain.getFirst().getPublicKey());
+        signature.update(sample);
+        if (!signature.verify(signed)) {
+            throw new GeneralSecurityException("the key is not that of the certificate");
+        }
+    }
+
+    /** For which hosts it is, in small letters; the common name only counts where there are no others (RFC 6125). */
+    public List<String> names() throws GeneralSecurityException {
+        X509Certificate own = chain.getFirst();
+        return CertificateNames.hosts(own)
+                .orElseGet(() -> CertificateNames.common(own).stream().toList())
+                .stream()
+                .map(name -> name.toLowerCase(Locale.ROOT))
+                .toList();
+    }
+}

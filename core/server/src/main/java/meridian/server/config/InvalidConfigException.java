@@ -1,0 +1,30 @@
+package meridian.server.config;
+
+import java.util.List;
+
+/** A configuration that cannot be used, with all that is wrong with it. */
+public final class InvalidConfigException extends IllegalArgumentException {
+    private final List<Problem> problems;
+
+    InvalidConfigException(List<Problem> problems) {
+        super(String.join("\n", problems.stream().map(Problem::toString).toList()));
+        this.problems = List.copyOf(problems);
+    }
+
+    public List<Problem> problems() {
+        return problems;
+    }
+
+    /** The same for people. */
+    public List<String> lines() {
+        return problems.stream().map(Problem::toString).toList();
+    }
+
+    /** @param line where it stands in the file, from 1 */
+    public record Problem(int line, String text) {
+        @Override
+        public String toString() {
+            return "line " + line + ": " + text;
+        }
+    }
+}

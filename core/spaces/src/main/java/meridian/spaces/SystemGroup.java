@@ -1,0 +1,65 @@
+package meridian.spaces;
+
+import java.net.URI;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import meridian.access.AccessConfig;
+import meridian.base.NodeId;
+import meridian.cluster.Site;
+import meridian.raft.Member;
+import meridian.raft.RaftConfig;
+import meridian.store.GroupControl;
+import meridian.store.StoreConfig;
+
+/** The group that all nodes belong to, which has the default space and the catalogue. Further groups take after it. */
+record SystemGroup(
+        GroupControl control, RaftConfig raft, StoreConfig store, AccessConfig access, Supplier<Set<NodeId>> draining) {
+    Catalogue catalogue() {
+        return Catalogue.decode(control.catalogue());
+    }
+
+    List<Member> members() {
+        return control.store().group().members();
+    }
+
+    List<NodeId> nodes() {
+        return members().stream().map(Member::node).distinct().toList();
+    }
+
+    /** Where the members are that may get replicas. */
+    List<Site> stayingSites(Catalogue catalogue) {
+        Set<NodeId> leaving = draining.get();
+        return catalogue.sitesOf(members()).stream()
+                .filter(site -> !leaving.contains(site.node()))
+                .toList();
+    }
+
+    /** Nodes that share a host keep the distance that their ports for the default space have. */
+    int ownPort(Space space) {
+        URI own = URI.create(raft.self().client());
+        int lowest = space.founders().stream()
+                .map(each -> URI.create(each.client()))
+                .filter(each -> Objects.equals(each.getHost(), own.getHost()))
+                .mapToInt(URI::getPort)
+                .min()
+                .orElse(own.getPort());
+        return space.port() == 0 ? 0 : space.port() + own.getPort() - lowest;
+    }
+
+    /** Nobody asks for the past of an internal space, and what is set for clients must not break it. */
+    StoreConfig limits(Space space) {
+        if (space.name().startsWith(Spaces.INTERNAL)) {
+            return new StoreConfig(
+                    StoreConfig.DEFAULT.requests(),
+                    store.reads(),
+                    store.leases(),
+                    store.watches(),
+                    Duration.ofMinutes(5),
+                    space.quotaBytes());
+        }
+        return space.quotaBytes() == 0 ? store : store.withQuota(space.quotaBytes());
+    }
+}

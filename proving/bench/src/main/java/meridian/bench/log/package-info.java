@@ -1,5 +1,0 @@
-/** Meridian's Kafka next to Kafka as it is installed otherwise. */
-@NullMarked
-package meridian.bench.log;
-
-import org.jspecify.annotations.NullMarked;

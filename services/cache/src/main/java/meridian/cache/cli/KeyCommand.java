@@ -1,0 +1,90 @@
+package meridian.cache.cli;
+
+import java.util.ArrayList;
+import java.util.List;
+import meridian.command.Failure;
+import meridian.command.Screen;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Reads or changes some keys. */
+abstract class KeyCommand extends CacheCommand {
+    private KeyCommand(CacheOptions options, Screen screen) {
+        super(options, screen);
+    }
+
+    @Command(
+            name = "get",
+            description = "Prints the string at a key.",
+            footer = {"", "Examples:", "  meridian cache get greeting"})
+    static final class Get extends KeyCommand {
+        @Parameters(paramLabel = "KEY", description = "The key.")
+        private String key = "";
+
+        Get(CacheOptions options, Screen screen) {
+            super(options, screen);
+        }
+
+        @Override
+        void run(RespClient cache) {
+            Object value = CacheOptions.ask(cache, "get", key);
+            if (value.equals(RespClient.NOTHING)) {
+                throw new Failure("There is no " + key + ".");
+            }
+            screen.say(CacheOptions.text(value));
+        }
+    }
+
+    @Command(
+            name = "set",
+            description = "Sets a key to a string.",
+            footer = {"", "Examples:", "  meridian cache set greeting hello --seconds 60"})
+    static final class Set extends KeyCommand {
+        @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
+        private String key = "";
+
+        @Parameters(index = "1", paramLabel = "VALUE", description = "Its value.")
+        private String value = "";
+
+        @Option(names = "--seconds", paramLabel = "N", description = "It ends after so long (default: never).")
+        private @Nullable Long seconds;
+
+        Set(CacheOptions options, Screen screen) {
+            super(options, screen);
+        }
+
+        @Override
+        void run(RespClient cache) {
+            List<String> args = new ArrayList<>(List.of("set", key, value));
+            if (seconds != null) {
+                args.addAll(List.of("ex", Long.toString(seconds)));
+            }
+            CacheOptions.ask(cache, args.toArray(String[]::new));
+            screen.remark("Set " + key + ".");
+        }
+    }
+
+    @Command(
+            name = "del",
+            description = "Removes keys, whatever they hold.",
+            footer = {"", "Examples:", "  meridian cache del greeting cart:17"})
+    static final class Delete extends KeyCommand {
+        @Parameters(paramLabel = "KEY", arity = "1..*", description = "The keys.")
+        private List<String> keys = List.of();
+
+        Delete(CacheOptions options, Screen screen) {
+            super(options, screen);
+        }
+
+        @Override
+        void run(RespClient cache) {
+            List<String> args = new ArrayList<>(List.of("del"));
+            args.addAll(keys);
+            screen.remark("Removed "
+                    + CacheOptions.text(CacheOptions.ask(cache, args.toArray(String[]::new)))
+                    + " of " + keys.size() + ".");
+        }
+    }
+}

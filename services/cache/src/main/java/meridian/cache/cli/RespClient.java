@@ -1,0 +1,128 @@
+package meridian.cache.cli;
+
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.SocketFactory;
+import meridian.base.Address;
+
+/**
+ * A connection to a cache that sends words and returns replies as texts and lists of them. Each character is a byte, so that keys
+ * and values can be anything.
+ */
+public final class RespClient implements AutoCloseable {
+    /** For what is not there. */
+    public static final String NOTHING = "nil";
+
+    private static final int SILENCE_MAX = 20_000;
+
+    private final Socket socket;
+    private final InputStream in;
+    private final OutputStream out;
+
+    public RespClient(int port) {
+        this(SocketFactory.getDefault(), port);
+    }
+
+    /** @param sockets makes those that talk TLS, for instance */
+    public RespClient(SocketFactory sockets, int port) {
+        this(sockets, new Address(InetAddress.getLoopbackAddress().getHostAddress(), port));
+    }
+
+    public RespClient(SocketFactory sockets, Address server) {
+        try {
+            socket = sockets.createSocket(server.host(), server.port());
+            socket.setTcpNoDelay(true);
+            socket.setSoTimeout(SILENCE_MAX);
+            in = new BufferedInputStream(socket.getInputStream());
+            out = new BufferedOutputStream(socket.getOutputStream());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Texts begin with the letter of their kind. */
+    public Object ask(String... args) {
+        send(args);
+        return read();
+    }
+
+    public void send(String... args) {
+        try {
+            StringBuilder request = new StringBuilder("*" + args.length + "\r\n");
+            for (String word : args) {
+                request.append('$')
+                        .append(word.length())
+                        .append("\r\n")
+                        .append(word)
+                        .append("\r\n");
+            }
+            out.write(request.toString().getBytes(StandardCharsets.ISO_8859_1));
+            out.flush();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    public Object read() {
+        try {
+            int kind = in.read();
+            String line = line();
+            return switch (kind) {
+                case '$', '=' -> {
+                    int length = Integer.parseInt(line);
+                    if (length < 0) {
+                        yield NOTHING;
+                    }
+                    String text = new String(in.readNBytes(length), StandardCharsets.ISO_8859_1);
+                    line();
+                    yield "$" + text;
+                }
+                case '*', '~', '>' -> list(Integer.parseInt(line));
+                case '%' -> list(Integer.parseInt(line) * 2);
+                case '_' -> NOTHING;
+                case -1 -> throw new IOException("the connection was closed");
+                default -> (char) kind + line;
+            };
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private Object list(int size) {
+        if (size < 0) {
+            return NOTHING;
+        }
+        List<Object> list = new ArrayList<>();
+        for (int i = 0; i < size; i++) {
+            list.add(read());
+        }
+        return list;
+    }
+
+    private String line() throws IOException {
+        StringBuilder line = new StringBuilder();
+        for (int c = in.read(); c != '\r' && c >= 0; c = in.read()) {
+            line.append((char) c);
+        }
+        in.read();
+        return line.toString();
+    }
+
+    @Override
+    public void close() {
+        try {
+            socket.close();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

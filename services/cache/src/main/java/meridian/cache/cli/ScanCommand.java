@@ -1,0 +1,151 @@
+package meridian.cache.cli;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.function.Consumer;
+import meridian.command.Json;
+import meridian.command.OutputFormat;
+import meridian.command.Screen;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Goes through all keys, some at a time, so that others are served meanwhile. */
+abstract class ScanCommand extends CacheCommand {
+    private static final String STEP = "1000";
+
+    @Parameters(arity = "0..1", paramLabel = "PATTERN", description = "Which keys, with * for anything (default: all).")
+    private String pattern = "*";
+
+    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
+    OutputFormat output = OutputFormat.text;
+
+    private ScanCommand(CacheOptions options, Screen screen) {
+        super(options, screen);
+    }
+
+    /** @param use gets keys as they are in replies */
+    final void walk(RespClient cache, Consumer<List<String>> use) {
+        String cursor = "0";
+        do {
+            List<?> step = (List<?>) CacheOptions.ask(cache, "scan", cursor, "match", pattern, "count", STEP);
+            cursor = CacheOptions.text(step.getFirst());
+            use.accept(((List<?>) step.getLast())
+                    .stream().map(key -> key.toString().substring(1)).toList());
+        } while (!cursor.equals("0"));
+    }
+
+    @Command(
+            name = "scan",
+            description = "Lists keys. One that comes or goes meanwhile may be missing, or be there.",
+            footer = {"", "Examples:", "  meridian cache scan 'cart:*'"})
+    static final class Scan extends ScanCommand {
+        Scan(CacheOptions options, Screen screen) {
+            super(options, screen);
+        }
+
+        @Override
+        void run(RespClient cache) {
+            ObjectNode root = Json.object();
+            root.putArray("keys");
+            walk(
+                    cache,
+                    keys -> keys.forEach(key -> {
+                        switch (output) {
+                            case json -> root.withArray("keys").add(CacheOptions.text("$" + key));
+                            case text -> screen.say(CacheOptions.text("$" + key));
+                        }
+                    }));
+            if (output == OutputFormat.json) {
+                screen.json(root);
+            }
+        }
+    }
+
+    /** Shows those keys that have most of something. */
+    abstract static class Most extends ScanCommand {
+        @Option(names = "--count", paramLabel = "N", description = "So many (default: 10).")
+        private int count = 10;
+
+        private final String title;
+        private final List<String> question;
+
+        private record Found(String key, long figure) {}
+
+        /** @param question which is asked with each key behind it */
+        Most(CacheOptions options, Screen screen, String title, List<String> question) {
+            super(options, screen);
+            this.title = title;
+            this.question = question;
+        }
+
+        @Override
+        final void run(RespClient cache) {
+            PriorityQueue<Found> most = new PriorityQueue<>(Comparator.comparingLong(Found::figure));
+            walk(cache, keys -> {
+                keys.forEach(key -> {
+                    List<String> args = new ArrayList<>(question);
+                    args.add(key);
+                    cache.send(args.toArray(String[]::new));
+                });
+                for (String key : keys) {
+                    Object figure = cache.read();
+                    // It may have gone meanwhile.
+                    if (figure.toString().startsWith(":")) {
+                        most.add(new Found(key, Long.parseLong(CacheOptions.text(figure))));
+                        if (most.size() > count) {
+                            most.remove();
+                        }
+                    }
+                }
+            });
+            show(most.stream()
+                    .sorted(Comparator.comparingLong(Found::figure).reversed())
+                    .toList());
+        }
+
+        private void show(List<Found> found) {
+            switch (output) {
+                case json -> {
+                    ObjectNode root = Json.object();
+                    root.putArray("keys");
+                    found.forEach(each -> root.withArray("keys")
+                            .addObject()
+                            .put("key", CacheOptions.text("$" + each.key()))
+                            .put(title, each.figure()));
+                    screen.json(root);
+                }
+                case text -> {
+                    List<List<String>> rows =
+                            new ArrayList<>(List.of(List.of("KEY", title.toUpperCase(java.util.Locale.ROOT))));
+                    found.forEach(each ->
+                            rows.add(List.of(CacheOptions.text("$" + each.key()), Long.toString(each.figure()))));
+                    screen.table(rows);
+                }
+            }
+        }
+    }
+
+    @Command(
+            name = "top",
+            description = "Shows the keys that take most memory.",
+            footer = {"", "Examples:", "  meridian cache top --count 20"})
+    static final class Top extends Most {
+        Top(CacheOptions options, Screen screen) {
+            super(options, screen, "bytes", List.of("memory", "usage"));
+        }
+    }
+
+    @Command(
+            name = "hot",
+            description = "Shows the keys that are used most. Their uses are estimated, and 15 means many.",
+            footer = {"", "Examples:", "  meridian cache hot 'session:*'"})
+    static final class Hot extends Most {
+        Hot(CacheOptions options, Screen screen) {
+            super(options, screen, "uses", List.of("object", "freq"));
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package meridian.cache.cluster;
+
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import meridian.base.ByteReader;
+import meridian.base.ByteWriter;
+import meridian.base.NodeId;
+import meridian.cache.engine.PubSub;
+import meridian.net.Service;
+import meridian.net.Transport;
+
+/**
+ * Takes published messages to where subscribers are: to the first shard of each region. Each arrives once or not at all. Used by the
+ * cache's thread.
+ */
+final class Broadcast {
+    private static final Service SERVICE = Service.named("cache-publish", Service.Lane.BULK);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final long UNCONFIRMED_MAX = 2 << 20;
+    private static final int OVERHEAD = 1024;
+
+    private final Transport links;
+    private final EventLoop loop;
+    private final ShardController placement;
+    private final LocalShard first;
+    private final Map<NodeId, Long> unconfirmed = new HashMap<>();
+
+    Broadcast(Transport links, EventLoop loop, ShardController placement, LocalShard first) {
+        this.links = links;
+        this.loop = loop;
+        this.placement = placement;
+        this.first = first;
+    }
+
+    void start() {
+        links.serve(SERVICE, (_, message) -> deliver(message));
+    }
+
+    /** @param shard whose own subscribers have it already */
+    void publish(int shard, byte[] channel, byte[] text) {
+        List<NodeId> nodes = new ArrayList<>(placement.ownersElsewhere(0).values());
+        if (shard != 0) {
+            first.owner().ifPresent(nodes::add);
+        }
+        for (NodeId node : nodes) {
+            if (unconfirmed.getOrDefault(node, 0L) < UNCONFIRMED_MAX) {
+                send(
+                        node,
+                        new ByteWriter(channel.length + text.length)
+                                .bytes(channel)
+                                .bytes(text)
+                                .toArray());
+            }
+        }
+    }
+
+    private void send(NodeId node, byte[] message) {
+        long bytes = (long) message.length + OVERHEAD;
+        unconfirmed.merge(node, bytes, Long::sum);
+        CompletableFuture<byte[]> sent =
+                node.equals(links.self()) ? deliver(message) : links.call(node, SERVICE, message, TIMEOUT);
+        sent.whenCompleteAsync((_, _) -> unconfirmed.merge(node, -bytes, Long::sum), loop);
+    }
+
+    private CompletableFuture<byte[]> deliver(byte[] message) {
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    ByteReader in = new ByteReader(message);
+                    first.cache().publish(PubSub.Kind.CHANNEL, in.byteArray(), in.byteArray());
+                    first.cache().flush();
+                    return new byte[0];
+                },
+                loop);
+    }
+}

@@ -1,0 +1,341 @@
+package meridian.cache.cluster;
+
+import io.netty.channel.EventLoop;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import meridian.access.Caller;
+import meridian.base.Address;
+import meridian.base.ByteReader;
+import meridian.base.NodeId;
+import meridian.base.Environment;
+import meridian.cache.durable.DurableKeys;
+import meridian.cache.engine.AccessRules;
+import meridian.cache.engine.Cache;
+import meridian.cache.engine.CommandTable;
+import meridian.cache.engine.Revocation;
+import meridian.cache.engine.Slot;
+import meridian.cache.engine.Topology;
+import meridian.cache.engine.Topology.Part;
+import meridian.cache.region.RegionSync;
+import meridian.cache.region.Regions;
+import meridian.cluster.Cluster;
+import meridian.cluster.SystemState;
+import meridian.component.ComponentStatus;
+import meridian.net.Transport;
+import meridian.store.Store;
+import org.jspecify.annotations.Nullable;
+
+/** Where the keys are: each shard of them on the node that owns it. Used by the cache's thread. */
+public final class CacheCluster {
+    private final Around around;
+    private final List<Cache> caches;
+    private final @Nullable Shards cluster;
+    private final CompletableFuture<Void> firstUse = new CompletableFuture<>();
+
+    /**
+     * What all conversations need.
+     *
+     * @param requestMax the longest command, in bytes
+     */
+    public record Around(CommandTable commands, AccessRules rules, int requestMax, ClientMemory clientMemory) {}
+
+    /** What a node does with a command about keys that another one owns. */
+    public enum Mode {
+        /** It passes the command on. */
+        PLAIN,
+        /** It answers {@code MOVED}. */
+        CLUSTER
+    }
+
+    private record Shards(
+            Mode mode,
+            ShardController placement,
+            ForwardingProxy relay,
+            List<LocalShard> shards,
+            List<SnapshotFile> snapshots,
+            Optional<DurableKeys> durable) {}
+
+    private CacheCluster(Around around, List<Cache> caches, @Nullable Shards cluster) {
+        this.around = around;
+        this.caches = caches;
+        this.cluster = cluster;
+    }
+
+    /** All shards are here. */
+    public static CacheCluster alone(Around around, List<Cache> caches) {
+        for (int i = 0; i < caches.size(); i++) {
+            caches.get(i).know(new Topology.Alone(i, caches.size()));
+        }
+        return new CacheCluster(around, caches, null);
+    }
+
+    /**
+     * What a node lends its cache.
+     *
+     * @param loop the cache's thread
+     * @param ready is it known who may what? Nobody is served before
+     */
+    public record Surroundings(
+            Store store,
+            SystemState state,
+            Cluster cluster,
+            Transport links,
+            Environment ports,
+            Path folder,
+            EventLoop loop,
+            BooleanSupplier ready,
+            Supplier<Optional<String>> diskRefusal) {}
+
+    /**
+     * Where keys are to be kept.
+     *
+     * @param address where clients reach this node
+     * @param region where it stands
+     * @param copies on how many other nodes each shard is kept; one that is alone is on all
+     * @param durable what the keys begin with that are kept in the store
+     * @param warmStart how old a snapshot may be; zero for none
+     */
+    public record Layout(
+            Address address,
+            String region,
+            Mode mode,
+            int copies,
+            Regions regions,
+            List<String> durable,
+            Duration warmStart) {
+        /** These features have work to do without clients, or need the primaries chosen before a region is cut off. */
+        private boolean startsAtOnce() {
+            return regions.areApart() || !durable.isEmpty() || warmStart.isPositive();
+        }
+    }
+
+    /**
+     * What others do not have yet of this node's shards.
+     *
+     * @param writes that no copy has confirmed
+     * @param keys that another region has not confirmed
+     * @param forgotten deletions that another region may never hear of
+     */
+    public record Lag(long writes, long keys, long forgotten) {
+        private Lag plus(Lag other) {
+            return new Lag(writes + other.writes, keys + other.keys, forgotten + other.forgotten);
+        }
+    }
+
+    /** @param caches one for each shard */
+    public static CacheCluster over(Around around, List<Cache> caches, Layout layout, Surroundings node) {
+        ForwardingProxy relay = new ForwardingProxy(node.links(), node.loop(), caches, around);
+        List<LocalShard> shards = new ArrayList<>();
+        for (int i = 0; i < caches.size(); i++) {
+            shards.add(new LocalShard(i, caches.get(i), layout, node.links(), node.loop(), relay));
+        }
+        List<SnapshotFile> snapshots = restore(shards, layout.warmStart(), node);
+        ShardController placement = new ShardController(node, layout, shards);
+        Broadcast broadcast = new Broadcast(node.links(), node.loop(), placement, shards.getFirst());
+        Optional<DurableKeys> durable = Optional.of(layout.durable())
+                .filter(prefixes -> !prefixes.isEmpty())
+                .map(prefixes -> new DurableKeys(
+                        prefixes,
+                        node.state(),
+                        around.commands(),
+                        around.rules(),
+                        node.ports(),
+                        node.loop(),
+                        node.diskRefusal()));
+        for (int i = 0; i < caches.size(); i++) {
+            int shard = i;
+            caches.get(i).know(new Known(placement, node.links().self().name(), i));
+            caches.get(i).broadcast((channel, text) -> broadcast.publish(shard, channel, text));
+            durable.ifPresent(caches.get(i)::delegate);
+        }
+        node.links().serve(RegionSync.SERVICE, (from, message) -> {
+            ByteReader in = new ByteReader(message);
+            return CompletableFuture.supplyAsync(() -> shards.get(in.number()).receive(from, in), node.loop());
+        });
+        broadcast.start();
+        relay.start(shard -> shards.get(shard).isOwn());
+        ReplicationReceiver.serve(
+                node.links(),
+                node.loop(),
+                shards.stream().map(LocalShard::follower).toList());
+        CacheCluster spread =
+                new CacheCluster(around, caches, new Shards(layout.mode(), placement, relay, shards, snapshots, durable));
+        placement.start(spread::use);
+        if (layout.startsAtOnce() || caches.size() > 1) {
+            spread.use();
+        }
+        return spread;
+    }
+
+    /** The cache runs no timer and has no primary until a client connects to any node. */
+    public void use() {
+        firstUse.complete(null);
+    }
+
+    public boolean isInUse() {
+        return firstUse.isDone();
+    }
+
+    public void onFirstUse(Runnable action, Executor executor) {
+        firstUse.thenRunAsync(action, executor);
+    }
+
+    /** Returns where the shards are to be saved; nowhere without a warm start. */
+    private static List<SnapshotFile> restore(List<LocalShard> shards, Duration ageMax, Surroundings node) {
+        List<SnapshotFile> files = new ArrayList<>();
+        for (int i = 0; i < shards.size() && ageMax.isPositive(); i++) {
+            LocalShard shard = shards.get(i);
+            files.add(new SnapshotFile(
+                    node.ports().disk(), node.folder().resolve("shard-" + i + "-of-" + shards.size())));
+            // Of the lowest term: any node that has gone on knows better. Among snapshots the newest counts.
+            files.getLast()
+                    .load(shard.cache(), ageMax)
+                    .ifPresent(written -> shard.follower().inherit(1, written));
+        }
+        node.ports().disk().delete(node.folder());
+        return files;
+    }
+
+    /** For a warm start. Called when the cache's thread has ended. */
+    public void save() {
+        for (int i = 0; cluster != null && i < cluster.snapshots.size(); i++) {
+            if (cluster.shards.get(i).isWorthSaving()) {
+                cluster.snapshots.get(i).save(caches.get(i));
+            }
+        }
+    }
+
+    /** For any thread. */
+    public Lag lag() {
+        List<LocalShard> shards = cluster == null ? List.of() : cluster.shards;
+        return shards.stream().map(LocalShard::lag).reduce(new Lag(0, 0, 0), Lag::plus);
+    }
+
+    /** What clients are told of the map. */
+    private record Known(ShardController placement, String self, int shard) implements Topology {
+        @Override
+        public int shards() {
+            return placement.map().shards().size();
+        }
+
+        @Override
+        public List<Part> parts() {
+            ShardMap map = placement.map();
+            return IntStream.range(0, shards())
+                    .filter(i -> map.places().containsKey(map.shards().get(i).owner()))
+                    .mapToObj(i -> new Part(
+                            Slot.first(i, shards()),
+                            Slot.first(i + 1, shards()) - 1,
+                            place(map, map.shards().get(i).owner()),
+                            map.shards().get(i).copies().stream()
+                                    .filter(map.places()::containsKey)
+                                    .map(node -> place(map, node))
+                                    .toList()))
+                    .toList();
+        }
+
+        private static Place place(ShardMap map, String node) {
+            Address address = Address.parse(String.valueOf(map.places().get(node)));
+            return new Place(node, address.host(), address.port());
+        }
+    }
+
+    /** Called several times a second. */
+    public void poll() {
+        if (around.rules().pollChange()) {
+            caches.forEach(Revocation::apply);
+        }
+        if (cluster == null) {
+            caches.forEach(cache -> {
+                cache.settings().share(caches.size());
+                cache.expireSome();
+            });
+        } else {
+            cluster.placement.poll();
+            cluster.durable.filter(_ -> isHere(0)).ifPresent(DurableKeys::removeExpired);
+            long memory = cluster.placement.map().mostOnOneNode();
+            caches.forEach(cache -> cache.settings().share(memory));
+        }
+    }
+
+    /** For any thread. */
+    public Health health() {
+        return cluster == null ? Health.READY : cluster.placement.health();
+    }
+
+    /** How many shards have their primary or a replica on a node, and could be elsewhere. For any thread. */
+    public long movableShards(NodeId node) {
+        return cluster == null ? 0 : cluster.placement.movableShards(node);
+    }
+
+    /** @param reason empty if it is ready */
+    public record Health(ComponentStatus.State state, String reason) {
+        static final Health READY = new Health(ComponentStatus.State.READY, "");
+    }
+
+    /** The node that owns a shard, if anybody serves it now. */
+    public Optional<NodeId> owner(int shard) {
+        return cluster == null ? Optional.empty() : cluster.shards.get(shard).owner();
+    }
+
+    private boolean isHere(int shard) {
+        return cluster == null || cluster.shards.get(shard).isOwn();
+    }
+
+    boolean redirects() {
+        return cluster != null && cluster.mode == Mode.CLUSTER;
+    }
+
+    /** Where clients reach the owner of a slot, if that is another node and serves it now. */
+    Optional<String> elsewhere(int slot) {
+        int shard = Slot.shard(slot, caches.size());
+        if (cluster == null || isHere(shard)) {
+            return Optional.empty();
+        }
+        ShardMap map = cluster.placement.map();
+        return owner(shard)
+                .map(NodeId::name)
+                .filter(map.places()::containsKey)
+                .map(node -> Known.place(map, node))
+                .map(place -> place.host() + ":" + place.port());
+    }
+
+    /** The shards that this node owns. */
+    public long owned() {
+        return IntStream.range(0, caches.size()).filter(this::isHere).count();
+    }
+
+    public List<Cache> caches() {
+        return caches;
+    }
+
+    public Around around() {
+        return around;
+    }
+
+    /**
+     * Nothing as long as nobody can serve the client.
+     */
+    public Optional<ClientHandler> open(Session.Line client, Caller caller) {
+        return caches.size() == 1 && !redirects()
+                ? open(0, client, caller)
+                : Optional.of(new Router(this, client, caller));
+    }
+
+    Optional<ClientHandler> open(int shard, Session.Line client, Caller caller) {
+        if (isHere(shard)) {
+            return Optional.of(new Session(caches.get(shard), client, around, caller));
+        }
+        return owner(shard)
+                .flatMap(node ->
+                        Optional.ofNullable(cluster).map(there -> there.relay.pass(node, shard, client, caller)));
+    }
+}

@@ -1,0 +1,81 @@
+package meridian.cache.cluster;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.CompositeByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/** What one command is answered, which may come from several shards. */
+final class MergedReply {
+    private final List<ByteBuf> replies;
+    private final Replies.Merge merge;
+    private final Consumer<ByteBuf> then;
+    private final LongConsumer grown;
+    private int missing;
+    private long bytes;
+    private @Nullable ByteBuf whole;
+
+    /**
+     * @param grown told by how many bytes, whenever it holds more or less
+     * @param then sees it as soon as all of it is there
+     */
+    MergedReply(int parts, Replies.Merge merge, LongConsumer grown, Consumer<ByteBuf> then) {
+        this.grown = grown;
+        this.replies = new ArrayList<>(Collections.nCopies(parts, Unpooled.EMPTY_BUFFER));
+        this.merge = merge;
+        this.then = then;
+        this.missing = parts;
+        if (parts == 0) {
+            complete();
+        }
+    }
+
+    private void complete() {
+        ByteBuf merged = merge.of(replies);
+        whole = merged;
+        replies.clear();
+        grown.accept(merged.readableBytes() - bytes);
+        then.accept(merged);
+    }
+
+    /** Takes what one of the shards says. */
+    ShardConnection.Taker part(int place) {
+        return (reply, last) -> {
+            bytes += reply.readableBytes();
+            grown.accept(reply.readableBytes());
+            replies.set(place, joined(replies.get(place), reply));
+            if (last && --missing == 0) {
+                complete();
+            }
+        };
+    }
+
+    /** Side by side, not one within the other: a subscription has a reply for each of its channels. */
+    private static ByteBuf joined(ByteBuf before, ByteBuf next) {
+        if (!before.isReadable()) {
+            return next;
+        }
+        CompositeByteBuf all = before instanceof CompositeByteBuf several
+                ? several
+                : Unpooled.compositeBuffer(Integer.MAX_VALUE).addComponent(true, before);
+        return all.addComponent(true, next);
+    }
+
+    /** Nothing as long as a part is missing. It belongs to the caller. */
+    @Nullable
+    ByteBuf whole() {
+        return whole;
+    }
+
+    void release() {
+        replies.forEach(ByteBuf::release);
+        if (whole != null) {
+            whole.release();
+        }
+    }
+}

@@ -1,0 +1,315 @@
+package meridian.cache.cluster;
+
+import io.netty.channel.EventLoop;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
+import meridian.base.ByteWriter;
+import meridian.base.NodeId;
+import meridian.cache.data.Keyspace;
+import meridian.cache.data.ValueCodec;
+import meridian.cache.engine.Cache;
+import meridian.cache.engine.Command;
+import meridian.cache.engine.Database;
+import meridian.cache.engine.ReplicationFeed;
+import meridian.net.Service;
+import meridian.net.Transport;
+
+/**
+ * Sends what the owner of the cache changes to the other nodes. A node that has nothing yet gets all entries, a few at a time, and
+ * of what changes meanwhile the whole values; from then on it gets the commands, which have the same effect there.
+ */
+final class ReplicationSender implements ReplicationFeed {
+    static final Service SERVICE = new Service(52, "cache-copy", Service.Lane.BULK);
+
+    static final int BEGIN = 0;
+    static final int GO_ON = 1;
+
+    static final int VALUE = 0;
+    static final int GONE = 1;
+    static final int COMMAND = 2;
+
+    /** The copy has everything now. */
+    static final int WHOLE = 3;
+
+    /** In the place of a command, which older nodes skip as unknown: how many of the owner's changes the copy has now. */
+    static final byte[] POSITION = "position".getBytes(StandardCharsets.US_ASCII);
+
+    /** An answer: this is not what comes next here. */
+    static final byte LOST = 0;
+
+    static final byte TAKEN = 1;
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    /** After a message, changes are gathered for so long. One message for each write would cost several times the write. */
+    private static final int LINGER_MILLIS = 2;
+
+    private static final int CHUNK = 256 << 10;
+    private static final int ENTRIES_AT_ONCE = 200;
+    private static final int UNCONFIRMED_MAX = 32 << 20;
+
+    /** A second, until a node is tried again that did not follow, and until one is asked whether it still does. */
+    private static final int POLLS_BETWEEN = 10;
+
+    private static final int UNCONFIRMED_WHILE_COPYING = 2 << 20;
+
+    /** What is about more than the keys that it names. */
+    private static final Set<String> SWEEPING = Set.of("flushall", "flushdb", "swapdb", "move", "copy");
+
+    private final int shard;
+    private final Cache cache;
+    private final Transport links;
+    private final EventLoop loop;
+    private final Map<NodeId, Copy> copies = new HashMap<>();
+    private final List<Waiter> waiters = new ArrayList<>();
+    private ByteWriter commands = new ByteWriter(CHUNK);
+    private long term;
+    private long position;
+    private int polls;
+    private boolean lingering;
+
+    /** Others want to know it, too. */
+    private volatile int whole;
+
+    private volatile long unconfirmedWrites;
+
+    private record Waiter(long position, int copies, IntConsumer answer) {}
+
+    ReplicationSender(int shard, Cache cache, Transport links, EventLoop loop) {
+        this.shard = shard;
+        this.cache = cache;
+        this.links = links;
+        this.loop = loop;
+    }
+
+    /** One of the other nodes. */
+    private final class Copy {
+        private final NodeId node;
+        private boolean copying = true;
+        private boolean begun;
+        private int database;
+        private long cursor;
+        private long number;
+        private long confirmed;
+        private int unconfirmed;
+        private boolean lost;
+        private int pollsLeft = POLLS_BETWEEN;
+        private ByteWriter values = new ByteWriter(CHUNK);
+
+        Copy(NodeId node) {
+            this.node = node;
+        }
+
+        void send(byte[] changes, long upTo) {
+            ByteWriter out = new ByteWriter(changes.length + 64)
+                    .varint(shard)
+                    .varint(term)
+                    .u8(begun ? GO_ON : BEGIN)
+                    .varint(++number)
+                    .raw(changes);
+            write(out, 0, upTo, new byte[][] {POSITION});
+            byte[] message = out.toArray();
+            begun = true;
+            unconfirmed += message.length;
+            links.call(node, SERVICE, message, TIMEOUT)
+                    .whenComplete((answer, failure) -> loop.execute(() -> {
+                        unconfirmed -= message.length;
+                        if (failure != null || answer[0] != TAKEN) {
+                            lost = true;
+                        } else if (!copying) {
+                            confirmed = Math.max(confirmed, upTo);
+                            tellWaiters();
+                        }
+                    }));
+        }
+
+        /** Goes on with what it does not have yet. */
+        void goOn() {
+            while (copying && !lost && unconfirmed < UNCONFIRMED_WHILE_COPYING) {
+                if (database == cache.allDatabases().size()) {
+                    copying = false;
+                    values.u8(WHOLE);
+                    sendValues();
+                } else {
+                    Database from = cache.database(database);
+                    List<byte[]> keys = new ArrayList<>();
+                    cursor = from.keys()
+                            .scan(
+                                    cursor,
+                                    ENTRIES_AT_ONCE,
+                                    address -> keys.add(from.keys().key(address)));
+                    keys.forEach(key -> value(from, key));
+                    if (cursor == 0) {
+                        database++;
+                    }
+                    if (values.length() > CHUNK) {
+                        sendValues();
+                    }
+                }
+            }
+        }
+
+        void value(Database from, byte[] key) {
+            long address = from.keys().find(key);
+            if (address == Keyspace.NONE) {
+                values.u8(GONE).varint(from.number()).bytes(key);
+            } else {
+                values.u8(VALUE)
+                        .varint(from.number())
+                        .bytes(key)
+                        .varint(from.keys().end(address))
+                        .bytes(ValueCodec.write(from.keys(), address));
+            }
+        }
+
+        private void sendValues() {
+            send(values.toArray(), position);
+            values = new ByteWriter(CHUNK);
+        }
+    }
+
+    /** Called several times a second while this node owns the cache. */
+    void poll(Set<NodeId> others, long newTerm) {
+        // Else a copy that becomes whole now would get these commands after the values that they have made.
+        sendNow();
+        if (newTerm != term) {
+            copies.clear();
+            term = newTerm;
+        }
+        copies.keySet().retainAll(others);
+        copies.values().forEach(copy -> copy.lost |= copy.unconfirmed > UNCONFIRMED_MAX);
+        copies.values().removeIf(copy -> copy.lost && --copy.pollsLeft <= 0);
+        others.forEach(node -> copies.computeIfAbsent(node, Copy::new));
+        copies.values().forEach(Copy::goOn);
+        if (polls++ % POLLS_BETWEEN == 0) {
+            // Who was started anew has nothing, and would be taken for a copy until something changes.
+            copies.values().stream()
+                    .filter(copy -> !copy.copying && !copy.lost)
+                    .forEach(copy -> copy.send(new byte[0], position));
+        }
+        whole = having(0);
+        unconfirmedWrites = position
+                - copies.values().stream()
+                        .mapToLong(copy -> copy.confirmed)
+                        .max()
+                        .orElse(position);
+    }
+
+    /** Another node owns the cache now. */
+    void stop() {
+        copies.clear();
+        whole = 0;
+        unconfirmedWrites = 0;
+        commands = new ByteWriter(CHUNK);
+        List.copyOf(waiters).forEach(waiter -> waiter.answer.accept(0));
+        waiters.clear();
+    }
+
+    @Override
+    public void changed(Database database, long now, Command command, byte[][] args) {
+        position++;
+        if (copies.isEmpty()) {
+            return;
+        }
+        boolean sweeping = SWEEPING.contains(command.name()) || command.is(Command.Flag.MOVABLEKEYS);
+        for (Copy copy : copies.values()) {
+            if (copy.copying && sweeping) {
+                copy.lost = true;
+            } else if (copy.copying) {
+                for (int place : command.keys().find(args)) {
+                    copy.value(database, args[place]);
+                }
+                if (copy.values.length() > CHUNK) {
+                    copy.sendValues();
+                }
+            }
+        }
+        write(commands, database.number(), now, args);
+        if (commands.length() > CHUNK) {
+            sendNow();
+        }
+    }
+
+    private static void write(ByteWriter out, int database, long now, byte[][] args) {
+        out.u8(COMMAND).varint(database).varint(now).varint(args.length);
+        for (byte[] word : args) {
+            out.bytes(word);
+        }
+    }
+
+    @Override
+    public void send() {
+        if (!lingering && commands.length() > 0) {
+            sendNow();
+            lingering = true;
+            loop.schedule(this::endLinger, LINGER_MILLIS, TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void endLinger() {
+        lingering = false;
+        send();
+    }
+
+    void sendNow() {
+        if (commands.length() > 0) {
+            byte[] all = commands.toArray();
+            commands = new ByteWriter(all.length);
+            copies.values().stream()
+                    .filter(copy -> !copy.copying && !copy.lost)
+                    .forEach(copy -> copy.send(all, position));
+        }
+    }
+
+    /** Has the node all that there is? */
+    boolean isComplete(NodeId node) {
+        Copy copy = copies.get(node);
+        return copy != null && !copy.copying && !copy.lost && copy.confirmed == position;
+    }
+
+    /** What a fail-over would lose now. For any thread. */
+    long unconfirmedWrites() {
+        return unconfirmedWrites;
+    }
+
+    long position() {
+        return position;
+    }
+
+    private int having(long upTo) {
+        return (int) copies.values().stream()
+                .filter(copy -> !copy.copying && !copy.lost && copy.confirmed >= upTo)
+                .count();
+    }
+
+    @Override
+    public int copies() {
+        return whole;
+    }
+
+    @Override
+    public Runnable await(int wanted, IntConsumer answer) {
+        sendNow();
+        Waiter waiter = new Waiter(position, wanted, answer);
+        waiters.add(waiter);
+        tellWaiters();
+        return () -> waiters.remove(waiter);
+    }
+
+    private void tellWaiters() {
+        for (Waiter waiter : List.copyOf(waiters)) {
+            int having = having(waiter.position);
+            if (having >= waiter.copies) {
+                waiters.remove(waiter);
+                waiter.answer.accept(having);
+            }
+        }
+    }
+}

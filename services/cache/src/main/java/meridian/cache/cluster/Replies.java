@@ -1,0 +1,140 @@
+package meridian.cache.cluster;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/** Makes one reply of those of several shards. */
+final class Replies {
+    private static final byte[] END = {'\r', '\n'};
+
+    private Replies() {}
+
+    /** What becomes of several replies, of which none is an error. */
+    @FunctionalInterface
+    interface Merge {
+        ByteBuf merge(List<ByteBuf> replies);
+
+        /** An error goes before everything else. The replies belong to this method. */
+        default ByteBuf of(List<ByteBuf> replies) {
+            ByteBuf result = replies.stream()
+                    .filter(Replies::isError)
+                    .findFirst()
+                    .map(ByteBuf::retain)
+                    .orElseGet(() -> merge(replies));
+            replies.forEach(ByteBuf::release);
+            return result;
+        }
+    }
+
+    static boolean isError(ByteBuf reply) {
+        return reply.getByte(reply.readerIndex()) == '-';
+    }
+
+    /** Nothing was found, in both versions of the protocol. */
+    private static boolean isNothing(ByteBuf reply) {
+        int begin = reply.readerIndex();
+        return reply.getByte(begin) == '_' || reply.getByte(begin + 1) == '-';
+    }
+
+    static ByteBuf first(List<ByteBuf> replies) {
+        return replies.getFirst().retain();
+    }
+
+    static ByteBuf firstThere(List<ByteBuf> replies) {
+        return replies.stream()
+                .filter(reply -> !isNothing(reply))
+                .findFirst()
+                .orElse(replies.getFirst())
+                .retain();
+    }
+
+    static ByteBuf sum(List<ByteBuf> replies) {
+        return number(replies.stream().mapToLong(Replies::number).sum());
+    }
+
+    static ByteBuf least(List<ByteBuf> replies) {
+        return number(replies.stream().mapToLong(Replies::number).min().orElse(0));
+    }
+
+    private static long number(ByteBuf reply) {
+        return ReplyReader.number(reply, reply.readerIndex() + 1);
+    }
+
+    private static ByteBuf number(long value) {
+        return text(":" + value);
+    }
+
+    static ByteBuf text(String line) {
+        return Unpooled.copiedBuffer(line + "\r\n", StandardCharsets.UTF_8);
+    }
+
+    /** One list of all. */
+    static ByteBuf joined(List<ByteBuf> replies) {
+        ByteBuf all = text("*" + replies.stream().mapToLong(Replies::number).sum());
+        for (ByteBuf each : replies) {
+            skipLine(each);
+            all.writeBytes(each);
+        }
+        return all;
+    }
+
+    private static void skipLine(ByteBuf reply) {
+        reply.readerIndex(reply.indexOf(reply.readerIndex(), reply.writerIndex(), END[1]) + 1);
+    }
+
+    /** @param places in the list of all where the elements of each reply belong */
+    static Merge interleaved(List<int[]> places) {
+        return replies -> {
+            SortedMap<Integer, ByteBuf> elements = new TreeMap<>();
+            ReplyReader reader = new ReplyReader();
+            for (int i = 0; i < replies.size(); i++) {
+                skipLine(replies.get(i));
+                for (int place : places.get(i)) {
+                    elements.put(place, Objects.requireNonNull(reader.next(replies.get(i))));
+                }
+            }
+            ByteBuf all = text("*" + elements.size());
+            elements.values().forEach(element -> {
+                all.writeBytes(element);
+                element.release();
+            });
+            return all;
+        };
+    }
+
+    /** A walk over all shards, one after the other: its cursor tells which one it is at. */
+    static Merge walk(int shard, int shards) {
+        return replies -> {
+            ByteBuf reply = replies.getFirst();
+            ReplyReader reader = new ReplyReader();
+            skipLine(reply);
+            skipLine(reply);
+            int end = reply.indexOf(reply.readerIndex(), reply.writerIndex(), END[0]);
+            long cursor = Long.parseLong(
+                    reply.toString(reply.readerIndex(), end - reply.readerIndex(), StandardCharsets.US_ASCII));
+            skipLine(reply);
+            long next = cursor > 0 ? cursor * shards + shard : (shard + 1) % shards;
+            ByteBuf all = text("*2\r\n$" + Long.toString(next).length() + "\r\n" + next);
+            ByteBuf keys = reader.next(reply);
+            if (keys != null) {
+                all.writeBytes(keys);
+                keys.release();
+            }
+            return all;
+        };
+    }
+
+    /** As clients send it. */
+    static void write(ByteBuf out, byte[][] args) {
+        out.writeCharSequence("*" + args.length + "\r\n", StandardCharsets.US_ASCII);
+        for (byte[] word : args) {
+            out.writeCharSequence("$" + word.length + "\r\n", StandardCharsets.US_ASCII);
+            out.writeBytes(word).writeBytes(END);
+        }
+    }
+}

@@ -1,0 +1,121 @@
+package meridian.cache.cluster;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import meridian.cache.engine.Command;
+import meridian.cache.engine.Slot;
+
+/** Which shards a command goes to. */
+sealed interface Route {
+    String CROSSES = "CROSSSLOT Keys in request don't hash to the same slot: put what they have in common in {braces}";
+
+    /** To the one with its keys. */
+    record One(int shard) implements Route {}
+
+    /** To several, and one reply is made of theirs. */
+    record Several(List<Part> parts, Replies.Merge merge) implements Route {}
+
+    record Refused(String why) implements Route {}
+
+    record Part(int shard, List<byte[]> args) {
+        byte[][] array() {
+            return args.toArray(byte[][]::new);
+        }
+    }
+
+    /** @param turn another one each time, for what could be anywhere */
+    static Route of(Command command, byte[][] args, int shards, int turn) {
+        int[] keys = command.keys().find(args);
+        if (keys.length == 0) {
+            return withoutKeys(command, args, shards, turn);
+        }
+        OptionalInt slot = slot(args, keys);
+        if (slot.isPresent()) {
+            return new One(Slot.shard(slot.getAsInt(), shards));
+        }
+        return switch (command.name()) {
+            case "del", "unlink", "exists", "touch" -> split(args, keys, 1, shards, false);
+            case "mget" -> split(args, keys, 1, shards, true);
+            case "mset" -> split(args, keys, 2, shards, false);
+            default -> new Refused(CROSSES);
+        };
+    }
+
+    /** Nothing without keys, or if they are in several. */
+    static OptionalInt slot(byte[][] args, int[] keys) {
+        if (keys.length == 0) {
+            return OptionalInt.empty();
+        }
+        int slot = Slot.of(args[keys[0]]);
+        return Arrays.stream(keys).allMatch(key -> Slot.of(args[key]) == slot)
+                ? OptionalInt.of(slot)
+                : OptionalInt.empty();
+    }
+
+    private static Route withoutKeys(Command command, byte[][] args, int shards, int turn) {
+        return switch (command.name()) {
+            case "dbsize" -> everywhere(args, shards, Replies::sum);
+            case "keys" -> everywhere(args, shards, Replies::joined);
+            case "wait" -> everywhere(args, shards, Replies::least);
+            case "flushall", "flushdb", "swapdb", "script", "config" -> everywhere(args, shards, Replies::first);
+            case "randomkey" ->
+                new Several(
+                        IntStream.range(0, shards)
+                                .mapToObj(i -> new Part(Math.floorMod(i + turn, shards), Arrays.asList(args)))
+                                .toList(),
+                        Replies::firstThere);
+            case "scan" -> walk(args, shards);
+            default -> new One(0);
+        };
+    }
+
+    private static Route everywhere(byte[][] args, int shards, Replies.Merge merge) {
+        return new Several(
+                IntStream.range(0, shards)
+                        .mapToObj(i -> new Part(i, Arrays.asList(args)))
+                        .toList(),
+                merge);
+    }
+
+    private static Route walk(byte[][] args, int shards) {
+        try {
+            long cursor = Long.parseUnsignedLong(new String(args[1], StandardCharsets.US_ASCII));
+            int shard = (int) Long.remainderUnsigned(cursor, shards);
+            byte[][] there = args.clone();
+            there[1] =
+                    Long.toUnsignedString(Long.divideUnsigned(cursor, shards)).getBytes(StandardCharsets.US_ASCII);
+            return new Several(List.of(new Part(shard, Arrays.asList(there))), Replies.walk(shard, shards));
+        } catch (NumberFormatException _) {
+            return new Refused("ERR invalid cursor");
+        }
+    }
+
+    /**
+     * The keys of each shard in a command of their own.
+     *
+     * @param step so many words belong to a key, with itself
+     * @param list has each key an element in the reply?
+     */
+    private static Route split(byte[][] args, int[] keys, int step, int shards, boolean list) {
+        Map<Integer, List<Integer>> byShard = new TreeMap<>();
+        for (int i = 0; i < keys.length; i++) {
+            byShard.computeIfAbsent(Slot.shard(Slot.of(args[keys[i]]), shards), _ -> new ArrayList<>())
+                    .add(i);
+        }
+        List<Part> parts = new ArrayList<>();
+        List<int[]> places = new ArrayList<>();
+        byShard.forEach((shard, own) -> {
+            List<byte[]> part = new ArrayList<>(List.of(args[0]));
+            own.forEach(key -> part.addAll(Arrays.asList(args).subList(keys[key], keys[key] + step)));
+            parts.add(new Part(shard, part));
+            places.add(own.stream().mapToInt(Integer::intValue).toArray());
+        });
+        return new Several(parts, list ? Replies.interleaved(places) : step == 1 ? Replies::sum : Replies::first);
+    }
+}

@@ -1,0 +1,402 @@
+package meridian.cache.cluster;
+
+import io.netty.channel.EventLoop;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+import meridian.base.ByteReader;
+import meridian.base.ByteWriter;
+import meridian.base.NodeId;
+import meridian.base.Ticker;
+import meridian.cache.cluster.ShardMap.Holding;
+import meridian.cache.cluster.ShardMap.Report;
+import meridian.cluster.Cluster;
+import meridian.cluster.ClusterMember;
+import meridian.component.ComponentStatus;
+import meridian.net.Service;
+import meridian.net.Transport;
+import meridian.raft.Replicator;
+import meridian.store.Store;
+
+/**
+ * Agrees on the {@link ShardMap}: the node that leads the store asks all others again and again what they have, decides, and
+ * tells them. Its term makes the map's version, so what an earlier leader says is known as old. Where each region has a cache of its own, each has a map.
+ * Used by the cache's thread.
+ */
+final class ShardController {
+    private static final Service SERVICE = new Service(53, "cache-placement", Service.Lane.URGENT);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
+
+    /** Longer than a node goes on that has lost the others. */
+    private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
+
+    /** So long an election may take without anybody noticing. */
+    private static final Duration LEADERLESS_MAX = Duration.ofSeconds(1);
+
+    /** A new leader waits so long for those who may know more. */
+    private static final Duration INTRODUCTION = Duration.ofSeconds(1);
+
+    private static final Duration WARM_START_MAX = Duration.ofSeconds(15);
+
+    /** Of a version, below the term. */
+    private static final int COUNTER_BITS = 24;
+
+    /** Half a second; whatever changes is told at once. */
+    private static final int POLLS_BETWEEN = 5;
+
+    /** A node that the leader has not polled for this long tells it that the cache is in use. */
+    private static final Duration UNPOLLED_MAX = Duration.ofSeconds(1);
+
+    private final Store store;
+    private final Cluster cluster;
+    private final Transport links;
+    private final EventLoop loop;
+    private final Ticker ticker;
+    private final CacheCluster.Layout layout;
+
+    /** Whose map counts here; empty where all regions share one. */
+    private final String region;
+
+    private final String place;
+    private final BooleanSupplier ready;
+    private final List<LocalShard> shards;
+    private final Map<NodeId, Heard> heard = new HashMap<>();
+    private final Set<NodeId> asked = new HashSet<>();
+    private final Map<String, ShardMap> maps = new TreeMap<>();
+
+    /** When no node of a region was heard last. */
+    private final Map<String, Long> unreached = new HashMap<>();
+
+    private volatile CacheCluster.Health health = new CacheCluster.Health(ComponentStatus.State.STARTING, "no primary yet");
+    private volatile Optional<ShardMap> applied = Optional.empty();
+    private Set<NodeId> members = Set.of();
+    private long term;
+    private long leadsSince;
+
+    /** At the last poll. A pause of the process since then is no loss of the leader. */
+    private boolean hasLeader;
+
+    private long leaderSeen;
+    private long lastContact;
+    private int polls;
+
+    /** @param report nothing if the node does not take part */
+    private record Heard(long when, String region, Optional<Report> report) {}
+
+    ShardController(CacheCluster.Surroundings node, CacheCluster.Layout layout, List<LocalShard> shards) {
+        this.store = node.store();
+        this.cluster = node.cluster();
+        this.links = node.links();
+        this.loop = node.loop();
+        this.ticker = node.ports().ticker();
+        this.ready = node.ready();
+        this.layout = layout;
+        this.region = layout.regions().areApart() ? layout.region() : "";
+        this.place = layout.address().toString();
+        this.shards = shards;
+
+        this.leaderSeen = ticker.nanos();
+        this.lastContact = leaderSeen - UNPOLLED_MAX.toNanos();
+    }
+
+    /** @param inUse is called when another node shows that the cache is in use */
+    void start(Runnable inUse) {
+        links.serve(SERVICE, (_, message) -> {
+            CompletableFuture<byte[]> answer = new CompletableFuture<>();
+            loop.execute(() -> {
+                lastContact = ticker.nanos();
+                inUse.run();
+                ByteReader in = new ByteReader(message);
+                take("", ShardMap.read(in));
+                takeRegions(in);
+                answer.complete(describe());
+            });
+            return answer;
+        });
+    }
+
+    ShardMap map() {
+        return map(region);
+    }
+
+    private ShardMap map(String of) {
+        return maps.computeIfAbsent(of, _ -> ShardMap.empty(shards.size()));
+    }
+
+    /** Who owns a shard in each of the other regions. */
+    Map<String, NodeId> ownersElsewhere(int shard) {
+        Map<String, NodeId> owners = new TreeMap<>();
+        maps.forEach((name, map) -> {
+            if (!name.equals(region)) {
+                map.shards()
+                        .get(shard)
+                        .ownerIfAny()
+                        .map(NodeId::new)
+                        .filter(members::contains)
+                        .ifPresent(owner -> owners.put(name, owner));
+            }
+        });
+        return owners;
+    }
+
+    /** Each message begins with the map that all regions share, as versions without regions expect. */
+    private ByteWriter writeShared() {
+        ByteWriter out = new ByteWriter(1 << 10);
+        maps.getOrDefault("", ShardMap.empty(shards.size())).write(out);
+        return out;
+    }
+
+    /** At the end, where those versions do not look. */
+    private byte[] withRegions(ByteWriter out) {
+        if (!region.isEmpty()) {
+            out.text(region).varint(maps.size());
+            maps.forEach((name, map) -> map.write(out.text(name)));
+        }
+        return out.toArray();
+    }
+
+    /** Returns the sender's. */
+    private String takeRegions(ByteReader in) {
+        if (!in.hasMore()) {
+            return "";
+        }
+        String theirs = in.text();
+        for (int left = in.count(); left > 0; left--) {
+            take(in.text(), ShardMap.read(in));
+        }
+        return theirs;
+    }
+
+    private void take(String name, ShardMap theirs) {
+        if (isSameCache(name, theirs.shards().size())
+                && theirs.version() > map(name).version()) {
+            maps.put(name, theirs);
+            apply();
+        }
+    }
+
+    /** One that is split in another way is another one. */
+    private boolean isSameCache(String theirRegion, int theirShards) {
+        return theirShards == shards.size() && theirRegion.isEmpty() == region.isEmpty();
+    }
+
+    private void apply() {
+        boolean connected = hasLeader || ticker.since(leaderSeen).compareTo(LEADERLESS_MAX) < 0 || isRegionWhole();
+        for (int i = 0; i < shards.size(); i++) {
+            shards.get(i).poll(map().shards().get(i), connected, ownersElsewhere(i));
+        }
+    }
+
+    /** A region that is cut off as a whole goes on: nobody outside can give its shards to another node. */
+    private boolean isRegionWhole() {
+        return !region.isEmpty()
+                && cluster.members().stream()
+                        .filter(member ->
+                                map().places().containsKey(member.node().name()))
+                        .allMatch(member -> member.isAlive() || member.liveness() == ClusterMember.Liveness.STOPPED);
+    }
+
+    /** Called several times a second. */
+    void poll() {
+        Replicator.Status group = store.group();
+        List<ClusterMember> all = cluster.members();
+        members = all.stream().map(ClusterMember::node).collect(Collectors.toSet());
+        hasLeader = group.leader().isPresent();
+        if (hasLeader) {
+            leaderSeen = ticker.nanos();
+        }
+        if (group.leader().filter(links.self()::equals).isPresent()) {
+            lead(group.term());
+        } else {
+            term = 0;
+            if (group.leader().isPresent() && ticker.since(lastContact).compareTo(UNPOLLED_MAX) >= 0) {
+                lastContact = ticker.nanos();
+                ask(group.leader().get());
+            }
+        }
+        apply();
+        applied = Optional.of(map());
+        health = assess(all);
+    }
+
+    CacheCluster.Health health() {
+        return health;
+    }
+
+    long movableShards(NodeId node) {
+        Set<NodeId> staying = cluster.nodes(member -> !member.draining());
+        return applied.stream()
+                .filter(map -> staying.stream().map(NodeId::name).anyMatch(map.places()::containsKey))
+                .flatMap(map -> map.shards().stream())
+                .filter(shard -> shard.isOn(node.name()))
+                .count();
+    }
+
+    private CacheCluster.Health assess(List<ClusterMember> all) {
+        if (!map().places().containsKey(links.self().name())) {
+            return new CacheCluster.Health(ComponentStatus.State.STARTING, "joining the other nodes");
+        }
+        List<String> down = all.stream()
+                .filter(member -> !member.isAlive()
+                        && (region.isEmpty() || member.site().region().equals(region)))
+                .map(member -> member.node().name())
+                .toList();
+        for (int i = 0; i < shards.size(); i++) {
+            ShardMap.Shard shard = map().shards().get(i);
+            if (shard.successor().isEmpty() && (shards.get(i).owner().isEmpty() || down.contains(shard.owner()))) {
+                return new CacheCluster.Health(ComponentStatus.State.DEGRADED, "a shard has no primary");
+            }
+            if (!down.isEmpty()
+                    && shard.copies().stream()
+                                    .filter(node -> !down.contains(node))
+                                    .count()
+                            < replicas()) {
+                return new CacheCluster.Health(ComponentStatus.State.DEGRADED, "a replica is missing");
+            }
+        }
+        return shards.stream().allMatch(LocalShard::isInSync)
+                ? CacheCluster.Health.READY
+                : new CacheCluster.Health(ComponentStatus.State.SYNCING, "copying keys");
+    }
+
+    private int replicas() {
+        return shards.size() == 1 ? Integer.MAX_VALUE : layout.copies();
+    }
+
+    private void lead(long newTerm) {
+        if (newTerm != term) {
+            term = newTerm;
+            leadsSince = ticker.nanos();
+            heard.clear();
+            polls = 0;
+        }
+        if (polls++ % POLLS_BETWEEN == 0) {
+            others().forEach(this::ask);
+        }
+        decide();
+    }
+
+    private Set<NodeId> others() {
+        return members.stream().filter(node -> !node.equals(links.self())).collect(Collectors.toSet());
+    }
+
+    private void ask(NodeId node) {
+        if (asked.add(node)) {
+
+            links.call(node, SERVICE, withRegions(writeShared()), TIMEOUT)
+                    .whenComplete((answer, failure) -> loop.execute(() -> {
+                        asked.remove(node);
+                        if (failure == null && term > 0) {
+                            hear(node, new ByteReader(answer));
+                            decide();
+                        }
+                    }));
+        }
+    }
+
+    private void decide() {
+        Set<String> regions = new TreeSet<>(maps.keySet());
+        heard.values().stream().filter(each -> each.report.isPresent()).forEach(each -> regions.add(each.region));
+        regions.forEach(this::decide);
+    }
+
+    private void decide(String of) {
+        ShardMap map = map(of);
+        Set<NodeId> ended = cluster.nodes(member -> member.liveness() == ClusterMember.Liveness.STOPPED);
+        Map<String, Report> alive = new HashMap<>();
+        Set<String> silent = new HashSet<>();
+        for (NodeId node : others()) {
+            Heard last = heard.getOrDefault(node, new Heard(leadsSince, of, Optional.empty()));
+            if (!last.region.equals(of)) {
+                continue;
+            }
+            Duration silence = ticker.since(last.when);
+            if (heard.containsKey(node) && silence.compareTo(TIMEOUT) < 0) {
+                last.report.ifPresent(report -> alive.put(node.name(), report));
+            } else if (!ended.contains(node) && (silence.compareTo(SILENCE_MAX) < 0 || isReturning(of))) {
+                silent.add(node.name());
+            }
+        }
+        if (!silent.isEmpty() && ticker.since(leadsSince).compareTo(INTRODUCTION) < 0) {
+            return;
+        }
+        if (ready.getAsBoolean() && of.equals(region)) {
+            alive.put(links.self().name(), report());
+        }
+        if (alive.isEmpty()) {
+            unreached.put(of, ticker.nanos());
+            return;
+        }
+        if (map.version() == 0 && awaitsSnapshots()) {
+            return;
+        }
+        ShardMap next = map.next(
+                alive, silent, cluster.members(), replicas(), Math.max(map.version() + 1, term << COUNTER_BITS));
+        if (!next.equals(map)) {
+            maps.put(of, next);
+            apply();
+            others().forEach(this::ask);
+        }
+    }
+
+    /** The nodes of a region that was cut off come back one by one, and its owners have gone on. */
+    private boolean isReturning(String of) {
+        Long since = unreached.get(of);
+        return since != null && ticker.since(since).compareTo(SILENCE_MAX) < 0;
+    }
+
+    /** At a warm start the newest snapshot may be on the node that comes last. */
+    private boolean awaitsSnapshots() {
+        return layout.warmStart().isPositive()
+                && ticker.since(leadsSince).compareTo(WARM_START_MAX) < 0
+                && !(ready.getAsBoolean()
+                        && heard.values().stream()
+                                        .filter(each -> each.report.isPresent())
+                                        .count()
+                                >= others().size());
+    }
+
+    // What nodes tell the leader.
+
+    private Report report() {
+        return new Report(place, shards.stream().map(LocalShard::holding).toList());
+    }
+
+    private byte[] describe() {
+        ByteWriter out = writeShared();
+        out.bool(ready.getAsBoolean()).text(place).varint(shards.size());
+        for (LocalShard shard : shards) {
+            Holding has = shard.holding();
+            out.bool(has.whole()).varint(has.term()).varint(has.number()).bool(has.released());
+        }
+        return withRegions(out);
+    }
+
+    private void hear(NodeId node, ByteReader in) {
+        take("", ShardMap.read(in));
+        boolean takesPart = in.bool();
+        String theirPlace = in.text();
+        List<Holding> holdings = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) {
+            holdings.add(new Holding(in.bool(), in.varint(), in.varint(), in.bool()));
+        }
+        String theirRegion = takeRegions(in);
+        heard.put(
+                node,
+                new Heard(
+                        ticker.nanos(),
+                        theirRegion,
+                        Optional.of(new Report(theirPlace, holdings))
+                                .filter(_ -> takesPart && isSameCache(theirRegion, holdings.size()))));
+    }
+}

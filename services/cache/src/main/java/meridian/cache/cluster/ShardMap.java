@@ -1,0 +1,334 @@
+package meridian.cache.cluster;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.base.ByteReader;
+import meridian.base.ByteWriter;
+import meridian.base.NodeId;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Placement;
+import meridian.cluster.Site;
+
+/**
+ * Which node owns which shard, and which ones have copies. The node that leads the store decides it; a newer one replaces an older
+ * one wherever it comes.
+ *
+ * @param places where clients reach the nodes, by their names
+ */
+record ShardMap(long version, NavigableMap<String, String> places, List<Shard> shards) {
+    /**
+     * @param owner empty for nobody
+     * @param term greater for each owner
+     * @param successor who takes it over as soon as it has everything; empty for nobody
+     * @param copies the other nodes that are to have it
+     */
+    record Shard(String owner, long term, String successor, List<String> copies) {
+        static final Shard NOBODYS = new Shard("", 0, "", List.of());
+
+        private Shard ownedBy(String node, long newTerm) {
+            return new Shard(node, newTerm, "", without(copies, node));
+        }
+
+        private Shard movingTo(String node) {
+            return new Shard(owner, term, node, copies);
+        }
+
+        private Shard copiedTo(List<String> nodes) {
+            return new Shard(owner, term, successor, nodes);
+        }
+
+        Optional<String> ownerIfAny() {
+            return Optional.of(owner).filter(name -> !name.isEmpty());
+        }
+
+        boolean isOn(String node) {
+            return owner.equals(node) || copies.contains(node);
+        }
+    }
+
+    /**
+     * What a node tells of itself.
+     *
+     * @param place where clients reach it
+     * @param holdings of all shards, in order
+     */
+    record Report(String place, List<Holding> holdings) {}
+
+    /**
+     * What a node has of a shard.
+     *
+     * @param whole all, as its owner of that term had it
+     * @param released has it given the shard up for its successor, who has everything?
+     */
+    record Holding(boolean whole, long term, long number, boolean released) {}
+
+    static ShardMap empty(int shards) {
+        return new ShardMap(
+                0,
+                new TreeMap<>(),
+                Stream.generate(() -> Shard.NOBODYS).limit(shards).toList());
+    }
+
+    private static List<String> without(List<String> nodes, String node) {
+        return nodes.stream().filter(each -> !each.equals(node)).toList();
+    }
+
+    /**
+     * What has to become of it; itself if all is well.
+     *
+     * @param alive what nodes have said that are there
+     * @param silent nodes that say nothing, but may still serve
+     * @param copies how many nodes are to have each shard besides its owner
+     * @param next the version of what comes
+     */
+    ShardMap next(Map<String, Report> alive, Set<String> silent, List<ClusterMember> members, int copies, long next) {
+        Plan plan = new Plan(alive, silent, members, copies, next);
+        plan.give();
+        plan.copy();
+        plan.balance();
+        plan.trim();
+        NavigableMap<String, String> known = new TreeMap<>(places);
+        known.keySet()
+                .retainAll(
+                        Stream.concat(alive.keySet().stream(), silent.stream()).toList());
+        alive.forEach((node, report) -> known.put(node, report.place()));
+        return plan.after.equals(shards) && known.equals(places) ? this : new ShardMap(next, known, plan.after);
+    }
+
+    private final class Plan {
+        private final Map<String, Report> alive;
+        private final Set<String> silent;
+        private final List<ClusterMember> members;
+        private final int copies;
+        private final long term;
+        private final List<Shard> after = new ArrayList<>(shards);
+
+        Plan(Map<String, Report> alive, Set<String> silent, List<ClusterMember> members, int copies, long term) {
+            this.members = members;
+            this.alive = alive;
+            this.silent = silent;
+            this.copies = copies;
+            this.term = term;
+        }
+
+        private boolean mayServe(String node) {
+            return alive.containsKey(node) || silent.contains(node);
+        }
+
+        private Optional<Holding> holding(String node, int shard) {
+            return Optional.ofNullable(alive.get(node))
+                    .map(report -> report.holdings().get(shard));
+        }
+
+        private boolean isWhole(String node, int shard) {
+            return holding(node, shard)
+                    .filter(has -> has.whole() && has.term() == after.get(shard).term())
+                    .isPresent();
+        }
+
+        private long owned(String node) {
+            return after.stream()
+                    .filter(shard -> (shard.successor().isEmpty() ? shard.owner() : shard.successor()).equals(node))
+                    .count();
+        }
+
+        private long held(String node) {
+            return after.stream().filter(shard -> shard.isOn(node)).count();
+        }
+
+        /** Every shard to somebody who serves it: whoever knows most of it. */
+        void give() {
+            for (int i = 0; i < after.size(); i++) {
+                int shard = i;
+                Shard now = after.get(i);
+                if (!mayServe(now.owner())) {
+                    Comparator<String> knowledge = Comparator.comparing(
+                            node -> holding(node, shard).orElseThrow(),
+                            Comparator.comparing(Holding::whole)
+                                    .thenComparingLong(Holding::term)
+                                    .thenComparingLong(Holding::number));
+                    alive.keySet().stream()
+                            .sorted()
+                            .max(knowledge.thenComparingLong(node -> -owned(node)))
+                            // Rather a moment later than empty.
+                            .filter(best -> holding(best, shard).orElseThrow().whole()
+                                    || now.copies().stream().noneMatch(silent::contains))
+                            .ifPresent(best -> after.set(shard, now.ownedBy(best, term)));
+                } else if (!now.successor().isEmpty()) {
+                    if (!alive.containsKey(now.successor())) {
+                        after.set(i, now.movingTo(""));
+                    } else if (holding(now.owner(), i).filter(Holding::released).isPresent()) {
+                        after.set(i, now.ownedBy(now.successor(), term));
+                    }
+                }
+            }
+        }
+
+        /** Adds replicas. A new one comes before an old one goes. */
+        void copy() {
+            after.replaceAll(shard ->
+                    shard.copiedTo(Stream.concat(shard.copies().stream().filter(this::mayServe), wanted(shard).stream())
+                            .distinct()
+                            .toList()));
+        }
+
+        /** Drops surplus replicas once all have everything, but not while a shard moves: it may be the next target. */
+        void trim() {
+            if (after.stream().anyMatch(shard -> !shard.successor().isEmpty())) {
+                return;
+            }
+            for (int i = 0; i < after.size(); i++) {
+                int index = i;
+                Shard now = after.get(i);
+                if (now.copies().stream().allMatch(node -> isWhole(node, index))) {
+                    after.set(
+                            i,
+                            now.copiedTo(now.copies().stream()
+                                    .filter(wanted(now)::contains)
+                                    .toList()));
+                }
+            }
+        }
+
+        /** Where its replicas belong. A draining primary needs one more, which succeeds it. */
+        private List<String> wanted(Shard shard) {
+            List<Site> primary = shard.ownerIfAny().filter(this::stays).map(this::site).stream()
+                    .toList();
+            List<Site> candidates = Stream.concat(
+                            shard.copies().reversed().stream().filter(this::mayServe),
+                            alive.keySet().stream()
+                                    .sorted(Comparator.comparingLong(this::held)
+                                            .thenComparing(Comparator.naturalOrder())))
+                    .distinct()
+                    .filter(node -> stays(node) && !node.equals(shard.owner()))
+                    .map(this::site)
+                    .toList();
+            return Placement.spread(primary, candidates, Math.min(copies, candidates.size()) + 1).stream()
+                    .skip(primary.size())
+                    .map(site -> site.node().name())
+                    .toList();
+        }
+
+        private boolean stays(String node) {
+            return member(node).filter(ClusterMember::draining).isEmpty();
+        }
+
+        private Site site(String node) {
+            return member(node).map(ClusterMember::site).orElseGet(() -> Site.unknown(new NodeId(node)));
+        }
+
+        private Optional<ClusterMember> member(String node) {
+            return members.stream()
+                    .filter(member -> member.node().name().equals(node))
+                    .findFirst();
+        }
+
+        /** Returns whether a draining node is still a primary. */
+        private boolean evacuate() {
+            for (int i = 0; i < after.size(); i++) {
+                int index = i;
+                Shard now = after.get(i);
+                if (!stays(now.owner())) {
+                    now.copies().stream()
+                            .filter(node -> stays(node) && isWhole(node, index))
+                            .min(Comparator.comparingLong(this::owned))
+                            .ifPresent(node -> after.set(index, now.movingTo(node)));
+                }
+            }
+            return after.stream().anyMatch(shard -> !stays(shard.owner()));
+        }
+
+        /** One shard at a time from who owns most to who owns least. */
+        void balance() {
+            if (alive.isEmpty()
+                    || after.stream()
+                            .anyMatch(shard -> !shard.successor().isEmpty() || !alive.containsKey(shard.owner()))
+                    || evacuate()) {
+                return;
+            }
+            Comparator<String> load = Comparator.comparingLong(this::owned);
+            String least = alive.keySet().stream()
+                    .filter(this::stays)
+                    .sorted()
+                    .min(load)
+                    .orElseThrow();
+            String most = alive.keySet().stream().sorted().max(load).orElseThrow();
+            if (owned(most) - owned(least) < 2) {
+                return;
+            }
+            List<Integer> movable = IntStream.range(0, after.size())
+                    .boxed()
+                    .filter(shard -> after.get(shard).owner().equals(most))
+                    .toList();
+            Optional<Integer> ready = movable.stream()
+                    .filter(shard -> after.get(shard).isOn(least) && isWhole(least, shard))
+                    .findFirst();
+            if (ready.isPresent()) {
+                after.set(ready.get(), after.get(ready.get()).movingTo(least));
+            } else if (movable.stream()
+                    .noneMatch(shard -> after.get(shard).copies().contains(least))) {
+                Shard first = after.get(movable.getFirst());
+                after.set(
+                        movable.getFirst(),
+                        first.copiedTo(Stream.concat(first.copies().stream(), Stream.of(least))
+                                .toList()));
+            }
+        }
+    }
+
+    /** On how many nodes' memory a node's limit has to be shared out: the most shards that one has. */
+    int mostOnOneNode() {
+        return (int) places.keySet().stream()
+                .mapToLong(node ->
+                        shards.stream().filter(shard -> shard.isOn(node)).count())
+                .max()
+                .orElse(1);
+    }
+
+    // How it goes over the links.
+
+    void write(ByteWriter out) {
+        out.varint(version).varint(places.size());
+        places.forEach((node, place) -> out.text(node).text(place));
+        out.varint(shards.size());
+        for (Shard shard : shards) {
+            out.text(shard.owner()).varint(shard.term()).text(shard.successor());
+            texts(out, shard.copies());
+        }
+    }
+
+    private static void texts(ByteWriter out, Collection<String> texts) {
+        out.varint(texts.size());
+        texts.forEach(out::text);
+    }
+
+    static ShardMap read(ByteReader in) {
+        long version = in.varint();
+        NavigableMap<String, String> places = new TreeMap<>();
+        for (int left = in.count(); left > 0; left--) {
+            places.put(in.text(), in.text());
+        }
+        List<Shard> shards = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) {
+            shards.add(new Shard(in.text(), in.varint(), in.text(), texts(in)));
+        }
+        return new ShardMap(version, places, List.copyOf(shards));
+    }
+
+    private static List<String> texts(ByteReader in) {
+        List<String> texts = new ArrayList<>();
+        for (int left = in.count(); left > 0; left--) {
+            texts.add(in.text());
+        }
+        return List.copyOf(texts);
+    }
+}

@@ -1,0 +1,141 @@
+package meridian.cache.engine;
+
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.stream.Stream;
+import meridian.cache.engine.Client.Tracking;
+import org.jspecify.annotations.Nullable;
+
+/** Tells clients who keep copies of what they have read that it is no longer so. */
+final class ClientTracking {
+    /** The table of who has read what may take a quarter as much as the keys, up to this. Then the oldest copies are invalidated. */
+    private static final long BYTES_MAX = 64 << 20;
+
+    private static final int READER_BYTES = 64;
+
+    private static final String CHANNEL = "__redis__:invalidate";
+
+    /** By their ids, so that it keeps nothing of clients that are gone. */
+    private final SequencedMap<BlockedClients.Watched, Set<Long>> readers = new LinkedHashMap<>();
+
+    private final Set<Client> broadcast = new HashSet<>();
+    private final Cache cache;
+    private final Outbox outbox;
+    private final Command get;
+    private long bytes;
+
+    ClientTracking(Cache cache, Outbox outbox, CommandTable commands) {
+        this.get = commands.find("get").orElseThrow();
+        this.cache = cache;
+        this.outbox = outbox;
+    }
+
+    void start(Client client, Tracking tracking) {
+        client.setTracking(tracking);
+        if (tracking.broadcast()) {
+            broadcast.add(client);
+        }
+    }
+
+    void stop(Client client) {
+        client.setTracking(null);
+        broadcast.remove(client);
+        // Where it stands as a reader it is left out when its turn comes.
+    }
+
+    /** A client has read a key, and may keep it. All databases count as one, as in Redis. */
+    void read(Client client, byte[] key) {
+        Tracking tracking = client.tracking();
+        if (tracking != null && !tracking.broadcast() && tracking.covers(client.keeps())) {
+            Set<Long> ids = readers.computeIfAbsent(new BlockedClients.Watched(0, key), _ -> new HashSet<>());
+            bytes += ids.isEmpty() ? Client.entryBytes(key) : 0;
+            bytes += ids.add(client.id()) ? READER_BYTES : 0;
+            while (bytes > Math.min(BYTES_MAX, cache.settings().memory() / 4)) {
+                invalidate(readers.firstEntry().getKey().key(), null);
+            }
+        }
+    }
+
+    private void invalidate(byte[] key, @Nullable Client by) {
+        Set<Long> ids = readers.remove(new BlockedClients.Watched(0, key));
+        if (ids != null) {
+            bytes -= Client.entryBytes(key) + (long) ids.size() * READER_BYTES;
+            connected(ids).forEach(client -> tell(client, key, by));
+        }
+    }
+
+    private Stream<Client> connected(Set<Long> ids) {
+        return ids.stream().flatMap(id -> Stream.ofNullable(cache.client(id)));
+    }
+
+    /** @param by who changed it, and need not be told if it does not want to */
+    void changed(byte[] key, @Nullable Client by) {
+        if (!readers.isEmpty()) {
+            invalidate(key, by);
+        }
+        for (Client client : List.copyOf(broadcast)) {
+            Tracking tracking = client.tracking();
+            if (tracking != null
+                    && (tracking.prefixes().isEmpty()
+                            || tracking.prefixes().stream().anyMatch(prefix -> isPrefix(prefix, key)))
+                    && cache.rules().allows(client, get, Args.of("get", key))) {
+                tell(client, key, by);
+            }
+        }
+    }
+
+    private static boolean isPrefix(byte[] prefix, byte[] key) {
+        return key.length >= prefix.length && Arrays.equals(prefix, 0, prefix.length, key, 0, prefix.length);
+    }
+
+    void tell(Client client, byte[] key, @Nullable Client by) {
+        Tracking tracking = client.tracking();
+        if (tracking != null && !(tracking.noLoop() && client == by)) {
+            push(client, tracking, key);
+        }
+    }
+
+    /** Everything is gone. */
+    void cleared() {
+        Set<Client> all = new HashSet<>(broadcast);
+        readers.values().forEach(ids -> connected(ids).forEach(all::add));
+        readers.clear();
+        bytes = 0;
+        for (Client client : all) {
+            Tracking tracking = client.tracking();
+            if (tracking != null) {
+                push(client, tracking, null);
+            }
+        }
+    }
+
+    /** @param key nothing for all keys */
+    private void push(Client client, Tracking tracking, byte @Nullable [] key) {
+        Client to = tracking.redirect() == 0 ? client : cache.client(tracking.redirect());
+        // A RESP2 client that has not subscribed would take the message for the reply to its next command.
+        if (to != null && to.user().equals(client.user()) && (to.isResp3() || (to != client && to.isSubscribed()))) {
+            outbox.push(to, key == null ? 0 : key.length, reply -> write(reply, key));
+        }
+    }
+
+    private static void write(Reply reply, byte @Nullable [] key) {
+        if (reply.isResp3()) {
+            reply.push(2);
+            reply.bulk("invalidate");
+        } else {
+            reply.push(3);
+            reply.bulk("message");
+            reply.bulk(CHANNEL);
+        }
+        if (key == null) {
+            reply.nothing();
+        } else {
+            reply.array(1);
+            reply.bulk(key);
+        }
+    }
+}

@@ -1,0 +1,45 @@
+package meridian.cache.engine;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+/** Where replies go that nobody waits for. */
+public final class DiscardingOutlet implements Client.Outlet {
+    @Override
+    public ByteBuf buffer() {
+        return Unpooled.buffer(0, Reply.BYTES_MAX);
+    }
+
+    @Override
+    public void flush() {
+        // Nobody reads it.
+    }
+
+    @Override
+    public void resume() {
+        // There is nothing to go on with.
+    }
+
+    @Override
+    public Future<?> later(long millis, Runnable task) {
+        // Nothing waits there.
+        return new CompletableFuture<>();
+    }
+
+    @Override
+    public void close() {
+        // There is no connection.
+    }
+
+    @Override
+    public String address() {
+        return "";
+    }
+
+    @Override
+    public boolean isLocal() {
+        return true;
+    }
+}

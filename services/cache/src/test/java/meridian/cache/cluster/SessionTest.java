@@ -1,0 +1,89 @@
+package meridian.cache.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import meridian.access.Caller;
+import meridian.base.Machine;
+import meridian.cache.command.Commands;
+import meridian.cache.engine.AccessRules;
+import meridian.cache.engine.Cache;
+import meridian.cache.engine.Eviction;
+import meridian.cache.engine.Settings;
+import meridian.testkit.SeededRandomness;
+import org.junit.jupiter.api.Test;
+
+/** The timer of a blocked command holds all its words, for as long as the client has asked. */
+class SessionTest {
+    private final Cache cache = new Cache(
+            Commands.table(),
+            new Settings(64 << 20, Eviction.ALLKEYS_LFU),
+            AccessRules.NONE,
+            Machine.clock(),
+            new SeededRandomness(1));
+    private final CacheCluster.Around around =
+            new CacheCluster.Around(cache.commands(), AccessRules.NONE, 1 << 20, new ClientMemory(64 << 20));
+    private final List<Future<?>> timers = new ArrayList<>();
+
+    private Session ask(String command) {
+        Session session = new Session(cache, new Stopped(), around, Caller.ANONYMOUS);
+        session.receive(Unpooled.copiedBuffer(command + "\r\n", StandardCharsets.US_ASCII));
+        session.run();
+        return session;
+    }
+
+    @Test
+    void timers_end_with_the_waiting() {
+        Session gone = ask("blpop one 1000");
+        ask("blpop other 1000");
+        assertThat(timers).extracting(Future::isCancelled).containsExactly(false, false);
+        gone.end();
+        assertThat(timers).extracting(Future::isCancelled).containsExactly(true, false);
+        ask("rpush other here");
+        assertThat(timers).extracting(Future::isCancelled).containsExactly(true, true);
+    }
+
+    /** No time passes for it. */
+    private final class Stopped implements Session.Line {
+        @Override
+        public void send(ByteBuf replies) {
+            replies.release();
+        }
+
+        @Override
+        public boolean isReady() {
+            return true;
+        }
+
+        @Override
+        public void listen(boolean on) {}
+
+        @Override
+        public void close() {}
+
+        @Override
+        public String address() {
+            return "127.0.0.1:1";
+        }
+
+        @Override
+        public boolean isLocal() {
+            return true;
+        }
+
+        @Override
+        public Future<?> later(long millis, Runnable task) {
+            Future<?> timer = new CompletableFuture<>();
+            if (millis > 0) {
+                timers.add(timer);
+            }
+            return timer;
+        }
+    }
+}

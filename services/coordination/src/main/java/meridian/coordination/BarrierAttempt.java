@@ -1,0 +1,121 @@
+package meridian.coordination;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.base.Bytes;
+import meridian.base.KeyRange;
+import meridian.store.Comparison;
+import meridian.store.KeyValue;
+import meridian.store.Operation;
+import meridian.store.Reply;
+import meridian.store.Result;
+import meridian.store.Store.TransactionResult;
+import meridian.store.Transaction;
+
+/**
+ * One party on its way through a barrier.
+ *
+ * <p>Its key stays when it has passed, until its session ends. So whoever did not hear of it, because a node died, asks
+ * again and hears what it would have heard.
+ */
+final class BarrierAttempt extends AcquireAttempt<BarrierResult> {
+    private final Bytes round;
+
+    BarrierAttempt(Claim<BarrierResult> claim, QueuedResource resource, Keys keys, AcquireRequest request) {
+        super(claim, resource, keys, request);
+        this.round = keys.round();
+    }
+
+    @Override
+    void begin() {
+        Operation put = TxnOps.put(key(), mode().value(), lease());
+        store().transact(new Transaction(
+                        List.of(TxnOps.isThere(round)),
+                        List.of(TxnOps.putOrRead(key(), put)),
+                        List.of(put, TxnOps.put(round, Bytes.utf8("0"), 0))))
+                .thenAccept(this::arrived);
+    }
+
+    private void arrived(Reply<TransactionResult> outcome) {
+        if (!(outcome instanceof Reply.Done<TransactionResult>(TransactionResult result, Reply.Header header))) {
+            claim().end(outcome.failure());
+        } else if (result.succeeded()) {
+            stand((Result.Nested) result.results().getFirst(), header);
+        } else {
+            standsAt(header.revision());
+            standInLine();
+        }
+    }
+
+    /** Whoever asks again and gives up then does so for good, or the others would wait for nobody. */
+    @Override
+    boolean hasAlready(Bytes said) {
+        return false;
+    }
+
+    @Override
+    void won(KeyValue own, Reply.Header header, int order) {
+        claim().end(new BarrierResult.Passed(order));
+    }
+
+    /** What the key of the rounds says is known first, because only as long as it says so it can be left. */
+    @Override
+    void withdraw(Reply<BarrierResult> end) {
+        TxnOps.read(store(), KeyRange.single(round)).thenAccept(outcome -> {
+            if (outcome instanceof Reply.Done<Result.Read>(Result.Read read, Reply.Header _)) {
+                withdraw(end, read.keyValues().stream().findFirst());
+            } else {
+                staysInLine(outcome);
+            }
+        });
+    }
+
+    private void withdraw(Reply<BarrierResult> end, Optional<KeyValue> rounds) {
+        if (!triesAgain()) {
+            staysInLine("others change the barrier again and again: " + tries());
+        } else if (BarrierGenerations.isPassed(ticket(), rounds)) {
+            // It hears so from the queue.
+            queues().enter(keys()).join(this);
+        } else {
+            Bytes said = rounds.map(KeyValue::value).orElse(Bytes.EMPTY);
+            // Each round that is completed changes what it says; others who leave do not, and are not in the way.
+            Comparison isSameRound =
+                    rounds.isPresent() ? TxnOps.says(round, Comparison.Relation.EQUAL, said) : TxnOps.wasMadeAt(round, 0);
+            store().transact(new Transaction(
+                            List.of(TxnOps.isUnchanged(key(), asked().revision()), isSameRound),
+                            // Writing it, too, keeps whoever saw the round full with this party from completing it.
+                            List.of(TxnOps.delete(key()), TxnOps.put(round, said, 0)),
+                            List.of(TxnOps.read(key()))))
+                    .thenAccept(outcome -> withdrawn(outcome, end));
+        }
+    }
+
+    private void withdrawn(Reply<TransactionResult> outcome, Reply<BarrierResult> end) {
+        if (!(outcome instanceof Reply.Done<TransactionResult>(TransactionResult result, Reply.Header _))) {
+            staysInLine(outcome);
+        } else if (result.succeeded()) {
+            claim().end(end);
+        } else {
+            // Where the key is gone, it may have been counted before.
+            findOwn(result).ifPresentOrElse(own -> stays(own, end), this::keyIsGone);
+        }
+    }
+
+    private void stays(KeyValue own, Reply<BarrierResult> end) {
+        if (own.modRevision() == asked().revision()) {
+            withdraw(end);
+        } else {
+            staysForAnother();
+        }
+    }
+
+    @Override
+    BarrierResult sessionEnded() {
+        return new BarrierResult.SessionEnded();
+    }
+
+    @Override
+    BarrierResult givenUp() {
+        return new BarrierResult.GivenUp();
+    }
+}

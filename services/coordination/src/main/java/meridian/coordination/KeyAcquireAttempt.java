@@ -1,0 +1,41 @@
+package meridian.coordination;
+
+import java.util.List;
+import meridian.base.Urgency;
+import meridian.store.Operation;
+import meridian.store.Reply;
+import meridian.store.Result;
+import meridian.store.Store.TransactionResult;
+import meridian.store.Transaction;
+
+/** An attempt with the one key that a session has under a name: to get a lock, or to lead. */
+final class KeyAcquireAttempt extends Acquiring {
+    KeyAcquireAttempt(Claim<Acquisition> claim, QueuedResource resource, Keys keys, AcquireRequest request) {
+        super(claim, resource, keys, request);
+    }
+
+    /** With nobody there it holds at once; else its key goes into the queue, unless the session's key stands there. */
+    @Override
+    void begin() {
+        Operation put = TxnOps.put(key(), mode().value(), lease());
+        Transaction transaction = new Transaction(
+                List.of(TxnOps.isEmpty(keys().all())), List.of(put), List.of(TxnOps.putOrRead(key(), put)));
+        store().transact(transaction, urgency()).thenAccept(this::entered);
+    }
+
+    /** Behind a long queue nothing comes of a place in it until others let go, so it travels with what they write. */
+    private Urgency urgency() {
+        return isPatient() && queues().isLong(keys()) ? Urgency.WITH_OTHERS : Urgency.AT_ONCE;
+    }
+
+    private void entered(Reply<TransactionResult> outcome) {
+        if (!(outcome instanceof Reply.Done<TransactionResult>(TransactionResult result, Reply.Header header))) {
+            claim().end(outcome.failure());
+        } else if (result.succeeded()) {
+            standsAt(header.revision());
+            winAtOnce(header);
+        } else {
+            stand((Result.Nested) result.results().getFirst(), header);
+        }
+    }
+}

@@ -1,0 +1,67 @@
+package meridian.coordination;
+
+import java.util.List;
+import meridian.base.Bytes;
+import meridian.base.Outcome.Refusal;
+import meridian.store.KeyValue;
+import meridian.store.Operation;
+import meridian.store.Reply;
+import meridian.store.Result;
+import meridian.store.Store.TransactionResult;
+import meridian.store.Transaction;
+
+/** An attempt to get permits. Each has a key of its own, so a session may have several. */
+final class PermitAttempt extends Acquiring {
+    private final AcquireMode.Permits permits;
+
+    PermitAttempt(
+            Claim<Acquisition> claim, QueuedResource resource, Keys keys, AcquireRequest request, AcquireMode.Permits permits) {
+        super(claim, resource, keys, request);
+        this.permits = permits;
+    }
+
+    /** Where there are too few permits in all, nothing is put there that would have to be taken back. */
+    @Override
+    void begin() {
+        Operation put = TxnOps.put(key(), permits.value(), lease());
+        Operation enter = TxnOps.nested(
+                List.of(TxnOps.isEmpty(keys().ofSessions())), List.of(put), List.of(TxnOps.putOrRead(key(), put)));
+        Bytes record = keys().permits();
+        store().transact(new Transaction(
+                        List.of(PermitQuota.isAtLeast(record, permits.count())),
+                        List.of(enter),
+                        List.of(TxnOps.read(record), TxnOps.read(key()))))
+                .thenAccept(this::entered);
+    }
+
+    private void entered(Reply<TransactionResult> outcome) {
+        if (!(outcome instanceof Reply.Done<TransactionResult>(TransactionResult result, Reply.Header header))) {
+            claim().end(outcome.failure());
+        } else if (result.succeeded()) {
+            entered((Result.Nested) result.results().getFirst(), header);
+        } else {
+            refused(
+                    TxnOps.found(result.results().getFirst()),
+                    TxnOps.found(result.results().getLast()));
+        }
+    }
+
+    /** @param own what an earlier try of the same attempt has put there, when there were more permits */
+    private void refused(List<KeyValue> record, List<KeyValue> own) {
+        if (own.isEmpty()) {
+            String why = new QueueSnapshot(keys(), record).quota().tooMany(permits.count());
+            claim().end(Reply.notApplied(Refusal.INVALID, why));
+        } else {
+            joinEarlierSelf(own.getFirst());
+        }
+    }
+
+    private void entered(Result.Nested outcome, Reply.Header header) {
+        if (outcome.succeeded()) {
+            standsAt(header.revision());
+            winAtOnce(header);
+        } else {
+            stand((Result.Nested) outcome.results().getFirst(), header);
+        }
+    }
+}

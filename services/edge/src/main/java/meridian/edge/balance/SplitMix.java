@@ -1,0 +1,48 @@
+package meridian.edge.balance;
+
+import java.util.concurrent.atomic.AtomicLong;
+import meridian.base.Randomness;
+
+/**
+ * Cheap random numbers for all event loops, from one seed (SplitMix64: Steele, Lea, Flood, "Fast splittable pseudorandom
+ * number generators"). Who sees the choices can guess the next ones; they are no secret.
+ */
+final class SplitMix {
+    private static final long STEP = 0x9e3779b97f4a7c15L;
+
+    private final AtomicLong state;
+
+    SplitMix(Randomness seed) {
+        this.state = new AtomicLong(seed.nextLong());
+    }
+
+    /** A number from 0 (inclusive) to 1 (exclusive). */
+    double roll() {
+        return fraction(next());
+    }
+
+    long next() {
+        return mix(state.getAndAdd(STEP));
+    }
+
+    static double fraction(long spread) {
+        return (spread >>> 11) * 0x1.0p-53;
+    }
+
+    /** Spreads what is nearly equal over all numbers; the same for the same, everywhere and always. */
+    static long mix(long value) {
+        long mixed = value + STEP;
+        mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
+        mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;
+        return mixed ^ (mixed >>> 31);
+    }
+
+    /** Other texts have other hashes, as far as 64 bits allow. */
+    static long hash(String text) {
+        long hash = 0;
+        for (int i = 0; i < text.length(); i++) {
+            hash = mix(hash ^ text.charAt(i));
+        }
+        return hash;
+    }
+}

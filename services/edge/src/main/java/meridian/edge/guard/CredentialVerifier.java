@@ -1,0 +1,137 @@
+package meridian.edge.guard;
+
+import io.netty.handler.codec.http.HttpResponseStatus;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import meridian.base.ByteWriter;
+import meridian.base.Bytes;
+import meridian.base.Randomness;
+import meridian.edge.request.Reply;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Has credentials looked at by few threads of its own, each once however many requests bring them, and remembers those that
+ * were right. It keeps no credentials, only what an HMAC with a key that nobody knows makes of them.
+ */
+final class CredentialVerifier implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(CredentialVerifier.class);
+    private static final String HMAC = "HmacSHA256";
+    private static final int KEY_BYTES = 32;
+    private static final long IDLE_SECONDS = 10;
+
+    private final int waitingMax;
+    private final CredentialCache remembered;
+    private final ConcurrentHashMap<Bytes, CompletableFuture<Optional<Reply>>> underWay = new ConcurrentHashMap<>();
+    private final ThreadPoolExecutor threads;
+    private final ThreadLocal<Mac> hmacs;
+    private final Reply busy = Reply.of(
+            HttpResponseStatus.SERVICE_UNAVAILABLE, "Too many logins are being checked: try again in a moment.");
+    private final Reply broken = Reply.of(
+            HttpResponseStatus.SERVICE_UNAVAILABLE, "Logins cannot be checked at the moment: try again later.");
+
+    /** The thread's own hash function dies with its guard, so it cannot be static. */
+    @SuppressWarnings("ThreadLocalUsage")
+    CredentialVerifier(String name, int rememberedMax, int threadsMax, int waitingMax, Randomness randomness) {
+        this.waitingMax = waitingMax;
+        this.remembered = new CredentialCache(rememberedMax);
+        // No more than waitingMax get as far as this queue.
+        this.threads = new ThreadPoolExecutor(
+                threadsMax,
+                threadsMax,
+                IDLE_SECONDS,
+                TimeUnit.SECONDS,
+                new LinkedBlockingQueue<>(),
+                Thread.ofPlatform().daemon().name("edge-" + name + "-", 0).factory());
+        threads.allowCoreThreadTimeOut(true);
+        SecretKeySpec key = new SecretKeySpec(random(randomness), HMAC);
+        this.hmacs = ThreadLocal.withInitial(() -> hmac(key));
+    }
+
+    private static byte[] random(Randomness randomness) {
+        ByteWriter key = new ByteWriter(KEY_BYTES);
+        for (int i = 0; i < KEY_BYTES; i += Long.BYTES) {
+            key.u64(randomness.nextLong());
+        }
+        return key.toArray();
+    }
+
+    private static Mac hmac(SecretKeySpec key) {
+        try {
+            Mac mac = Mac.getInstance(HMAC);
+            mac.init(key);
+            return mac;
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every Java has " + HMAC, e);
+        }
+    }
+
+    /**
+     * Null if they are known to be right.
+     *
+     * @param look begins to look at them, on the threads that it is given
+     */
+    @Nullable
+    CompletionStage<Optional<Reply>> vet(
+            String credentials, long now, Function<Executor, CompletionStage<Verdict>> look) {
+        int epoch = remembered.epoch();
+        Bytes digest = Bytes.wrap(hmacs.get().doFinal(credentials.getBytes(StandardCharsets.UTF_8)));
+        if (remembered.knows(digest, now)) {
+            return null;
+        }
+        CompletableFuture<Optional<Reply>> answer = new CompletableFuture<>();
+        CompletableFuture<Optional<Reply>> earlier = underWay.putIfAbsent(digest, answer);
+        if (earlier != null) {
+            return earlier;
+        }
+        if (underWay.size() > waitingMax) {
+            underWay.remove(digest);
+            answer.complete(Optional.of(busy));
+            return answer;
+        }
+        begin(look).whenComplete((verdict, problem) -> {
+            if (problem == null && verdict.refusal().isEmpty()) {
+                remembered.remember(epoch, digest, verdict.until());
+            }
+            underWay.remove(digest);
+            answer.complete(problem == null ? verdict.refusal() : broken(problem));
+        });
+        return answer;
+    }
+
+    private CompletionStage<Verdict> begin(Function<Executor, CompletionStage<Verdict>> look) {
+        try {
+            return look.apply(threads);
+        } catch (RejectedExecutionException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private Optional<Reply> broken(Throwable problem) {
+        LOG.warn("A login could not be checked, so it was refused", problem);
+        return Optional.of(broken);
+    }
+
+    /** What was right may be wrong from now on. */
+    void forgetAll() {
+        remembered.forgetAll();
+    }
+
+    @Override
+    public void close() {
+        threads.shutdown();
+    }
+}

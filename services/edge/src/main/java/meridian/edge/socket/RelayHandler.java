@@ -1,0 +1,86 @@
+package meridian.edge.socket;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
+import io.netty.handler.timeout.IdleStateEvent;
+
+/** One end of a relayed connection: passes on what comes in there to the other end, no faster than that takes it. */
+final class RelayHandler extends ChannelInboundHandlerAdapter {
+    private final Channel other;
+    private long passed;
+    private boolean inputEnded;
+    private boolean broken;
+
+    RelayHandler(Channel other) {
+        this.other = other;
+    }
+
+    long passed() {
+        return passed;
+    }
+
+    /** Did it fail before the other end was gone? */
+    boolean hasBroken() {
+        return broken;
+    }
+
+    void pass(ByteBuf bytes) {
+        passed += bytes.readableBytes();
+        other.write(bytes, other.voidPromise());
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        pass((ByteBuf) message);
+    }
+
+    @Override
+    public void channelReadComplete(ChannelHandlerContext context) {
+        other.flush();
+    }
+
+    /** What waits for this end comes from the other one. */
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        other.config().setAutoRead(context.channel().isWritable());
+    }
+
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) {
+        switch (event) {
+            case ChannelInputShutdownEvent _ -> inputEnded();
+            case IdleStateEvent _ -> context.close();
+            default -> context.fireUserEventTriggered(event);
+        }
+    }
+
+    /** This end says no more, but may still listen. */
+    void inputEnded() {
+        inputEnded = true;
+        other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> {
+            DuplexChannel listener = (DuplexChannel) other;
+            if (listener.isInputShutdown()) {
+                listener.close();
+            } else {
+                listener.shutdownOutput();
+            }
+        });
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        broken = !inputEnded && other.isActive();
+        context.close();
+    }
+}

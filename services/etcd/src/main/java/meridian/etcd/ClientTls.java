@@ -1,0 +1,43 @@
+package meridian.etcd;
+
+import io.grpc.netty.GrpcSslContexts;
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolNames;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import javax.net.ssl.SSLException;
+import meridian.base.Disk;
+import meridian.server.CertifiedKey;
+import meridian.server.ReloadedFiles;
+import meridian.server.TlsFiles;
+
+/** TLS towards clients. */
+final class ClientTls {
+    /** The first one that the client offers, too. Clients of gRPC offer HTTP/2 only, those of JSON often both. */
+    private static final ApplicationProtocolConfig PROTOCOLS = new ApplicationProtocolConfig(
+            ApplicationProtocolConfig.Protocol.ALPN,
+            ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
+            ApplicationProtocolConfig.SelectedListenerFailureBehavior.ACCEPT,
+            ApplicationProtocolNames.HTTP_1_1,
+            ApplicationProtocolNames.HTTP_2);
+
+    private ClientTls() {}
+
+    /** Throws {@link IllegalArgumentException} if the files cannot be used. */
+    static ReloadedFiles<SslContext> open(TlsFiles files, Disk disk) {
+        return files.open("client.tls", disk, ClientTls::make);
+    }
+
+    private static SslContext make(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
+        SslContextBuilder builder = GrpcSslContexts.configure(
+                        SslContextBuilder.forServer(identity.key(), identity.chain()))
+                .applicationProtocolConfig(PROTOCOLS);
+        if (!authorities.isEmpty()) {
+            builder.trustManager(authorities).clientAuth(ClientAuth.REQUIRE);
+        }
+        return builder.build();
+    }
+}

@@ -1,0 +1,334 @@
+package meridian.etcd;
+
+import io.grpc.Server;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.netty.InternalNettyServerCredentials;
+import io.grpc.netty.NettyServerBuilder;
+import io.grpc.protobuf.services.HealthStatusManager;
+import io.netty.handler.ssl.SslContext;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import meridian.access.AuditTrail;
+import meridian.base.Address;
+import meridian.base.Machine;
+import meridian.component.HealthCheck;
+import meridian.component.NodeContext;
+import meridian.component.ResourceKinds;
+import meridian.coordination.Coordination;
+import meridian.etcd.http.JsonGateway;
+import meridian.etcd.http.JsonRoutes;
+import meridian.etcd.service.AccessService;
+import meridian.etcd.service.AuthService;
+import meridian.etcd.service.ClusterService;
+import meridian.etcd.service.CoordinationService;
+import meridian.etcd.service.ElectionService;
+import meridian.etcd.service.Identity;
+import meridian.etcd.service.KvService;
+import meridian.etcd.service.LeaderWatch;
+import meridian.etcd.service.LeaseService;
+import meridian.etcd.service.LockService;
+import meridian.etcd.service.MaintenanceService;
+import meridian.etcd.service.OpenStreams;
+import meridian.etcd.service.OperationsService;
+import meridian.etcd.service.SpacesService;
+import meridian.etcd.service.WatchReplies;
+import meridian.etcd.service.WatchService;
+import meridian.server.ReloadedFiles;
+import meridian.server.Sockets;
+import meridian.server.trace.Tracer;
+import meridian.spaces.Spaces;
+import meridian.store.Store;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Lets etcd's clients use the store: the services KV, Watch, Lease, Lock, Election, Cluster, Maintenance and Auth,
+ * Meridian's own services Coordination and Access for what etcd has nothing like, and gRPC's health service; over gRPC
+ * and, on the same port, etcd's as JSON over HTTP/1.1. It serves from {@link #start} until {@link #close}; what it serves from is the caller's and
+ * stays open.
+ */
+public final class EtcdServer implements AutoCloseable {
+    /** The version of etcd whose API this is: what clients and operators are told. */
+    public static final String ETCD_VERSION = "3.5.16";
+
+    private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
+
+    /** Room for what surrounds the largest request, so that a slightly larger one is still read and refused properly. */
+    private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
+
+    /** How much a connection may send before it has to wait for us to have read it. */
+    private static final int FLOW_CONTROL_WINDOW = 4 << 20;
+
+    private final EtcdConfig config;
+    private final RequestObserver observer;
+    private final Sockets sockets;
+    private final Optional<ReloadedFiles<SslContext>> tls;
+    private final BlockingThreads blocking;
+    private final String cluster;
+    private final AuditTrail audit;
+    private final UnsentResponses unsent;
+    private final SpaceRouter router;
+    private final Optional<Tracer> tracer;
+    private final UnfinishedRequests unfinished;
+    private final Served first;
+    private final LargeRequests large;
+
+    /** The same in all spaces. */
+    private final List<ServerServiceDefinition> common = new ArrayList<>();
+
+    private final Server server;
+
+    /** Further spaces, each with its own port if it has one. */
+    private final Map<Served, Optional<Server>> further = new ConcurrentHashMap<>();
+
+    /** @param node has further spaces, traces and operations */
+    EtcdServer(
+            Sockets sockets,
+            EtcdConfig config,
+            String cluster,
+            Store store,
+            Coordination coordination,
+            RequestObserver observer,
+            AuditTrail audit,
+            Optional<NodeContext> node) {
+        // Before anything is started that would have to be stopped again: this is what fails on bad input.
+        this.tls = config.port().tls().map(files -> ClientTls.open(files, Machine.disk()));
+        this.config = config;
+        this.observer = observer;
+        this.sockets = sockets;
+        this.blocking = new BlockingThreads(config.limits());
+        this.cluster = cluster;
+        this.audit = audit;
+        this.tracer = node.flatMap(each -> each.find(Tracer.class));
+        Optional<Spaces> spaces = node.map(each -> each.use(Spaces.class));
+        this.unsent = new UnsentResponses(config.limits().answerBytes());
+        this.router =
+                new SpaceRouter(name -> spaces.filter(all -> all.exists(name) && !name.startsWith(Spaces.INTERNAL))
+                        .isPresent());
+        this.unfinished = new UnfinishedRequests(config.limits(), config.times(), Machine.ticker());
+        this.first = new Served(Spaces.DEFAULT, store, coordination);
+        this.large = new LargeRequests(node.map(NodeContext::access), first.interceptor, audit);
+        Identity identity = new Identity(cluster, store);
+        common.add(new AuthService(identity).definition(first.interceptor));
+        common.add(new AccessService(node.map(each -> each.use(ResourceKinds.class))).definition(first.interceptor));
+        spaces.ifPresent(all -> common.add(new SpacesService(all).definition(first.interceptor)));
+        node.ifPresent(each -> common.add(new OperationsService(each.operations()).definition(first.interceptor)));
+        this.server = server(first, config.port().listen().port());
+        sockets.every(Duration.ofSeconds(1), unfinished);
+    }
+
+    /** The services of one space. */
+    private final class Served {
+        private final String name;
+        private final Store store;
+        private final OpenStreams streams = new OpenStreams(config.limits().streams());
+        private final HealthStatusManager health = new HealthStatusManager();
+        private final Sockets timers = Sockets.on(sockets.loops());
+        private final AuthInterceptor interceptor;
+        private final List<ServerServiceDefinition> services = new ArrayList<>();
+
+        Served(String name, Store store, Coordination coordination) {
+            this.name = name;
+            this.store = store;
+            LeaderWatch leader = new LeaderWatch(store, config.times(), streams, health);
+            this.interceptor = new AuthInterceptor(store, leader, audit, config, unsent);
+            Identity identity = new Identity(cluster, store);
+            WatchReplies watchReplies =
+                    new WatchReplies(identity, leader, config.limits().requestBytes());
+            services.add(new KvService(identity).definition(interceptor));
+            services.add(new MaintenanceService(identity, config.times(), blocking.maintenance(), blocking.snapshots())
+                    .definition(interceptor));
+            if (store.hasLog()) {
+                services.addAll(List.of(
+                        new WatchService(
+                                        interceptor, watchReplies, config, streams, sockets.loops(), blocking.watches())
+                                .definition(),
+                        new LeaseService(identity, config.limits(), streams).definition(interceptor),
+                        new LockService(coordination, identity, streams).definition(interceptor),
+                        new ElectionService(coordination, identity, streams).definition(interceptor),
+                        new CoordinationService(coordination, streams).definition(interceptor)));
+            }
+            leader.run();
+            timers.every(config.times().leaderCheckInterval(), leader);
+        }
+
+        void end() {
+            timers.closeAll();
+            streams.endAll(EtcdErrors.STOPPED);
+        }
+    }
+
+    /**
+     * Serves a further space, until what is returned is run.
+     *
+     * @param port of its own; 0 for none
+     */
+    Runnable serve(String name, Store store, Coordination coordination, int port) {
+        Served space = new Served(name, store, coordination);
+        router.add(name, store, space.services);
+        Optional<Server> own = port == 0 ? Optional.empty() : listen(space, port);
+        further.put(space, own);
+        return () -> {
+            router.remove(name);
+            further.remove(space);
+            space.end();
+            own.ifPresent(Server::shutdownNow);
+        };
+    }
+
+    private Optional<Server> listen(Served space, int port) {
+        try {
+            return Optional.of(server(space, port).start());
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.warn(
+                    "space {} cannot have port {}, and is reached by its header only: {}",
+                    space.name,
+                    port,
+                    e.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private Server server(Served space, int port) {
+        List<ServerServiceDefinition> services = new ArrayList<>(common);
+        // Clients go on to the addresses that members are said to have, and must stay in their space there.
+        services.add(new ClusterService(
+                        new Identity(cluster, first.store),
+                        port - config.port().listen().port())
+                .definition(first.interceptor));
+        first.services.forEach(service -> services.add(router.routed(service, space.name)));
+        RequestObserver calls = tracer.<RequestObserver>map(each -> new TracedCalls(
+                        each,
+                        headers -> router.store(headers, space.name)
+                                .orElse(first.store)
+                                .load()
+                                .log(),
+                        observer))
+                .orElse(observer);
+        JsonGateway gateway = new JsonGateway(
+                new JsonRoutes(services),
+                new HealthCheck(space.store),
+                calls,
+                audit,
+                unfinished,
+                large,
+                config.http(),
+                messageBytesMax());
+        return builder(new SharedPort(sockets, tls, gateway, config.limits()), port)
+                .addStreamTracerFactory(CallTracer.factory(calls))
+                .addServices(services)
+                .addService(space.health.getHealthService())
+                .build();
+    }
+
+    private int messageBytesMax() {
+        return config.limits().requestBytes() + MESSAGE_OVERHEAD_BYTES;
+    }
+
+    private NettyServerBuilder builder(SharedPort port, int number) {
+        Address listen = config.port().listen();
+        return NettyServerBuilder.forAddress(
+                        new InetSocketAddress(listen.host(), number), InternalNettyServerCredentials.create(port))
+                .bossEventLoopGroup(sockets.loops().group())
+                .workerEventLoopGroup(sockets.loops().group())
+                .channelType(sockets.loops().serverChannel())
+                .directExecutor()
+                .addTransportFilter(new Peer())
+                .intercept(new RequestIntake(unfinished, large))
+                .flowControlWindow(FLOW_CONTROL_WINDOW)
+                .maxInboundMessageSize(messageBytesMax())
+                .maxConcurrentCallsPerConnection(config.limits().callsPerConnection())
+                // How long a connection may take to begin is up to the port: one that speaks HTTP never shakes hands.
+                .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
+                .permitKeepAliveTime(config.times().pingIntervalMin().toNanos(), TimeUnit.NANOSECONDS)
+                .permitKeepAliveWithoutCalls(true);
+    }
+
+    /**
+     * Serves when it returns. Throws {@link UncheckedIOException} when the address is taken.
+     *
+     * @param cluster the cluster's name, from which clients get its number
+     */
+    public static EtcdServer start(EtcdConfig config, String cluster, Store store, Coordination coordination) {
+        return start(Sockets.alone(), config, cluster, store, coordination, RequestObserver.NONE, AuditTrail.NONE);
+    }
+
+    /**
+     * As above, tells the observer of every call, and has taken down who did what.
+     *
+     * @param sockets end with it
+     */
+    public static EtcdServer start(
+            Sockets sockets,
+            EtcdConfig config,
+            String cluster,
+            Store store,
+            Coordination coordination,
+            RequestObserver observer,
+            AuditTrail audit) {
+        return new EtcdServer(sockets, config, cluster, store, coordination, observer, audit, Optional.empty())
+                .listen();
+    }
+
+    /** Opens the port. */
+    EtcdServer listen() {
+        try {
+            server.start();
+            return this;
+        } catch (IOException e) {
+            close();
+            throw new UncheckedIOException(
+                    "cannot listen on " + config.port().listen() + " for clients: choose another client.listen, or stop"
+                            + " what listens there",
+                    e);
+        }
+    }
+
+    /** The port that clients connect to. */
+    public int port() {
+        return server.getPort();
+    }
+
+    /** All methods that are served, so that a test can see that it forgot none. */
+    List<String> methods() {
+        return server.getServices().stream()
+                .flatMap(service -> service.getMethods().stream())
+                .map(method -> method.getMethodDescriptor().getFullMethodName())
+                .toList();
+    }
+
+    @Override
+    public void close() {
+        first.health.enterTerminalState();
+        List<Server> ports = Stream.concat(
+                        Stream.of(server), further.values().stream().flatMap(Optional::stream))
+                .toList();
+        ports.forEach(Server::shutdown);
+        first.end();
+        further.keySet().forEach(Served::end);
+        try {
+            long timeout = config.times().closeTimeout().toNanos();
+            for (Server port : ports) {
+                if (!port.awaitTermination(timeout, TimeUnit.NANOSECONDS)) {
+                    port.shutdownNow().awaitTermination(timeout, TimeUnit.NANOSECONDS);
+                }
+            }
+        } catch (InterruptedException e) {
+            ports.forEach(Server::shutdownNow);
+            Thread.currentThread().interrupt();
+        } finally {
+            blocking.close();
+            sockets.close();
+            tls.ifPresent(ReloadedFiles::close);
+        }
+    }
+}

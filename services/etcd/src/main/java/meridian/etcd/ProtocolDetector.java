@@ -1,0 +1,174 @@
+package meridian.etcd;
+
+import io.grpc.Attributes;
+import io.grpc.Grpc;
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelPipeline;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpServerCodec;
+import io.netty.handler.codec.http2.Http2CodecUtil;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslHandler;
+import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import io.netty.handler.timeout.IdleStateHandler;
+import io.netty.util.concurrent.Future;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import javax.net.ssl.SSLException;
+import meridian.access.AuditEntry;
+import meridian.base.Machine;
+import meridian.etcd.http.HttpConnection;
+import meridian.etcd.http.JsonGateway;
+import meridian.server.ConnectionLimit;
+import meridian.server.ReloadedFiles;
+import meridian.server.Sockets;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Looks at the first bytes of a connection, behind TLS, and hands it to whoever speaks what they are. */
+final class ProtocolDetector extends ByteToMessageDecoder {
+    private static final Logger LOG = LoggerFactory.getLogger(ProtocolDetector.class);
+    private static final int SHOWN_MAX = 16;
+
+    /** Of a connection, before the others of its event loop: large requests must not make small ones wait. */
+    private static final int READS_PER_TURN = 2;
+
+    /** More requests than there can be in what is read at once; the connection is not read from until they are answered. */
+    private static final int PIPELINED_MAX = 8_192;
+
+    private final Sockets sockets;
+    private final Optional<ReloadedFiles<SslContext>> tls;
+    private final GrpcHttp2ConnectionHandler grpc;
+    private final JsonGateway gateway;
+    private final ConnectionLimit connections;
+    private final ByteBuf preface = Http2CodecUtil.connectionPrefaceBuf();
+    private Optional<Future<?>> deadline = Optional.empty();
+    private ConnectionLimit.@Nullable Connection connection;
+
+    ProtocolDetector(
+            Sockets sockets,
+            Optional<ReloadedFiles<SslContext>> tls,
+            GrpcHttp2ConnectionHandler grpc,
+            JsonGateway gateway,
+            ConnectionLimit connections) {
+        this.sockets = sockets;
+        this.tls = tls;
+        this.grpc = grpc;
+        this.gateway = gateway;
+        this.connections = connections;
+    }
+
+    @Override
+    public void handlerAdded(ChannelHandlerContext context) {
+        sockets.keep(context.channel());
+        connection = connections.admit(context.channel());
+        if (connection == null) {
+            context.close();
+            return;
+        }
+        if (context.channel().config().getRecvByteBufAllocator() instanceof MaxMessagesRecvByteBufAllocator reads) {
+            reads.maxMessagesPerRead(READS_PER_TURN);
+        }
+        tls.ifPresent(files -> context.pipeline()
+                .addBefore(context.name(), null, files.current().newHandler(context.alloc())));
+        deadline = Optional.of(context.executor()
+                .schedule(() -> context.close(), gateway.limits().idleMax().toNanos(), TimeUnit.NANOSECONDS));
+    }
+
+    @Override
+    protected void decode(ChannelHandlerContext context, ByteBuf bytes, List<Object> out) {
+        int compared = Math.min(bytes.readableBytes(), preface.readableBytes());
+        boolean likeGrpc = ByteBufUtil.equals(bytes, bytes.readerIndex(), preface, preface.readerIndex(), compared);
+        if (likeGrpc && compared == preface.readableBytes()) {
+            speakGrpc(context);
+        } else if (!likeGrpc && isLetter(bytes.getByte(bytes.readerIndex()))) {
+            speakHttp(context);
+        } else if (!likeGrpc) {
+            refuse(context, bytes);
+        }
+    }
+
+    /** All methods of HTTP begin with one. */
+    private static boolean isLetter(byte first) {
+        return first >= 'A' && first <= 'Z';
+    }
+
+    private void speakGrpc(ChannelHandlerContext context) {
+        ChannelPipeline pipeline = context.pipeline();
+        Attributes.Builder known = Attributes.newBuilder()
+                .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, context.channel().localAddress())
+                .set(Grpc.TRANSPORT_ATTR_REMOTE_ADDR, context.channel().remoteAddress())
+                .set(RequestIntake.LOOP, context.channel().eventLoop())
+                .set(RequestIntake.CONNECTION, admitted());
+        SslHandler secure = pipeline.get(SslHandler.class);
+        if (secure != null) {
+            known.set(Grpc.TRANSPORT_ATTR_SSL_SESSION, secure.engine().getSession());
+        }
+        pipeline.addAfter(context.name(), null, grpc);
+        pipeline.addAfter(context.name(), null, new FrameQuota(Machine.ticker()));
+        grpc.connection().addListener(new RespondedStreams(grpc, pipeline.context(grpc)));
+        grpc.handleProtocolNegotiationCompleted(known.build(), null);
+        pipeline.remove(this);
+    }
+
+    private void speakHttp(ChannelHandlerContext context) {
+        ChannelPipeline pipeline = context.pipeline();
+        // gRPC's handler for connections that have not decided yet, which would hold back what is written.
+        pipeline.removeLast();
+        pipeline.addLast(
+                new HttpServerCodec(new HttpDecoderConfig(), PIPELINED_MAX),
+                new IdleStateHandler(0, 0, gateway.limits().idleMax().toNanos(), TimeUnit.NANOSECONDS),
+                new HttpConnection(gateway, admitted()));
+        pipeline.remove(this);
+    }
+
+    private ConnectionLimit.Connection admitted() {
+        return Objects.requireNonNull(connection, "who is not admitted says nothing");
+    }
+
+    private void refuse(ChannelHandlerContext context, ByteBuf bytes) {
+        int shown = Math.min(SHOWN_MAX, bytes.readableBytes());
+        LOG.info(
+                "{} speaks neither gRPC nor HTTP/1.1 on the port for clients, it began with 0x{}; closed",
+                context.channel().remoteAddress(),
+                ByteBufUtil.hexDump(bytes, bytes.readerIndex(), shown));
+        bytes.skipBytes(bytes.readableBytes());
+        context.close();
+    }
+
+    /** Behind TLS. Who shows no certificate that will do is refused there, and nobody else would hear of it. */
+    @Override
+    public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
+        if (event instanceof SslHandshakeCompletionEvent handshake
+                && handshake.cause() instanceof SSLException refusal) {
+            gateway.audit()
+                    .record(new AuditEntry(
+                            "",
+                            Peer.host(context.channel().remoteAddress()),
+                            "TLS handshake",
+                            "",
+                            AuditEntry.Outcome.REFUSED,
+                            String.valueOf(refusal.getMessage())));
+        }
+        super.userEventTriggered(context, event);
+    }
+
+    @Override
+    protected void handlerRemoved0(ChannelHandlerContext context) {
+        deadline.ifPresent(timer -> timer.cancel(false));
+    }
+
+    @Override
+    public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
+        LOG.debug("{} got no further than its first bytes", context.channel().remoteAddress(), cause);
+        context.close();
+    }
+}

@@ -1,0 +1,68 @@
+package meridian.etcd;
+
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import meridian.base.Version;
+import meridian.component.RunningComponent;
+import meridian.coordination.Coordination;
+import meridian.server.AdminResponse;
+import meridian.server.AdminHandler;
+import meridian.spaces.Spaces;
+import meridian.store.Store;
+
+/** Serves each space while it is open on this node, with locks and elections of its own. */
+final class ServedSpaces implements Spaces.Listener, RunningComponent {
+    private final EtcdServer server;
+    private final Function<Store, Coordination> coordinations;
+    private final Map<String, Runnable> endings = new HashMap<>();
+    private boolean closed;
+
+    ServedSpaces(EtcdServer server, Function<Store, Coordination> coordinations) {
+        this.server = server;
+        this.coordinations = coordinations;
+    }
+
+    @Override
+    public synchronized void opened(String name, Store store, int port) {
+        if (!closed && !name.startsWith(Spaces.INTERNAL)) {
+            Coordination coordination = coordinations.apply(store);
+            Runnable ending = server.serve(name, store, coordination, port);
+            endings.put(name, () -> {
+                ending.run();
+                coordination.close();
+            });
+        }
+    }
+
+    @Override
+    public synchronized void closing(String name) {
+        Optional.ofNullable(endings.remove(name)).ifPresent(Runnable::run);
+    }
+
+    @Override
+    public Map<String, AdminHandler> pagesByPath() {
+        return Map.of("GET /version", AdminHandler.of(ServedSpaces::version));
+    }
+
+    private static AdminResponse version() {
+        return AdminResponse.json(
+                AdminResponse.OK,
+                JsonNodeFactory.instance
+                        .objectNode()
+                        .put("etcdserver", EtcdServer.ETCD_VERSION)
+                        .put("etcdcluster", EtcdServer.ETCD_VERSION)
+                        .put("meridian", Version.MERIDIAN));
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        // First, so that calls under way get their answers.
+        server.close();
+        List.copyOf(endings.keySet()).forEach(this::closing);
+    }
+}

@@ -1,0 +1,46 @@
+package meridian.etcd;
+
+import io.grpc.netty.GrpcHttp2ConnectionHandler;
+import io.grpc.netty.InternalProtocolNegotiator;
+import io.netty.channel.ChannelHandler;
+import io.netty.handler.ssl.SslContext;
+import io.netty.util.AsciiString;
+import java.util.Optional;
+import meridian.base.Limit;
+import meridian.etcd.http.JsonGateway;
+import meridian.server.ConnectionLimit;
+import meridian.server.ReloadedFiles;
+import meridian.server.Sockets;
+
+/**
+ * Begins each connection of the port for clients: with TLS if it is to be, and then with gRPC or HTTP/1.1, whichever
+ * the client speaks.
+ */
+final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator {
+    private final Sockets sockets;
+    private final Optional<ReloadedFiles<SslContext>> tls;
+    private final JsonGateway gateway;
+    private final ConnectionLimit connections;
+
+    SharedPort(Sockets sockets, Optional<ReloadedFiles<SslContext>> tls, JsonGateway gateway, EtcdLimits limits) {
+        this.sockets = sockets;
+        this.tls = tls;
+        this.gateway = gateway;
+        this.connections = new ConnectionLimit(new Limit("client.connections-max", limits.connections()));
+    }
+
+    @Override
+    public AsciiString scheme() {
+        return AsciiString.of(tls.isPresent() ? "https" : "http");
+    }
+
+    @Override
+    public ChannelHandler newHandler(GrpcHttp2ConnectionHandler grpc) {
+        return new ProtocolDetector(sockets, tls, grpc, gateway, connections);
+    }
+
+    @Override
+    public void close() {
+        // It holds nothing.
+    }
+}

@@ -1,0 +1,93 @@
+package meridian.etcd;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.ServerInterceptor;
+import io.grpc.ServerInterceptors;
+import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+import meridian.base.Outcome;
+import meridian.spaces.Spaces;
+import meridian.store.LogRequiredException;
+import meridian.store.Store;
+
+/** Gives each call to the services of its space: the one that its header names, or else that of its port. */
+final class SpaceRouter {
+    private static final Metadata.Key<String> SPACE =
+            Metadata.Key.of("meridian-space", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final Map<String, Target> spaces = new ConcurrentHashMap<>();
+    private final Predicate<String> exists;
+
+    private record Target(Store store, Map<String, ServerCallHandler<?, ?>> handlers) {}
+
+    SpaceRouter(Predicate<String> exists) {
+        this.exists = exists;
+    }
+
+    void add(String space, Store store, List<ServerServiceDefinition> services) {
+        Map<String, ServerCallHandler<?, ?>> handlers = new HashMap<>();
+        services.forEach(service -> service.getMethods()
+                .forEach(method ->
+                        handlers.put(method.getMethodDescriptor().getFullMethodName(), method.getServerCallHandler())));
+        spaces.put(space, new Target(store, handlers));
+    }
+
+    void remove(String space) {
+        spaces.remove(space);
+    }
+
+    private static String space(Metadata headers, String spaceOfPort) {
+        return Objects.requireNonNullElse(headers.get(SPACE), spaceOfPort);
+    }
+
+    /** Nothing for the default space. */
+    Optional<Store> store(Metadata headers, String spaceOfPort) {
+        return Optional.ofNullable(spaces.get(space(headers, spaceOfPort))).map(Target::store);
+    }
+
+    /** @param service of the default space */
+    ServerServiceDefinition routed(ServerServiceDefinition service, String spaceOfPort) {
+        return ServerInterceptors.intercept(service, new ServerInterceptor() {
+            @Override
+            public <Q, R> ServerCall.Listener<Q> interceptCall(
+                    ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> usual) {
+                String space = space(headers, spaceOfPort);
+                return space.equals(Spaces.DEFAULT) ? usual.startCall(call, headers) : start(space, call, headers);
+            }
+        });
+    }
+
+    @SuppressWarnings("unchecked") // All spaces have the same methods.
+    private <Q, R> ServerCall.Listener<Q> start(String space, ServerCall<Q, R> call, Metadata headers) {
+        Target target = spaces.get(space);
+        ServerCallHandler<?, ?> handler = target == null
+                ? null
+                : target.handlers.get(call.getMethodDescriptor().getFullMethodName());
+        if (handler != null) {
+            return ((ServerCallHandler<Q, R>) handler).startCall(call, headers);
+        }
+        CallOutcome refusal = CallOutcome.refused(
+                target == null
+                        ? absent(space)
+                        : EtcdErrors.of(
+                                Outcome.Refusal.INVALID, LogRequiredException.reason("watches, leases, locks or elections")));
+        call.close(refusal.status(), refusal.trailers());
+        return new ServerCall.Listener<>() {};
+    }
+
+    /** Clients try another node when they hear of no leader. */
+    private Status absent(String space) {
+        return exists.test(space)
+                ? EtcdErrors.NO_LEADER
+                : Status.FAILED_PRECONDITION.withDescription("meridian: there is no space " + space);
+    }
+}

@@ -1,0 +1,194 @@
+package meridian.files.maintenance;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import meridian.base.NodeId;
+import meridian.cluster.Cluster;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Job;
+import meridian.cluster.Rpc;
+import meridian.cluster.Site;
+import meridian.component.NodeContext;
+import meridian.files.chunk.Volumes;
+import meridian.files.meta.ObjectStore;
+import meridian.raft.Replicator;
+import org.jspecify.annotations.Nullable;
+
+/** The background jobs of files. Repair runs at the start, at intervals, when the members change, and on request. */
+public final class Maintenance {
+    private static final Rpc.Spec<Boolean, ChunkRepair.Report> REPAIR =
+            Rpc.Spec.of("files-repair", Boolean.class, ChunkRepair.Report.class);
+    private static final Rpc.Spec<Boolean, Long> MISSED = Rpc.Spec.of("files-missed-chunk", Boolean.class, Long.class);
+    private static final Duration REPAIR_TIMEOUT = Duration.ofHours(12);
+    private static final Duration RETRY = Duration.ofSeconds(5);
+    private static final Duration NOTIFY_INTERVAL = Duration.ofMillis(250);
+
+    /** The pause after a pass is at least so many times as long as the pass. */
+    private static final int REST = 9;
+
+    private final ObjectStore objects;
+    private final NodeContext node;
+    private final Cluster cluster;
+    private final Duration interval;
+    private final ChunkRepair chunks;
+    private final BucketMaintenance buckets;
+    private final Rpc<Boolean, ChunkRepair.Report> repair;
+    private final Rpc<Boolean, Long> missed;
+    private final Queue<CompletableFuture<ChunkRepair.Report>> scrubs = new ConcurrentLinkedQueue<>();
+    private final AtomicLong gaps = new AtomicLong();
+
+    private volatile @Nullable Job repairJob;
+    private volatile @Nullable Job lifecycleJob;
+    private volatile long restsUntilNanos;
+    private volatile Optional<Epoch> repaired = Optional.empty();
+    private volatile ChunkRepair.Report last = ChunkRepair.Report.NONE;
+
+    /** While it stays the same, this node gets each new chunk that it should have. */
+    private record Epoch(List<Site> staying, long gaps) {}
+
+    public Maintenance(ObjectStore objects, Volumes volumes, NodeContext node, Duration interval, Duration grace) {
+        this.objects = objects;
+        this.node = node;
+        this.cluster = node.cluster();
+        this.interval = interval;
+        this.chunks = new ChunkRepair(objects, volumes, cluster.self().node(), grace);
+        this.buckets = new BucketMaintenance(objects);
+        this.repair = cluster.rpc(REPAIR, _ -> scrub());
+        this.missed = cluster.rpc(MISSED, _ -> gaps.incrementAndGet());
+        cluster.onChange(this::memberChanged);
+    }
+
+    /** @param metadata the group of the metadata's space */
+    public void start(Supplier<Replicator.Status> metadata) {
+        restsUntilNanos = node.ports().ticker().nanos();
+        node.jobs().every("missed-chunks", Duration.ofSeconds(1), this::reportMissedChunks);
+        repairJob = node.jobs().every("repair", interval, this::repairPass);
+        lifecycleJob = node.jobs().onLeader("lifecycle", interval, metadata, _ -> {
+            long begin = node.ports().ticker().nanos();
+            expireAndCount();
+            rest(lifecycleJob, interval, begin);
+        });
+        node.jobs().onLeader("notifications", NOTIFY_INTERVAL, metadata, _ -> buckets.notifyTopics(node.store()));
+    }
+
+    /** An overloaded node misses chunks all the time, so that does not shorten its pause after a pass. */
+    private void reportMissedChunks() throws InterruptedException {
+        Set<NodeId> lagging = objects.blobs().lagging();
+        for (NodeId member : lagging.isEmpty() ? Set.<NodeId>of() : cluster.nodes(ClusterMember::isAlive)) {
+            try {
+                if (lagging.remove(member)) {
+                    missed.call(member, true, RETRY).get();
+                }
+            } catch (ExecutionException _) {
+                lagging.add(member);
+            }
+        }
+        Job job = repairJob;
+        if (job != null
+                && repaired.isPresent()
+                && !isRepaired()
+                && node.ports().ticker().nanos() - restsUntilNanos > 0) {
+            restsUntilNanos = node.ports().ticker().nanos() + REPAIR_TIMEOUT.toNanos();
+            job.trigger();
+        }
+    }
+
+    private void memberChanged(Optional<ClusterMember> before, Optional<ClusterMember> after) {
+        // A member that was only unreachable may have accepted uploads meanwhile.
+        if (after.filter(ClusterMember::isAlive).isPresent()
+                && before.filter(member -> !member.isAlive() && member.liveness() != ClusterMember.Liveness.STOPPED)
+                        .isPresent()) {
+            gaps.incrementAndGet();
+        }
+        Job job = repairJob;
+        if (job != null && !isRepaired()) {
+            job.trigger();
+        }
+    }
+
+    private Epoch epoch() {
+        return new Epoch(
+                cluster.members().stream()
+                        .filter(member -> !member.draining())
+                        .map(ClusterMember::site)
+                        .toList(),
+                gaps.get());
+    }
+
+    /** Whether a whole pass has run since the start and the last change of members. */
+    public boolean isRepaired() {
+        return repaired.equals(Optional.of(epoch()));
+    }
+
+    /** Whether a member has missed a chunk from this node, and does not know it yet. */
+    public boolean hasUnreportedGaps() {
+        return !Collections.disjoint(objects.blobs().lagging(), cluster.nodes(_ -> true));
+    }
+
+    private void repairPass() {
+        long begin = node.ports().ticker().nanos();
+        List<CompletableFuture<ChunkRepair.Report>> waiting =
+                Stream.generate(scrubs::poll).takeWhile(Objects::nonNull).toList();
+        Epoch epoch = epoch();
+        try {
+            if (!waiting.isEmpty() && cluster.members().getFirst().site().equals(cluster.self())) {
+                expireAndCount();
+            }
+            last = chunks.run(!waiting.isEmpty());
+            repaired = Optional.of(epoch);
+            waiting.forEach(each -> each.complete(last));
+        } catch (RuntimeException e) {
+            waiting.forEach(each -> each.completeExceptionally(e));
+            throw e;
+        }
+        restsUntilNanos = node.ports().ticker().nanos()
+                + node.ports().ticker().since(begin).multipliedBy(REST).toNanos();
+        rest(
+                repairJob,
+                last.missing() > 0 || !isRepaired() ? Collections.min(List.of(RETRY, interval)) : interval,
+                begin);
+    }
+
+    private void expireAndCount() {
+        buckets.expireAndCount(Instant.ofEpochMilli(node.ports().clock().unixMillis()));
+    }
+
+    private void rest(@Nullable Job job, Duration atLeast, long beginNanos) {
+        if (job != null) {
+            job.setInterval(Collections.max(
+                    List.of(atLeast, node.ports().ticker().since(beginNanos).multipliedBy(REST))));
+        }
+    }
+
+    private ChunkRepair.Report scrub() {
+        Job job = repairJob;
+        if (job == null) {
+            throw new IllegalStateException("The metadata's space is not open on this node yet.");
+        }
+        CompletableFuture<ChunkRepair.Report> report = new CompletableFuture<>();
+        scrubs.add(report);
+        job.trigger();
+        return report.join();
+    }
+
+    /** A pass that checks every byte. */
+    public CompletableFuture<ChunkRepair.Report> repair(ClusterMember member) {
+        return repair.call(member.node(), true, member.isAlive() ? REPAIR_TIMEOUT : RETRY);
+    }
+
+    public ChunkRepair.Report last() {
+        return last;
+    }
+}

@@ -1,0 +1,5 @@
+/** What is done in the background: repair, scrub, garbage collection, lifecycle. */
+@NullMarked
+package meridian.files.maintenance;
+
+import org.jspecify.annotations.NullMarked;

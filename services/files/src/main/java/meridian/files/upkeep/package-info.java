@@ -1,5 +1,0 @@
-/** What is done in the background: repair, scrub, garbage collection, lifecycle. */
-@NullMarked
-package meridian.files.upkeep;
-
-import org.jspecify.annotations.NullMarked;

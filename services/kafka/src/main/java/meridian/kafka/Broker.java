@@ -1,0 +1,198 @@
+package meridian.kafka;
+
+import com.yammer.metrics.core.Gauge;
+import com.yammer.metrics.core.Metered;
+import com.yammer.metrics.core.Metric;
+import com.yammer.metrics.core.MetricName;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import kafka.network.SocketServer;
+import kafka.server.BrokerServer;
+import kafka.server.ControllerServer;
+import kafka.server.KafkaConfig;
+import kafka.server.KafkaRaftServer;
+import kafka.server.Server;
+import kafka.server.SharedServer;
+import kafka.server.StandardFaultHandlerFactory;
+import meridian.kafka.delay.DelayRelay;
+import meridian.kafka.security.ClientGuard;
+import org.apache.kafka.common.utils.Time;
+import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
+import org.apache.kafka.metadata.properties.MetaPropertiesEnsemble;
+import org.apache.kafka.metadata.storage.Formatter;
+import org.apache.kafka.raft.DynamicVoters;
+import org.apache.kafka.raft.QuorumConfig;
+import org.apache.kafka.server.ProcessRole;
+import org.apache.kafka.server.ServerSocketFactory;
+import org.apache.kafka.server.metrics.KafkaYammerMetrics;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import scala.Tuple2;
+import scala.jdk.javaapi.CollectionConverters;
+
+/** Kafka's broker and controller. Only {@link BrokerMain} runs them, in a process that they may end. */
+final class Broker implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
+
+    /** For handing over what it leads. */
+    private static final Duration CLOSING_MAX = Duration.ofSeconds(3);
+
+    private static final String SIZE = "Log.Size";
+
+    /** What a {@link Load} is made of, in its order. Kafka has hundreds more. */
+    private static final List<String> LOAD = List.of(
+            "ReplicaManager.LeaderCount",
+            "ReplicaManager.PartitionCount",
+            "ReplicaManager.UnderReplicatedPartitions",
+            "ReplicaManager.UnderMinIsrPartitionCount",
+            SIZE,
+            "BrokerTopicMetrics.MessagesInPerSec",
+            "BrokerTopicMetrics.BytesInPerSec",
+            "BrokerTopicMetrics.BytesOutPerSec");
+
+    private final BrokerServer broker;
+    private final Optional<ControllerServer> controller;
+
+    /**
+     * @param bytes of all its replicas
+     * @param messagesIn from clients, as the next two since the broker started
+     * @param delayed whether it has a replica of a topic for delayed messages
+     */
+    record Load(
+            boolean runs,
+            long leaders,
+            long partitions,
+            long underReplicated,
+            long underMinIsr,
+            long bytes,
+            long messagesIn,
+            long bytesIn,
+            long bytesOut,
+            boolean delayed) {
+        static final Load UNKNOWN = new Load(false, 0, 0, 0, 0, 0, 0, 0, 0, false);
+    }
+
+    /** As Kafka's own main class puts them together, which keeps them to itself. */
+    private Broker(Map<String, String> settings, ClientGuard guard, Optional<SimulatedLinks> links) {
+        KafkaConfig config = new KafkaConfig(settings, false);
+        KafkaYammerMetrics.INSTANCE.configure(config.originals());
+        Tuple2<MetaPropertiesEnsemble, BootstrapMetadata> folder = KafkaRaftServer.initializeLogDirs(config, LOG, "");
+        SharedServer shared = new SharedServer(
+                config,
+                folder._1(),
+                Time.SYSTEM,
+                Server.initializeMetrics(
+                        config, Time.SYSTEM, folder._1().clusterId().orElseThrow()),
+                CompletableFuture.completedFuture(Map.of()),
+                QuorumConfig.parseBootstrapServers(config.quorumConfig().bootstrapServers()),
+                new StandardFaultHandlerFactory(),
+                (listener, address, backlog, bufferBytes) -> {
+                    protect(listener, guard);
+                    links.ifPresent(each -> shape(listener, each));
+                    return ServerSocketFactory.INSTANCE.openServerSocket(listener, address, backlog, bufferBytes);
+                });
+        this.broker = new BrokerServer(shared);
+        this.controller = config.processRoles().contains(ProcessRole.ControllerRole)
+                ? Optional.of(new ControllerServer(shared, KafkaRaftServer.configSchema(), folder._2()))
+                : Optional.empty();
+    }
+
+    /** Kafka opens a listener's socket when its network threads exist and have not started. */
+    private void protect(String listener, ClientGuard guard) {
+        if (listener.equals(BrokerSettings.CLIENTS) || listener.equals(BrokerSettings.LOGINS)) {
+            broker.socketServer().dataPlaneAcceptors().values().stream()
+                    .filter(acceptor -> acceptor.endPoint().listener().equals(listener))
+                    .flatMap(acceptor -> CollectionConverters.asJava(acceptor.processors()).stream())
+                    .forEach(processor -> guard.install(processor.selector()));
+        }
+    }
+
+    private void shape(String listener, SimulatedLinks links) {
+        SocketServer server = listener.equals(BrokerSettings.CONTROLLERS)
+                ? controller.orElseThrow().socketServer()
+                : broker.socketServer();
+        links.install(server.dataPlaneRequestChannel());
+    }
+
+    /** Makes an empty folder one of this broker; leaves another as it is. */
+    static void format(Map<String, String> settings, BrokerMap brokers, BrokerMap.Entry self) {
+        KafkaConfig config = new KafkaConfig(settings, false);
+        Formatter formatter = new Formatter()
+                .setPrintStream(new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8))
+                .setNodeId(self.id())
+                .setClusterId(brokers.id())
+                .setControllerListenerName(BrokerSettings.CONTROLLERS)
+                .setMetadataLogDirectory(config.metadataLogDir())
+                .addDirectory(config.metadataLogDir())
+                .setIgnoreFormatted(true)
+                .setHasDynamicQuorum(true);
+        if (self.founder() && self.controller() && !self.started()) {
+            formatter.setInitialControllers(DynamicVoters.parse(brokers.founders()));
+        }
+        try {
+            formatter.run();
+        } catch (Exception e) {
+            throw new IllegalStateException("cannot prepare the folder " + config.metadataLogDir() + ": " + e, e);
+        }
+    }
+
+    /** Returns when it serves, which may take until other brokers run too. */
+    static Broker start(Map<String, String> settings, ClientGuard guard, Optional<SimulatedLinks> links) {
+        Broker started = new Broker(settings, guard, links);
+        started.controller.ifPresent(ControllerServer::startup);
+        started.broker.startup();
+        return started;
+    }
+
+    boolean isRunning() {
+        return !broker.isShutdown();
+    }
+
+    Load load() {
+        Map<String, Long> found = new HashMap<>();
+        boolean delayed = false;
+        for (Map.Entry<MetricName, Metric> each :
+                KafkaYammerMetrics.defaultRegistry().allMetrics().entrySet()) {
+            MetricName name = each.getKey();
+            String of = name.getType() + "." + name.getName();
+            // Of what goes in and out there is a figure for each topic, and one for all.
+            if (LOAD.contains(of) && (of.equals(SIZE) || !name.hasScope())) {
+                found.merge(of, number(each.getValue()), Long::sum);
+                delayed |= name.getMBeanName().contains(DelayRelay.DELAYED + ",");
+            }
+        }
+        List<Long> all = LOAD.stream().map(of -> found.getOrDefault(of, 0L)).toList();
+        return new Load(
+                true,
+                all.get(0),
+                all.get(1),
+                all.get(2),
+                all.get(3),
+                all.get(4),
+                all.get(5),
+                all.get(6),
+                all.get(7),
+                delayed);
+    }
+
+    private static long number(Metric metric) {
+        return switch (metric) {
+            case Metered meter -> meter.count();
+            case Gauge<?> gauge when gauge.value() instanceof Number number -> number.longValue();
+            default -> 0;
+        };
+    }
+
+    @Override
+    public void close() {
+        broker.shutdown(CLOSING_MAX);
+        controller.ifPresent(ControllerServer::shutdown);
+    }
+}

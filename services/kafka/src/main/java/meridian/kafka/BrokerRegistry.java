@@ -1,0 +1,37 @@
+package meridian.kafka;
+
+import java.util.Optional;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import meridian.base.Bytes;
+import meridian.cluster.SystemState;
+
+/** Reads and changes the {@link BrokerMap} in the system state. */
+record BrokerRegistry(SystemState state) {
+    static final String BROKERS = "brokers";
+
+    private static final Bytes KEY = Bytes.utf8(BROKERS);
+
+    /** As far as this node has applied it. Empty until Kafka is used. */
+    Optional<BrokerMap> read() {
+        return state.get(KEY).map(row -> BrokerMap.parse(row.value().toUtf8()));
+    }
+
+    /** @param initial is changed if there is none yet */
+    BrokerMap change(Supplier<BrokerMap> initial, UnaryOperator<BrokerMap> change) {
+        return state.transact(txn -> {
+            Optional<BrokerMap> before =
+                    txn.get(KEY).map(row -> BrokerMap.parse(row.value().toUtf8()));
+            BrokerMap after = change.apply(before.orElseGet(initial));
+            if (!before.equals(Optional.of(after))) {
+                txn.put(KEY, Bytes.utf8(after.toJson()));
+            }
+            return after;
+        });
+    }
+
+    BrokerMap change(UnaryOperator<BrokerMap> change) {
+        state.catchUp();
+        return change(() -> read().orElseThrow(), change);
+    }
+}

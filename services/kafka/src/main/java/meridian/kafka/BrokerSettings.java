@@ -1,0 +1,239 @@
+package meridian.kafka;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import meridian.base.Address;
+import meridian.base.Bytes;
+import meridian.kafka.security.ClientGuard;
+import meridian.kafka.security.NodeCredential;
+import meridian.kafka.security.PasswordCheck;
+import meridian.kafka.security.PrincipalBuilder;
+import meridian.kafka.security.ReloadedTls;
+import meridian.kafka.security.RoleAuthorizer;
+import meridian.net.TransportSecurity;
+
+/** Kafka's configuration of one broker: safe, small, and with Meridian to ask who may what. */
+final class BrokerSettings {
+    static final String CLIENTS = "CLIENTS";
+    static final String LOGINS = "LOGINS";
+    static final String BROKERS = "BROKERS";
+    static final String CONTROLLERS = "CONTROLLERS";
+
+    /** So many ports are for clients, and behind them are those for the brokers themselves. */
+    private static final int INTERNAL = 2;
+
+    private static final int REPLICAS_MAX = 3;
+    private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required";
+    private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
+
+    /** For a node that has other things to do. Who has more to give says so in {@code kafka.settings}. */
+    private static final Map<String, String> SMALL = Map.ofEntries(
+            Map.entry("num.network.threads", "2"),
+            Map.entry("num.io.threads", "4"),
+            Map.entry("background.threads", "2"),
+            Map.entry("num.recovery.threads.per.data.dir", "1"),
+            Map.entry("group.coordinator.threads", "1"),
+            Map.entry("group.coordinator.background.threads", "1"),
+            // Otherwise an idle controller replicates and syncs an empty record twice a second.
+            Map.entry("metadata.max.idle.interval.ms", "0"),
+            Map.entry("log.cleaner.dedupe.buffer.size", "4194304"),
+            Map.entry("log.cleaner.io.buffer.size", "131072"),
+            Map.entry("offsets.topic.num.partitions", "8"),
+            Map.entry("transaction.state.log.num.partitions", "8"),
+            Map.entry("share.coordinator.state.topic.num.partitions", "8"),
+            // Beside the position of delayed messages stand some notes.
+            Map.entry("offset.metadata.max.bytes", "65536"));
+
+    /** What somebody may make large who sends requests. */
+    private static final Map<String, String> BOUNDED = Map.of(
+            "socket.request.max.bytes", "16777216",
+            // Before a login, and not counted among the queued bytes.
+            "sasl.server.max.receive.size", Integer.toString(ClientGuard.UNTRUSTED_REQUEST_BYTES_MAX),
+            "queued.max.request.bytes", "67108864",
+            "max.decompressed.message.bytes", "67108864",
+            "fetch.max.bytes", "16777216",
+            "max.connections", "2000",
+            "auto.create.topics.enable", "false");
+
+    /**
+     * How brokers authenticate each other.
+     *
+     * @param scram whether all brokers accept SCRAM
+     */
+    record Security(TransportSecurity transport, boolean scram) {
+        private String mechanism() {
+            return scram ? "SCRAM-SHA-256" : "PLAIN";
+        }
+    }
+
+    private BrokerSettings() {}
+
+    /**
+     * @param host under which other nodes reach this one
+     * @param rack see {@link Rack}
+     */
+    static Map<String, String> of(
+            KafkaComponentConfig config,
+            BrokerMap brokers,
+            String node,
+            String host,
+            String rack,
+            Security security,
+            Path folder) {
+        BrokerMap.Entry self = brokers.of(node);
+        Map<String, String> settings = new TreeMap<>(SMALL);
+        settings.putAll(BOUNDED);
+        // A message is acknowledged when it is on the disks of two.
+        int replicas = Math.min(REPLICAS_MAX, brokers.brokers().size());
+        String synchronous = replicas == 1 ? "1" : "2";
+        settings.put("log.flush.interval.messages", "1");
+        settings.put("min.insync.replicas", synchronous);
+        settings.put("default.replication.factor", Integer.toString(replicas));
+        settings.put("offsets.topic.replication.factor", Integer.toString(replicas));
+        settings.put("transaction.state.log.replication.factor", Integer.toString(replicas));
+        settings.put("transaction.state.log.min.isr", synchronous);
+        settings.put("share.coordinator.state.topic.replication.factor", Integer.toString(replicas));
+        settings.put("share.coordinator.state.topic.min.isr", synchronous);
+        // Those of a queue are called after it.
+        settings.put("errors.deadletterqueue.topic.name.prefix", "");
+        settings.put("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector");
+
+        // So long a transaction waits at least if the one before is not quite through; delayed messages feel it.
+        settings.put("add.partitions.to.txn.retry.backoff.ms", "3");
+        config.tieredStorage().ifPresent(location -> {
+            String metadata = "rlmm.config.remote.log.metadata.";
+            settings.putAll(TieredStorage.settings(location));
+            settings.put(metadata + "topic.num.partitions", "8");
+            settings.put(metadata + "topic.replication.factor", Integer.toString(replicas));
+            settings.put(metadata + "topic.min.isr", synchronous);
+            // After this time Kafka would end the process.
+            settings.put(metadata + "initialization.retry.max.timeout.ms", Long.toString(Long.MAX_VALUE));
+            client(self.id(), forBrokers(config, host).toString(), security)
+                    .forEach((name, value) -> settings.put(metadata + "common.client." + name, value.toString()));
+        });
+        settings.putAll(config.settings());
+
+        settings.put("process.roles", self.controller() ? "broker,controller" : "broker");
+        settings.put("node.id", Integer.toString(self.id()));
+        settings.put("broker.rack", rack);
+        settings.put("log.dirs", folder.toString());
+        settings.put("controller.quorum.bootstrap.servers", brokers.controllers());
+        settings.put("controller.quorum.auto.join.enable", Boolean.toString(self.controller()));
+        // The others may take their time.
+        settings.put("initial.broker.registration.timeout.ms", Integer.toString(Integer.MAX_VALUE));
+        listen(settings, config, host, self.controller());
+        protect(settings, config, security);
+        return settings;
+    }
+
+    /** Where other brokers reach this one; the next port is that of the controller. */
+    static Address forBrokers(KafkaComponentConfig config, String host) {
+        Address first = config.port().listen();
+        return new Address(isWildcard(first.host()) ? host : first.host(), first.port() + INTERNAL);
+    }
+
+    private static void listen(Map<String, String> settings, KafkaComponentConfig config, String host, boolean controller) {
+        Address first = config.port().listen();
+        String internal = forBrokers(config, host).host();
+        String advertised = config.advertised().orElse(internal);
+        List<String> names = List.of(CLIENTS, LOGINS, BROKERS, CONTROLLERS);
+        List<String> listeners = new ArrayList<>();
+        List<String> told = new ArrayList<>();
+        for (int i = 0; i < names.size() - (controller ? 0 : 1); i++) {
+            String name = names.get(i) + "://";
+            listeners.add(name + new Address(first.host(), first.port() + i));
+            told.add(name + new Address(i < INTERNAL ? advertised : internal, first.port() + i));
+        }
+        settings.put("listeners", String.join(",", listeners));
+        settings.put("advertised.listeners", String.join(",", told));
+        settings.put("inter.broker.listener.name", BROKERS);
+        settings.put("controller.listener.names", CONTROLLERS);
+    }
+
+    private static boolean isWildcard(String host) {
+        return host.equals("0.0.0.0") || host.equals("::");
+    }
+
+    private static void protect(Map<String, String> settings, KafkaComponentConfig config, Security security) {
+        boolean tls = config.port().tls().isPresent();
+        String nodes =
+                switch (security.transport) {
+                    case TransportSecurity.Tls _ -> "SSL";
+                    case TransportSecurity.SharedSecret _ -> "SASL_PLAINTEXT";
+                    case TransportSecurity.PlainText _ -> "PLAINTEXT";
+                };
+        settings.put(
+                "listener.security.protocol.map",
+                CLIENTS + (tls ? ":SSL," : ":PLAINTEXT,") + LOGINS + (tls ? ":SASL_SSL," : ":SASL_PLAINTEXT,") + BROKERS
+                        + ":" + nodes + "," + CONTROLLERS + ":" + nodes);
+        settings.put("authorizer.class.name", RoleAuthorizer.class.getName());
+        settings.put("principal.builder.class", PrincipalBuilder.class.getName());
+        settings.put("sasl.enabled.mechanisms", "PLAIN");
+        settings.put(of(LOGINS, "plain.sasl.server.callback.handler.class"), PasswordCheck.class.getName());
+        settings.put(of(LOGINS, "plain.sasl.jaas.config"), PLAIN + ";");
+        settings.put(of(CLIENTS, "ssl.engine.factory.class"), ReloadedTls.OfClients.class.getName());
+        settings.put(of(LOGINS, "ssl.engine.factory.class"), ReloadedTls.OfLogins.class.getName());
+        for (String listener : new String[] {BROKERS, CONTROLLERS}) {
+            settings.put(of(listener, "ssl.engine.factory.class"), ReloadedTls.OfNodes.class.getName());
+            if (security.transport instanceof TransportSecurity.SharedSecret(Bytes secret)) {
+                settings.put(of(listener, "sasl.enabled.mechanisms"), "PLAIN,SCRAM-SHA-256");
+                settings.put(of(listener, "scram-sha-256.sasl.jaas.config"), nodeLogin(secret, true));
+                settings.put(
+                        of(listener, "scram-sha-256.sasl.server.callback.handler.class"),
+                        NodeCredential.class.getName());
+                settings.put(of(listener, "plain.sasl.jaas.config"), nodeLogin(secret, false));
+            }
+        }
+        settings.put("sasl.mechanism.inter.broker.protocol", security.mechanism());
+        settings.put("sasl.mechanism.controller.protocol", security.mechanism());
+    }
+
+    /** For a client within the node, which may do everything. */
+    static Map<String, Object> client(int broker, String address, Security security) {
+        // SimulatedLinks reads the id. JMX would need a different one for each client.
+        Map<String, Object> settings = new HashMap<>(
+                Map.of("bootstrap.servers", address, "client.id", "meridian-" + broker, "metric.reporters", ""));
+        switch (security.transport) {
+            case TransportSecurity.Tls _ -> {
+                settings.put("security.protocol", "SSL");
+                settings.put("ssl.engine.factory.class", ReloadedTls.OfNodes.class.getName());
+            }
+            case TransportSecurity.SharedSecret(Bytes secret) -> {
+                settings.put("security.protocol", "SASL_PLAINTEXT");
+                settings.put("sasl.mechanism", security.mechanism());
+                settings.put("sasl.jaas.config", nodeLogin(secret, security.scram));
+            }
+            case TransportSecurity.PlainText _ -> settings.put("security.protocol", "PLAINTEXT");
+        }
+        return settings;
+    }
+
+    private static String nodeLogin(Bytes secret, boolean scram) {
+        String password = "\"" + derived(secret) + "\"";
+        return (scram ? SCRAM : PLAIN) + " username=\"node\" password=" + password + " user_node=" + password + ";";
+    }
+
+    private static String of(String listener, String setting) {
+        return "listener.name." + listener.toLowerCase(Locale.ROOT) + "." + setting;
+    }
+
+    /** Brokers tell each other a password, which must not be the one that nodes only prove to know. */
+    private static String derived(Bytes secret) {
+        try {
+            MessageDigest digest = MessageDigest.getInstance("SHA-256");
+            digest.update("kafka brokers of this cluster".getBytes(StandardCharsets.US_ASCII));
+            return HexFormat.of().formatHex(digest.digest(secret.array()));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+}

@@ -1,0 +1,245 @@
+package meridian.kafka;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.base.NodeId;
+import meridian.base.Ticker;
+import meridian.cluster.Cluster;
+import meridian.cluster.ClusterMember;
+import meridian.cluster.Site;
+import meridian.component.Formats;
+import meridian.component.NodeContext;
+import meridian.server.Refusal;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
+import org.apache.kafka.clients.admin.QuorumInfo;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.errors.BrokerIdNotRegisteredException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Moves replicas away from the brokers of draining and removed members, and unregisters the removed ones. */
+final class Decommission {
+    private static final Logger LOG = LoggerFactory.getLogger(Decommission.class);
+
+    /** A member that is replaced by its next incarnation is missing for a moment, and keeps its broker. */
+    private static final Duration REPLACEMENT_MAX = Duration.ofSeconds(30);
+
+    /** More at a time would take the network from clients. */
+    private static final int MOVES_MAX = 20;
+
+    private final Cluster cluster;
+    private final Ticker ticker;
+    private final BrokerRegistry registry;
+    private final Map<String, Object> connection;
+    private final Map<String, Long> missingSince = new HashMap<>();
+    private final Set<String> drained = ConcurrentHashMap.newKeySet();
+
+    /** @param connection settings for a client that may do everything */
+    Decommission(NodeContext node, Map<String, Object> connection) {
+        this.cluster = node.cluster();
+        this.ticker = node.ports().ticker();
+        this.registry = new BrokerRegistry(node.state());
+        this.connection = connection;
+    }
+
+    /** One step of the leader's job. */
+    void run() throws InterruptedException, ExecutionException {
+        Set<String> members = names(_ -> true);
+        Set<String> draining = names(ClusterMember::draining);
+        BrokerMap brokers = registry.read().orElseThrow();
+        drained.removeIf(node -> members.contains(node) && !draining.contains(node));
+        missingSince
+                .keySet()
+                .removeIf(node -> members.contains(node) || !brokers.brokers().containsKey(node));
+        for (String node : brokers.brokers().keySet()) {
+            boolean gone = !members.contains(node)
+                    && (drained.contains(node)
+                            || ticker.since(missingSince.computeIfAbsent(node, _ -> ticker.nanos()))
+                                            .compareTo(REPLACEMENT_MAX)
+                                    > 0);
+            if (gone || draining.contains(node)) {
+                empty(brokers, node, gone);
+            }
+        }
+    }
+
+    /** The controllers of former members still count for Kafka's quorum, so they are removed before the next one leaves. */
+    List<String> pending(BrokerMap brokers, String node) throws InterruptedException, ExecutionException {
+        if (!names(_ -> true).containsAll(brokers.brokers().keySet())) {
+            return List.of("unregistering the broker of a former member");
+        }
+        try (AdminLease lease = new AdminLease(Admin.create(connection))) {
+            Admin admin = lease.admin();
+            Set<Integer> staying = ids(brokers, member -> !member.draining());
+            Set<TopicPartition> moving =
+                    admin.listPartitionReassignments().reassignments().get().keySet();
+            long left = replicasOn(admin, brokers.of(node).id()).entrySet().stream()
+                    .filter(each -> moving.contains(each.getKey())
+                            || !each.getValue().replicas().stream()
+                                    .map(Node::id)
+                                    .toList()
+                                    .containsAll(staying))
+                    .count();
+            if (left > 0) {
+                return List.of(Formats.count(left, "replica") + " left on " + node);
+            }
+            drained.add(node);
+            return List.of();
+        }
+    }
+
+    void requireRemovable(BrokerMap brokers, String node) throws InterruptedException, ExecutionException {
+        if (brokers.of(node).controller()
+                && brokers.brokers().values().stream()
+                                .filter(BrokerMap.Entry::controller)
+                                .count()
+                        <= 2) {
+            throw new Refusal("Kafka's controllers would have no majority without " + node + ". Add a member first.");
+        }
+        if (names(ClusterMember::isAlive).contains(node)) {
+            return;
+        }
+        try (AdminLease lease = new AdminLease(Admin.create(connection))) {
+            List<String> topics = replicasOn(lease.admin(), brokers.of(node).id()).entrySet().stream()
+                    .filter(each -> each.getValue().replicas().size() == 1)
+                    .map(each -> each.getKey().topic())
+                    .distinct()
+                    .sorted()
+                    .toList();
+            if (!topics.isEmpty()) {
+                throw new Refusal(node + " is down, and has the only replica of a partition of " + Formats.list(topics)
+                        + ". Start it, or give that data up with --now.");
+            }
+        }
+    }
+
+    private Set<Integer> ids(BrokerMap brokers, Predicate<ClusterMember> wanted) {
+        return names(wanted).stream()
+                .flatMap(node -> Stream.ofNullable(brokers.brokers().get(node)))
+                .map(BrokerMap.Entry::id)
+                .collect(Collectors.toSet());
+    }
+
+    private Set<String> names(Predicate<ClusterMember> wanted) {
+        return cluster.nodes(wanted).stream().map(NodeId::name).collect(Collectors.toSet());
+    }
+
+    private void empty(BrokerMap brokers, String node, boolean gone) throws InterruptedException, ExecutionException {
+        int id = brokers.of(node).id();
+        try (AdminLease lease = new AdminLease(Admin.create(connection))) {
+            Admin admin = lease.admin();
+            Map<TopicPartition, TopicPartitionInfo> there = replicasOn(admin, id);
+            // A partition whose only replica is gone cannot be moved.
+            if (there.values().stream()
+                    .anyMatch(each -> !gone || each.replicas().size() > 1)) {
+                move(admin, brokers, id, there.keySet(), gone);
+            } else if (gone) {
+                forget(admin, id);
+                registry.change(map -> map.without(node));
+                drained.remove(node);
+                LOG.info("Unregistered Kafka broker {} of the former member {}", id, node);
+            }
+        }
+    }
+
+    /** The registered brokers of the members that stay. */
+    private Map<Integer, Site> targets(Admin admin, BrokerMap brokers) throws InterruptedException, ExecutionException {
+        Set<Integer> registered =
+                admin.describeCluster().nodes().get().stream().map(Node::id).collect(Collectors.toSet());
+        Map<Integer, Site> sites = new HashMap<>();
+        for (ClusterMember member : cluster.members()) {
+            BrokerMap.Entry entry = brokers.brokers().get(member.node().name());
+            if (entry != null && !member.draining() && registered.contains(entry.id())) {
+                sites.put(entry.id(), member.site());
+            }
+        }
+        return sites;
+    }
+
+    private static Map<TopicPartition, TopicPartitionInfo> replicasOn(Admin admin, int broker)
+            throws InterruptedException, ExecutionException {
+        Map<TopicPartition, TopicPartitionInfo> found = new HashMap<>();
+        for (TopicDescription topic : topics(admin)) {
+            for (TopicPartitionInfo each : topic.partitions()) {
+                if (each.replicas().stream().anyMatch(replica -> replica.id() == broker)) {
+                    found.put(new TopicPartition(topic.name(), each.partition()), each);
+                }
+            }
+        }
+        return found;
+    }
+
+    private static Collection<TopicDescription> topics(Admin admin) throws InterruptedException, ExecutionException {
+        Set<String> names = admin.listTopics(new ListTopicsOptions().listInternal(true))
+                .names()
+                .get();
+        return admin.describeTopics(names).allTopicNames().get().values();
+    }
+
+    /** @param gone a drain may be aborted, so only then is a replica dropped that no other broker can take */
+    private void move(Admin admin, BrokerMap brokers, int leaving, Set<TopicPartition> there, boolean gone)
+            throws InterruptedException, ExecutionException {
+        Set<TopicPartition> moving =
+                admin.listPartitionReassignments().reassignments().get().keySet();
+        Map<Integer, Site> targets = targets(admin, brokers);
+        if (!targets.keySet().containsAll(ids(brokers, member -> member.isAlive() && !member.draining()))) {
+            // Without a broker that is still starting, partitions would lose a replica for good.
+            return;
+        }
+        Map<TopicPartition, List<Integer>> replicas = new HashMap<>();
+        for (TopicDescription topic : topics(admin)) {
+            topic.partitions()
+                    .forEach(each -> replicas.put(
+                            new TopicPartition(topic.name(), each.partition()),
+                            each.replicas().stream().map(Node::id).toList()));
+        }
+        Map<TopicPartition, Optional<NewPartitionReassignment>> next = new HashMap<>();
+        List<TopicPartition> waiting = new ArrayList<>(there);
+        waiting.removeAll(new HashSet<>(moving));
+        Map<TopicPartition, List<Integer>> planned = new ReassignmentPlan(targets, replicas).without(leaving);
+        waiting.stream()
+                .filter(planned::containsKey)
+                .filter(each -> gone
+                        || planned.getOrDefault(each, List.of()).size()
+                                == replicas.getOrDefault(each, List.of()).size())
+                .limit(Math.max(0, MOVES_MAX - moving.size()))
+                .forEach(each -> next.put(
+                        each, Optional.of(new NewPartitionReassignment(planned.getOrDefault(each, List.of())))));
+        if (!next.isEmpty()) {
+            admin.alterPartitionReassignments(next).all().get();
+        }
+    }
+
+    private static void forget(Admin admin, int broker) throws InterruptedException, ExecutionException {
+        for (QuorumInfo.ReplicaState voter :
+                admin.describeMetadataQuorum().quorumInfo().get().voters()) {
+            if (voter.replicaId() == broker) {
+                admin.removeRaftVoter(broker, voter.replicaDirectoryId()).all().get();
+            }
+        }
+        try {
+            admin.unregisterBroker(broker).all().get();
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof BrokerIdNotRegisteredException)) {
+                throw e;
+            }
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package meridian.kafka;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import meridian.base.Bytes;
+import meridian.base.KeyRange;
+import meridian.cluster.SystemState;
+import meridian.command.Json;
+import meridian.component.NodeContext;
+import meridian.kafka.command.ChangesCommand;
+import meridian.kafka.feed.FeedStore;
+import meridian.kafka.feed.Feeds;
+import meridian.kafka.feed.LocalFeedStore;
+import meridian.server.Refusal;
+import meridian.spaces.Spaces;
+import meridian.store.KeyRangeWatcher;
+import meridian.store.Outbox;
+import meridian.store.Store;
+
+/** The feeds of all Raft spaces, as the node knows them: the change feeds in the system state, and the outboxes. */
+final class FeedRegistry implements Spaces.Listener, AutoCloseable {
+    /** Followed by {@code TOPIC} or {@code TOPIC/SPACE}. The value is the prefix of the keys. */
+    static final String CHANGES = "changes/";
+
+    private static final String TOPIC_NAME = "[A-Za-z0-9._-]{1,249}";
+
+    private final SystemState state;
+    private final Runnable onUse;
+    private final Map<String, Store> spaces = new ConcurrentHashMap<>();
+    private final Map<String, KeyRangeWatcher> watchers = new HashMap<>();
+    private boolean watching = true;
+
+    /** @param onUse is called when a space has a message in its outbox, or any other key below {@code meridian/kafka/} */
+    FeedRegistry(NodeContext node, Runnable onUse) {
+        this.state = node.state();
+        this.onUse = onUse;
+        opened(Spaces.DEFAULT, node.store(), 0);
+        node.find(Spaces.class).ifPresent(all -> all.listen(this));
+        node.operations().handle(ChangesCommand.CREATE, this::create);
+        node.operations().handle(ChangesCommand.DELETE, this::delete);
+        node.operations().handle(ChangesCommand.LIST, _ -> list());
+    }
+
+    /** For a node without Kafka. */
+    static void closeOutboxes(NodeContext node) {
+        String reason = "this node does not run Kafka, so it accepts no messages for topics: see kafka.startup";
+        node.store().closeOutbox(reason);
+        node.find(Spaces.class)
+                .ifPresent(all -> all.listen(new Spaces.Listener() {
+                    @Override
+                    public void opened(String name, Store store, int port) {
+                        store.closeOutbox(reason);
+                    }
+
+                    @Override
+                    public void closing(String name) {}
+                }));
+    }
+
+    @Override
+    public synchronized void opened(String name, Store store, int port) {
+        if (store.hasLog() && !name.startsWith(Spaces.INTERNAL)) {
+            spaces.put(name, store);
+            if (watching) {
+                watchers.put(
+                        name, KeyRangeWatcher.follow(store, KeyRange.prefix(Bytes.utf8("meridian/kafka/")), found -> {
+                            if (!found.isEmpty()) {
+                                onUse.run();
+                            }
+                        }));
+            }
+        }
+    }
+
+    @Override
+    public synchronized void closing(String name) {
+        spaces.remove(name);
+        Optional.ofNullable(watchers.remove(name)).ifPresent(KeyRangeWatcher::close);
+    }
+
+    FeedStore storeOf(String space) {
+        return new LocalFeedStore(Objects.requireNonNull(spaces.get(space), () -> "Space " + space + " is not open"));
+    }
+
+    /** An outbox is sent from its first message on. */
+    Feeds.Wanted wanted(Feeds.Wanted running) {
+        return new Feeds.Wanted(
+                changeFeeds().stream()
+                        .filter(feed -> spaces.containsKey(feed.space()))
+                        .toList(),
+                spaces.entrySet().stream()
+                        .filter(space -> running.outboxes().contains(space.getKey())
+                                || !state.await(space.getValue().scan(Outbox.ALL, 1))
+                                        .isEmpty())
+                        .map(Map.Entry::getKey)
+                        .collect(Collectors.toSet()));
+    }
+
+    private List<Feeds.ChangeFeed> changeFeeds() {
+        return state.texts(CHANGES).entrySet().stream()
+                .map(row -> {
+                    String[] name = row.getKey().split("/", 2);
+                    return new Feeds.ChangeFeed(name[0], name.length > 1 ? name[1] : Spaces.DEFAULT, row.getValue());
+                })
+                .toList();
+    }
+
+    private static Bytes key(JsonNode request) {
+        String space = request.path("space").asText();
+        return Bytes.utf8(CHANGES + request.path("topic").asText() + (space.equals(Spaces.DEFAULT) ? "" : "/" + space));
+    }
+
+    private JsonNode create(JsonNode request) {
+        if (!request.path("topic").asText().matches(TOPIC_NAME)) {
+            throw new Refusal("A topic's name has up to 249 letters, digits, dots, dashes and underscores.");
+        }
+        if (!spaces.containsKey(request.path("space").asText())) {
+            throw new Refusal("There is no Raft space " + request.path("space").asText()
+                    + ". A Paxos space has no log of changes.");
+        }
+        state.update(
+                txn -> txn.put(key(request), Bytes.utf8(request.path("prefix").asText())));
+        return Json.object();
+    }
+
+    private JsonNode delete(JsonNode request) {
+        boolean existed = state.transact(txn -> {
+            txn.delete(key(request));
+            return txn.get(key(request)).isPresent();
+        });
+        return Json.object().put("deleted", existed);
+    }
+
+    private JsonNode list() {
+        state.catchUp();
+        ObjectNode response = Json.object();
+        ArrayNode feeds = response.putArray("feeds");
+        changeFeeds()
+                .forEach(feed -> feeds.addObject()
+                        .put("topic", feed.topic())
+                        .put("space", feed.space())
+                        .put("prefix", feed.prefix()));
+        return response;
+    }
+
+    /** Stops watching for the first use. */
+    @Override
+    public synchronized void close() {
+        watching = false;
+        watchers.values().forEach(KeyRangeWatcher::close);
+        watchers.clear();
+    }
+}

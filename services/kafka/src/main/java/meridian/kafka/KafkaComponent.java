@@ -1,0 +1,104 @@
+package meridian.kafka;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import meridian.command.CommandContext;
+import meridian.command.CommandEntry;
+import meridian.component.Chart;
+import meridian.component.Component;
+import meridian.component.ConsolePage;
+import meridian.component.Formats;
+import meridian.component.Meters;
+import meridian.component.NodeContext;
+import meridian.component.PortSpec;
+import meridian.component.RunningComponent;
+import meridian.component.Startup;
+import meridian.kafka.command.KafkaCommands;
+import meridian.kafka.security.RoleAuthorizer;
+import meridian.server.config.Fields;
+
+/** A durable log and queues that Kafka clients use. Its section is {@code kafka}, since {@code log} is what a node writes down. */
+public final class KafkaComponent implements Component<KafkaComponentConfig> {
+    @Override
+    public String name() {
+        return "kafka";
+    }
+
+    @Override
+    public String meaning() {
+        return "A durable log and queues, by Apache Kafka's own broker in a process beside the node.";
+    }
+
+    @Override
+    public KafkaComponentConfig configure(Fields section) {
+        return KafkaComponentConfig.read(section);
+    }
+
+    @Override
+    public List<CommandEntry> commands(CommandContext context) {
+        return KafkaCommands.all(context);
+    }
+
+    @Override
+    public List<String> resourceKinds() {
+        return RoleAuthorizer.KINDS;
+    }
+
+    @Override
+    public List<PortSpec> ports() {
+        return List.of(KafkaComponentConfig.PORTS);
+    }
+
+    @Override
+    public Optional<ConsolePage> page() {
+        return Optional.of(new ConsolePage(
+                "topics",
+                "Kafka",
+                RoleAuthorizer.KINDS,
+                nodes -> new ConsolePage.Headline(
+                        Formats.count(ConsolePage.sum(nodes, "leaders"), "partition"),
+                        Formats.bytes(ConsolePage.sum(nodes, "bytes")))));
+    }
+
+    @Override
+    public List<Chart> charts() {
+        return List.of(Chart.rate("messages", "Messages", Meters.of("meridian.kafka.messages.in")));
+    }
+
+    @Override
+    public RunningComponent start(KafkaComponentConfig config, NodeContext node) {
+        if (config.startup() != Startup.NEVER && isInstalled()) {
+            return KafkaService.start(config, node);
+        }
+        FeedRegistry.closeOutboxes(node);
+        return RunningComponent.disabled(config.startup() == Startup.NEVER ? "" : "not part of this installation");
+    }
+
+    @Override
+    public void trainAot(Path build) throws InterruptedException {
+        if (isInstalled()) {
+            BrokerTraining.run(build);
+        }
+    }
+
+    /** Packages can be made without Kafka. */
+    private static boolean isInstalled() {
+        try {
+            Class.forName("kafka.server.KafkaRaftServer", false, KafkaComponent.class.getClassLoader());
+            return true;
+        } catch (ClassNotFoundException _) {
+            return false;
+        }
+    }
+
+    @Override
+    public List<String> stateNotRestored() {
+        return List.of(BrokerRegistry.BROKERS);
+    }
+
+    @Override
+    public List<String> legacyState() {
+        return List.of(BrokerRegistry.BROKERS, FeedRegistry.CHANGES);
+    }
+}

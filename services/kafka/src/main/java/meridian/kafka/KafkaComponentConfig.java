@@ -1,0 +1,80 @@
+package meridian.kafka;
+
+import java.util.Map;
+import java.util.Optional;
+import meridian.base.Address;
+import meridian.component.PortSpec;
+import meridian.component.Startup;
+import meridian.s3.StorageLocation;
+import meridian.server.PortConfig;
+import meridian.server.TlsFiles;
+import meridian.server.config.Fields;
+import meridian.server.config.Kinds;
+
+/**
+ * The section {@code kafka}.
+ *
+ * @param memory the heap of the broker's process, in bytes
+ * @param port for clients; the three behind it are for those who log in, for brokers, and for controllers
+ * @param settings what goes to the broker as it is
+ */
+public record KafkaComponentConfig(
+        Startup startup,
+        long memory,
+        PortConfig port,
+        Optional<String> advertised,
+        Optional<StorageLocation> tieredStorage,
+        boolean publicGroupNames,
+        Map<String, String> settings) {
+    static final PortSpec PORTS = new PortSpec("listen", 9092, 4, true);
+
+    public KafkaComponentConfig {
+        port.requireClosed("kafka.listen", "kafka.tls");
+        settings = Map.copyOf(settings);
+    }
+
+    static KafkaComponentConfig read(Fields fields) {
+        Startup startup =
+                Startup.read(fields, "Until then it costs nothing. The first client must be on the machine of a node.");
+        fields.retired("process");
+        long memory = fields.value("memory", Kinds.MEMORY, "100%", "The maximum heap of the broker's process.");
+        Address listen = PORTS.read(
+                fields,
+                "Where Kafka clients connect. The next port is for those who log in with a password or a token (SASL"
+                        + " PLAIN), and the two after that for the brokers themselves. Beyond loopback it requires"
+                        + " `kafka.tls`.");
+        Optional<TlsFiles> tls = fields.optionalGroup("tls", KafkaComponentConfig::readTls, "TLS for Kafka clients.");
+        return new KafkaComponentConfig(
+                startup,
+                memory,
+                new PortConfig(listen, tls),
+                fields.value(
+                        "advertised-host",
+                        Kinds.TEXT.orNothing(),
+                        "",
+                        "The name or address under which clients reach this node. Empty: that of `kafka.listen`."),
+                fields.optionalGroup(
+                        "tiered-storage",
+                        StorageLocation::read,
+                        "Where topics with `remote.storage.enable` keep their old segments. The same place for all nodes."),
+                fields.value(
+                        "public-group-names",
+                        Kinds.YES_OR_NO,
+                        "false",
+                        "Whether `/metrics`, which needs no login, names consumer groups while access control is on. Otherwise it has only the greatest lag, as that of group `*`."),
+                fields.namedValues(
+                        "settings",
+                        Kinds.TEXT,
+                        "Settings of Kafka's own, such as `log.retention.hours`, as its documentation has them."));
+    }
+
+    private static TlsFiles readTls(Fields fields) {
+        return TlsFiles.read(
+                fields,
+                fields.optional(
+                        "authorities",
+                        Kinds.FILE,
+                        "PEM file with the authorities that sign the certificates of clients, which have to show one on the"
+                                + " first port."));
+    }
+}

@@ -1,0 +1,314 @@
+package meridian.kafka;
+
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.JsonNodeFactory;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import meridian.access.Caller;
+import meridian.access.Permission;
+import meridian.base.Bytes;
+import meridian.component.AdminAuth;
+import meridian.component.HttpException;
+import meridian.kafka.feed.Feeds;
+import meridian.server.AdminResponse;
+import meridian.server.AdminHandler;
+import meridian.server.AdminRequest;
+import meridian.store.Reply;
+import meridian.store.Store;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.GroupListing;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.GroupType;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.GroupIdNotFoundException;
+import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
+import org.jspecify.annotations.Nullable;
+
+/** Topics and groups for the console, as far as the user may see them. A look does not start Kafka. */
+final class KafkaPages implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(8);
+    private static final int TOPICS_MAX = 1_000;
+    private static final int GROUPS_MAX = 300;
+
+    /** Of more partitions nobody waits for all offsets. */
+    private static final int PARTITIONS_MAX = 5_000;
+
+    private final Store store;
+    private final AdminAuth guard;
+    private final Supplier<Optional<Map<String, Object>>> connection;
+    private @Nullable Admin admin;
+
+    /** @param connection how the node itself reaches its broker; nothing while none runs */
+    KafkaPages(Store store, AdminAuth guard, Supplier<Optional<Map<String, Object>>> connection) {
+        this.store = store;
+        this.guard = guard;
+        this.connection = connection;
+    }
+
+    Map<String, AdminHandler> all() {
+        return Map.of(
+                "GET /topics", guard.forUsers((_, caller) -> topics(caller)),
+                "GET /topic", guard.forUsers(this::topic),
+                "GET /groups", guard.forUsers((_, caller) -> groups(caller)),
+                "GET /group", guard.forUsers(this::group));
+    }
+
+    /** The first look connects, and later ones use the same connection. */
+    private synchronized Admin admin() {
+        Map<String, Object> settings = connection
+                .get()
+                .orElseThrow(() -> new HttpException(AdminResponse.NOT_FOUND, "Kafka is not in use on this node."));
+        if (admin == null) {
+            admin = Admin.create(settings);
+        }
+        return admin;
+    }
+
+    private static <T> T get(@Nullable KafkaFuture<T> asked) {
+        try {
+            return Objects.requireNonNull(asked, "asked for").get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException e) {
+            boolean isUnknown = e.getCause() instanceof UnknownTopicOrPartitionException
+                    || e.getCause() instanceof GroupIdNotFoundException;
+            throw new HttpException(
+                    isUnknown ? AdminResponse.NOT_FOUND : AdminResponse.UNAVAILABLE,
+                    "Kafka says: "
+                            + Optional.<Throwable>ofNullable(e.getCause())
+                                    .orElse(e)
+                                    .getMessage());
+        } catch (TimeoutException _) {
+            throw new HttpException(AdminResponse.UNAVAILABLE, "Kafka did not answer in time.");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
+        }
+    }
+
+    private boolean mayRead(Caller caller, String kind, String name) {
+        return store.as(caller)
+                        .accounts()
+                        .mayUse(kind, Permission.Action.READ, Bytes.utf8(name))
+                        .join()
+                instanceof Reply.Done<?>;
+    }
+
+    private void requireRead(Caller caller, String kind, String name) {
+        HttpException.unless(store.as(caller).accounts().mayUse(kind, Permission.Action.READ, Bytes.utf8(name)));
+    }
+
+    private static String name(AdminRequest question) {
+        return question.parameter("name")
+                .filter(name -> !name.isEmpty())
+                .orElseThrow(() -> new HttpException(AdminResponse.BAD_REQUEST, "Say which one by its name."));
+    }
+
+    private AdminResponse topics(Caller caller) {
+        Admin kafka = admin();
+        List<String> names = get(kafka.listTopics(new ListTopicsOptions().listInternal(true))
+                        .names())
+                .stream()
+                .sorted()
+                .filter(name -> mayRead(caller, "topic", name))
+                .limit(TOPICS_MAX)
+                .toList();
+        Collection<TopicDescription> topics =
+                get(kafka.describeTopics(names).allTopicNames()).values();
+        Map<String, Long> messages = messages(kafka, topics);
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
+        ArrayNode rows = page.putArray("topics");
+        topics.stream().sorted(Comparator.comparing(TopicDescription::name)).forEach(topic -> {
+            ObjectNode row = rows.addObject()
+                    .put("name", topic.name())
+                    .put("partitions", topic.partitions().size())
+                    .put("replicas", topic.partitions().getFirst().replicas().size())
+                    .put("underReplicated", underReplicated(topic))
+                    .put("internal", topic.isInternal());
+            Optional.ofNullable(messages.get(topic.name())).ifPresent(count -> row.put("messages", count));
+        });
+        return AdminResponse.json(AdminResponse.OK, page);
+    }
+
+    private static long underReplicated(TopicDescription topic) {
+        return topic.partitions().stream()
+                .filter(each -> each.isr().size() < each.replicas().size())
+                .count();
+    }
+
+    /** How many each topic holds. Partitions without a leader would keep all of them waiting. */
+    private static Map<String, Long> messages(Admin kafka, Collection<TopicDescription> topics) {
+        List<TopicPartition> partitions = topics.stream()
+                .flatMap(topic -> topic.partitions().stream()
+                        .filter(KafkaPages::isLed)
+                        .map(each -> new TopicPartition(topic.name(), each.partition())))
+                .toList();
+        if (partitions.size() > PARTITIONS_MAX) {
+            return Map.of();
+        }
+        Map<TopicPartition, Long> begins = offsets(kafka, partitions, OffsetSpec.earliest());
+        Map<String, Long> messages = new HashMap<>();
+        offsets(kafka, partitions, OffsetSpec.latest())
+                .forEach((partition, end) ->
+                        messages.merge(partition.topic(), end - begins.getOrDefault(partition, end), Long::sum));
+        return messages;
+    }
+
+    private static boolean isLed(TopicPartitionInfo partition) {
+        return partition.leader() != null && !partition.leader().isEmpty();
+    }
+
+    private static Map<TopicPartition, Long> offsets(
+            Admin kafka, Collection<TopicPartition> partitions, OffsetSpec which) {
+        return get(kafka.listOffsets(partitions.stream().collect(Collectors.toMap(each -> each, _ -> which)))
+                        .all())
+                .entrySet()
+                .stream()
+                .collect(Collectors.toMap(
+                        Map.Entry::getKey, each -> each.getValue().offset()));
+    }
+
+    private AdminResponse topic(AdminRequest question, Caller caller) {
+        String name = name(question);
+        requireRead(caller, "topic", name);
+        Admin kafka = admin();
+        TopicDescription topic =
+                get(kafka.describeTopics(List.of(name)).topicNameValues().get(name));
+        List<TopicPartition> led = topic.partitions().stream()
+                .filter(KafkaPages::isLed)
+                .map(each -> new TopicPartition(name, each.partition()))
+                .toList();
+        Map<TopicPartition, Long> begins = offsets(kafka, led, OffsetSpec.earliest());
+        Map<TopicPartition, Long> ends = offsets(kafka, led, OffsetSpec.latest());
+        ObjectNode page = JsonNodeFactory.instance.objectNode().put("name", name);
+        ArrayNode partitions = page.putArray("partitions");
+        for (TopicPartitionInfo each : topic.partitions()) {
+            ObjectNode row = partitions.addObject().put("partition", each.partition());
+            if (isLed(each)) {
+                TopicPartition partition = new TopicPartition(name, each.partition());
+                row.put("leader", each.leader().id())
+                        .put("begin", begins.get(partition))
+                        .put("end", ends.get(partition));
+            }
+            ArrayNode replicas = row.putArray("replicas");
+            each.replicas().forEach(node -> replicas.add(node.id()));
+            ArrayNode inSync = row.putArray("inSync");
+            each.isr().forEach(node -> inSync.add(node.id()));
+        }
+        ArrayNode settings = page.putArray("settings");
+        ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+        get(kafka.describeConfigs(List.of(resource)).values().get(resource)).entries().stream()
+                .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                .sorted(Comparator.comparing(ConfigEntry::name))
+                .forEach(entry -> settings.addObject().put("key", entry.name()).put("value", entry.value()));
+        return AdminResponse.json(AdminResponse.OK, page);
+    }
+
+    private AdminResponse groups(Caller caller) {
+        Admin kafka = admin();
+        List<GroupListing> groups = get(kafka.listGroups().all()).stream()
+                .filter(group -> !Feeds.isFeedGroup(group.groupId()))
+                .filter(group -> mayRead(caller, "group", group.groupId()))
+                .sorted(Comparator.comparing(GroupListing::groupId))
+                .limit(GROUPS_MAX)
+                .toList();
+        Map<String, Map<TopicPartition, OffsetAndMetadata>> positions = positions(
+                kafka,
+                groups.stream()
+                        .filter(group -> !group.type().equals(Optional.of(GroupType.SHARE)))
+                        .map(GroupListing::groupId)
+                        .toList());
+        List<TopicPartition> read = positions.values().stream()
+                .flatMap(each -> each.keySet().stream())
+                .distinct()
+                .limit(PARTITIONS_MAX)
+                .toList();
+        Map<TopicPartition, Long> ends = offsets(kafka, read, OffsetSpec.latest());
+        ObjectNode page = JsonNodeFactory.instance.objectNode();
+        ArrayNode rows = page.putArray("groups");
+        for (GroupListing group : groups) {
+            ObjectNode row = rows.addObject()
+                    .put("name", group.groupId())
+                    .put("type", group.type().map(String::valueOf).orElse(""))
+                    .put("state", group.groupState().map(String::valueOf).orElse(""));
+            Optional.ofNullable(positions.get(group.groupId())).ifPresent(each -> row.put("lag", lag(each, ends)));
+        }
+        return AdminResponse.json(AdminResponse.OK, page);
+    }
+
+    private static long lag(Map<TopicPartition, OffsetAndMetadata> positions, Map<TopicPartition, Long> ends) {
+        return positions.entrySet().stream()
+                .mapToLong(
+                        each -> ends.getOrDefault(each.getKey(), each.getValue().offset())
+                                - each.getValue().offset())
+                .sum();
+    }
+
+    /** How far each group has read; where it has committed nothing, there is nothing. */
+    private static Map<String, Map<TopicPartition, OffsetAndMetadata>> positions(Admin kafka, List<String> groups) {
+        Map<String, Map<TopicPartition, OffsetAndMetadata>> found = new HashMap<>();
+        if (!groups.isEmpty()) {
+            get(kafka.listConsumerGroupOffsets(groups.stream()
+                                    .collect(Collectors.toMap(each -> each, _ -> new ListConsumerGroupOffsetsSpec())))
+                            .all())
+                    .forEach((group, read) -> found.put(
+                            group,
+                            read.entrySet().stream()
+                                    .filter(each -> each.getValue() != null)
+                                    .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue))));
+        }
+        return found;
+    }
+
+    private AdminResponse group(AdminRequest question, Caller caller) {
+        String name = name(question);
+        requireRead(caller, "group", name);
+        Admin kafka = admin();
+        Map<TopicPartition, OffsetAndMetadata> positions =
+                positions(kafka, List.of(name)).getOrDefault(name, Map.of());
+        Map<TopicPartition, Long> ends = offsets(kafka, positions.keySet(), OffsetSpec.latest());
+        ObjectNode page = JsonNodeFactory.instance.objectNode().put("name", name);
+        ArrayNode partitions = page.putArray("partitions");
+        positions.entrySet().stream()
+                .sorted(Comparator.comparing((Map.Entry<TopicPartition, OffsetAndMetadata> each) ->
+                                each.getKey().topic())
+                        .thenComparingInt(each -> each.getKey().partition()))
+                .forEach(each -> {
+                    long end = ends.getOrDefault(each.getKey(), 0L);
+                    partitions
+                            .addObject()
+                            .put("topic", each.getKey().topic())
+                            .put("partition", each.getKey().partition())
+                            .put("position", each.getValue().offset())
+                            .put("end", end)
+                            .put("lag", end - each.getValue().offset());
+                });
+        return AdminResponse.json(AdminResponse.OK, page);
+    }
+
+    @Override
+    public synchronized void close() {
+        if (admin != null) {
+            admin.close(Duration.ZERO);
+            admin = null;
+        }
+    }
+}

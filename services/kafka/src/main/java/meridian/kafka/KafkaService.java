@@ -1,0 +1,376 @@
+package meridian.kafka;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
+import meridian.base.Address;
+import meridian.base.NodeId;
+import meridian.cluster.SystemState;
+import meridian.component.ComponentStatus;
+import meridian.component.NodeContext;
+import meridian.component.NodeLocality;
+import meridian.component.AdminAuth;
+import meridian.component.Problem;
+import meridian.component.RunningComponent;
+import meridian.component.Startup;
+import meridian.kafka.security.ReloadedTls;
+import meridian.net.NettyTransport;
+import meridian.net.TransportSecurity;
+import meridian.raft.Member;
+import meridian.server.AdminHandler;
+import meridian.server.Refusal;
+import meridian.server.Supervisor;
+import meridian.server.TlsFiles;
+import meridian.store.GroupControl;
+import meridian.store.state.FeatureLevel;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Kafka on this node. From its first use on, it agrees with the other nodes on the brokers, and has this node's supervised. */
+final class KafkaService implements RunningComponent, Supervisor.Program {
+    private static final Logger LOG = LoggerFactory.getLogger(KafkaService.class);
+    private static final String FORMATTED = "meta.properties";
+    private static final Duration PAUSE = Duration.ofMillis(100);
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final KafkaComponentConfig config;
+    private final NodeContext node;
+    private final NodeLocality place;
+    private final TransportSecurity transport;
+    private final Path folder;
+    private final BrokerRegistry registry;
+    private final CountDownLatch used = new CountDownLatch(1);
+    private final CountDownLatch closed = new CountDownLatch(1);
+    private final KafkaPages pages;
+    private final FirstUse door;
+    private final FeedRegistry feeds;
+    private final Runnable unwatch;
+    private final NettyTransport links;
+    private @Nullable Supervisor supervisor;
+    private volatile @Nullable BrokerMap agreed;
+
+    private volatile @Nullable BrokerProcess launched;
+    private volatile @Nullable RunningBroker broker;
+    private volatile @Nullable BrokerMap known;
+    private volatile String rack = "";
+
+    private KafkaService(KafkaComponentConfig config, NodeContext node) {
+        this.config = config;
+        this.node = node;
+        this.place = node.use(NodeLocality.class);
+        this.transport = node.use(TransportSecurity.class);
+        this.folder = node.folder().resolve("kafka");
+        this.registry = new BrokerRegistry(node.state());
+        this.links = node.use(NettyTransport.class);
+        this.door = new FirstUse(node, config.port(), used::countDown);
+        this.feeds = new FeedRegistry(node, used::countDown);
+        this.unwatch = node.state().watch("", () -> stateChanged(node.state()));
+        this.pages =
+                new KafkaPages(node.store(), new AdminAuth(node), () -> running().map(RunningBroker::client));
+    }
+
+    private Optional<RunningBroker> running() {
+        return Optional.ofNullable(broker).filter(RunningBroker::isOpen);
+    }
+
+    private void stateChanged(SystemState state) {
+        Optional<BrokerMap> brokers = registry.read();
+        known = brokers.orElse(null);
+        if (brokers.isPresent() || !state.texts(FeedRegistry.CHANGES).isEmpty()) {
+            used.countDown();
+        }
+        updateLinks();
+        if (running().isPresent()
+                && brokers.filter(map -> map.succeedsController(place.id())).isPresent()) {
+            LOG.info("Restarting the Kafka broker as a controller");
+            Objects.requireNonNull(supervisor, "it has started the broker").restart();
+        }
+    }
+
+    private void updateLinks() {
+        BrokerProcess process = launched;
+        if (process != null && links.isShapingAllowed()) {
+            registry.read().ifPresent(brokers -> process.setLinks(SimulatedLinks.Shapes.of(links.links(), brokers)));
+        }
+    }
+
+    /** Release 1.0.0-rc1 has that feature level, and no SCRAM. A new cluster has a lower one for a moment. */
+    private BrokerSettings.Security security() {
+        return new BrokerSettings.Security(
+                transport, node.use(GroupControl.class).featureLevel() != FeatureLevel.NAMED_RESOURCES);
+    }
+
+    static KafkaService start(KafkaComponentConfig config, NodeContext node) {
+        KafkaService service = new KafkaService(config, node);
+        if (config.startup() == Startup.ALWAYS) {
+            service.used.countDown();
+        }
+        service.links.onShape(service::updateLinks);
+        node.access().onChange(() -> Optional.ofNullable(service.launched).ifPresent(BrokerProcess::accessChanged));
+        KafkaMetrics.bind(
+                node.metrics(),
+                () -> service.running().map(RunningBroker::recentLoad).orElse(Broker.Load.UNKNOWN),
+                service::groupLags);
+        service.supervisor = Supervisor.start(
+                new Supervisor.Settings("kafka", BrokerProcess.memoryBytesMax(config.memory()), POLL_INTERVAL),
+                service,
+                node.ports());
+        return service;
+    }
+
+    /** Metrics need no login, so with access control they do not name groups unless the operator allows it. */
+    private Map<String, Double> groupLags() {
+        Map<String, Double> all = running().map(RunningBroker::lags).orElse(Map.of());
+        return all.isEmpty()
+                        || config.publicGroupNames()
+                        || !node.access().state().enabled()
+                ? all
+                : Map.of("*", Collections.max(all.values()));
+    }
+
+    @Override
+    public List<String> command() throws InterruptedException {
+        used.await();
+        feeds.close();
+        agreed = settle();
+        while (door.isBlocked()) {
+            pause(POLL_INTERVAL);
+        }
+        return BrokerProcess.command(config.memory());
+    }
+
+    /** Agrees with the other nodes on who the brokers are. */
+    private BrokerMap settle() throws InterruptedException {
+        long begin = node.ports().ticker().nanos();
+        while (true) {
+            boolean patient = node.ports().ticker().since(begin).compareTo(TIMEOUT) < 0;
+            String directory = uuid();
+            UnaryOperator<BrokerMap> next = map -> map.next(place.id(), address(), directory, voters(), patient);
+            Optional<BrokerMap> now = attempt(() -> registry.change(() -> BrokerMap.begin(uuid()), next));
+            boolean sitesKnown = !patient
+                    || node.cluster()
+                            .nodes(member -> member.site().region().isEmpty())
+                            .isEmpty();
+            if (now.filter(map -> map.founded() && map.equals(next.apply(map))).isPresent() && sitesKnown) {
+                return now.get();
+            }
+            pause(PAUSE);
+        }
+    }
+
+    /** A node may start long before the cluster has a leader, which is no failure of the broker. */
+    private static Optional<BrokerMap> attempt(Supplier<BrokerMap> change) {
+        try {
+            return Optional.of(change.get());
+        } catch (SystemState.Unavailable e) {
+            LOG.debug("Failed to update the brokers; retrying", e);
+            return Optional.empty();
+        }
+    }
+
+    private void pause(Duration time) throws InterruptedException {
+        if (closed.await(time.toNanos(), TimeUnit.NANOSECONDS)) {
+            throw new InterruptedException("the node is stopping");
+        }
+    }
+
+    private String uuid() {
+        return new Uuid(
+                        node.ports().randomness().nextLong(),
+                        node.ports().randomness().nextLong())
+                .toString();
+    }
+
+    private String address() {
+        return BrokerSettings.forBrokers(config, place.host()).toString();
+    }
+
+    private Set<String> voters() {
+        Set<String> voters = new HashSet<>();
+        for (Member member : node.store().status().members().started()) {
+            if (!member.learner()) {
+                voters.add(member.node().name());
+            }
+        }
+        return voters;
+    }
+
+    @Override
+    public Supervisor.Instance awaitReady(Process process) throws InterruptedException, ExecutionException {
+        BrokerMap brokers = Objects.requireNonNull(agreed, "set by command");
+        Optional<TlsFiles> nodeTls =
+                transport instanceof TransportSecurity.Tls(var files) ? Optional.of(files) : Optional.empty();
+        // For the node's own Kafka clients.
+        ReloadedTls.install(node.ports().disk(), config.port().tls(), nodeTls);
+        rack = Rack.of(node.cluster().self(), node.cluster().members());
+        BrokerApi.Launch launch = new BrokerApi.Launch(
+                place.id(),
+                brokers.toJson(),
+                BrokerSettings.of(config, brokers, place.id(), place.host(), rack, security(), folder),
+                BrokerSettings.client(brokers.of(place.id()).id(), address(), security()),
+                node.diskAlarm().reserve().bytes(),
+                links.isShapingAllowed(),
+                BrokerApi.Tls.of(config.port().tls()),
+                BrokerApi.Tls.of(nodeTls));
+        BrokerProcess started = new BrokerProcess(process, node, feeds);
+        launched = started;
+        if (!isFormatted(brokers)) {
+            node.ports().disk().makeFolders(folder);
+            started.format(launch);
+        }
+        // Before it votes for the first time: a founder that lost its folder afterwards must not found again.
+        while (!brokers.of(place.id()).started()
+                && attempt(() -> registry.change(map -> map.change(place.id(), BrokerMap.Entry::withStarted)))
+                        .isEmpty()) {
+            pause(PAUSE);
+        }
+        // The broker needs the ports.
+        door.close();
+        updateLinks();
+        started.start(launch);
+        LOG.info(
+                "Kafka broker {} started on {}",
+                brokers.of(place.id()).id(),
+                config.port().listen());
+        RunningBroker running = new RunningBroker(started, node, launch.client(), feeds, brokers.of(place.id()));
+        broker = running;
+        return running;
+    }
+
+    private boolean isFormatted(BrokerMap brokers) {
+        Path formatted = folder.resolve(FORMATTED);
+        if (!node.ports().disk().exists(formatted)) {
+            return false;
+        }
+        if (!new String(node.ports().disk().read(formatted), StandardCharsets.ISO_8859_1).contains(brokers.id())) {
+            throw new Refusal(folder + " holds the log of another cluster: move it away, or delete it");
+        }
+        return true;
+    }
+
+    /** @param state the values of release 1.0.0-rc1, whose commands read it */
+    private record Details(
+            String listen,
+            boolean tls,
+            String state,
+            long leaders,
+            long partitions,
+            long underReplicated,
+            long bytes) {}
+
+    @Override
+    public Optional<ComponentStatus> status() {
+        Supervisor.Status process =
+                Objects.requireNonNull(supervisor, "set by start").status();
+        Broker.Load now = running()
+                .filter(_ -> process.state() != Supervisor.State.FAILED)
+                .map(RunningBroker::currentLoad)
+                .orElse(Broker.Load.UNKNOWN);
+        ComponentStatus status = summarize(process, now);
+        String state =
+                switch (status.state()) {
+                    case DISABLED, IDLE -> "waits";
+                    case STARTING -> "starts";
+                    case READY, SYNCING, DEGRADED -> "runs";
+                    case FAILED -> "failed";
+                };
+        return Optional.of(status.withDetails(new Details(
+                config.port().listen().toString(),
+                config.port().tls().isPresent(),
+                state,
+                now.leaders(),
+                now.partitions(),
+                now.underReplicated(),
+                now.bytes())));
+    }
+
+    private ComponentStatus summarize(Supervisor.Status process, Broker.Load now) {
+        Address listen = config.port().listen();
+        if (process.state() == Supervisor.State.FAILED) {
+            return new ComponentStatus(ComponentStatus.State.FAILED, process.error());
+        }
+        if (!now.runs()) {
+            return used.getCount() > 0
+                    ? new ComponentStatus(ComponentStatus.State.IDLE, listen + ": waiting for its first client")
+                    : new ComponentStatus(ComponentStatus.State.STARTING, listen + ": starting the broker");
+        }
+        // Kafka needs some seconds to notice a broker that is gone.
+        Set<NodeId> down = node.cluster().nodes(member -> !member.isAlive());
+        ComponentStatus status = new ComponentStatus(
+                now.underReplicated() == 0 && down.isEmpty()
+                        ? isQuorumChanging() ? ComponentStatus.State.SYNCING : ComponentStatus.State.READY
+                        : ComponentStatus.State.DEGRADED,
+                listen + ": leads " + now.leaders() + " of " + now.partitions() + " partitions, "
+                        + now.underReplicated() + " lack a replica" + (down.isEmpty() ? "" : "; unreachable: " + down));
+        return !Rack.isOutdated(rack, node.cluster().self(), node.cluster().members())
+                ? status
+                : status.with(Problem.warning(
+                        "The Kafka rack of " + place.id() + " is out of date",
+                        "Restart the node, so that new topics are spread over regions and zones."));
+    }
+
+    private boolean isQuorumChanging() {
+        Set<NodeId> members = node.cluster().nodes(_ -> true);
+        return running().filter(RunningBroker::isJoining).isPresent()
+                || Optional.ofNullable(known)
+                        .filter(map -> map.succeedsController(place.id())
+                                || !map.brokers().keySet().stream()
+                                        .map(NodeId::new)
+                                        .allMatch(members::contains))
+                        .isPresent();
+    }
+
+    @Override
+    public void requireRemovable(NodeId member) throws InterruptedException, ExecutionException {
+        Optional<BrokerMap> brokers =
+                registry.read().filter(map -> map.brokers().containsKey(member.name()));
+        Optional<RunningBroker> running = running();
+        if (brokers.isPresent() && running.isPresent()) {
+            running.get().decommission().requireRemovable(brokers.get(), member.name());
+        }
+    }
+
+    @Override
+    public List<String> pendingHandover(NodeId member) throws InterruptedException, ExecutionException {
+        Optional<BrokerMap> brokers =
+                registry.read().filter(map -> map.brokers().containsKey(member.name()));
+        Optional<RunningBroker> running = running();
+        if (brokers.isEmpty() || (running.isEmpty() && member.name().equals(place.id()))) {
+            return List.of();
+        }
+        return running.isEmpty() || running.get().isJoining()
+                ? List.of("the broker of " + place.id() + " is not ready yet")
+                : running.get().decommission().pending(brokers.get(), member.name());
+    }
+
+    @Override
+    public Map<String, AdminHandler> pages() {
+        return pages.all();
+    }
+
+    @Override
+    public void close() {
+        closed.countDown();
+        pages.close();
+        Objects.requireNonNull(supervisor, "set by start").close();
+        feeds.close();
+        unwatch.run();
+        door.close();
+    }
+}

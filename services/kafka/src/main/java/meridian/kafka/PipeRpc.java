@@ -1,0 +1,156 @@
+package meridian.kafka;
+
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.JsonSerializer;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.SerializerProvider;
+import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicLong;
+import meridian.base.Bytes;
+
+/** Remote procedure calls between two processes over pipes, with one line of JSON for each request and response. */
+final class PipeRpc {
+    private static final ObjectMapper JSON = new ObjectMapper()
+            .setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
+            .registerModule(new SimpleModule()
+                    .addSerializer(Bytes.class, new BytesSerializer())
+                    .addDeserializer(Bytes.class, new BytesDeserializer()));
+
+    private final OutputStream out;
+    private final AtomicLong ids = new AtomicLong();
+    private final Map<Long, CompletableFuture<JsonNode>> pending = new ConcurrentHashMap<>();
+    private final Map<String, Handler<JsonNode, ?>> handlers = new ConcurrentHashMap<>();
+    private volatile boolean ended;
+
+    PipeRpc(OutputStream out) {
+        this.out = out;
+    }
+
+    /** A method whose request or response is {@code Boolean} ignores that value. */
+    record Method<Q, R>(String name, Class<Q> request, Class<R> response) {}
+
+    /** Runs on a thread of its own, and may block. */
+    interface Handler<Q, R> {
+        R handle(Q request) throws InterruptedException, ExecutionException;
+    }
+
+    /** A handler without a result. */
+    interface Action<Q> {
+        void run(Q request) throws InterruptedException, ExecutionException;
+    }
+
+    <Q, R> void handle(Method<Q, R> method, Handler<Q, R> handler) {
+        handlers.put(method.name, request -> handler.handle(JSON.convertValue(request, method.request)));
+    }
+
+    <Q> void perform(Method<Q, Boolean> method, Action<Q> action) {
+        handle(method, request -> {
+            action.run(request);
+            return true;
+        });
+    }
+
+    /** Does not block, also if the other process has stopped reading. */
+    <Q, R> CompletableFuture<R> call(Method<Q, R> method, Q request) {
+        long id = ids.incrementAndGet();
+        CompletableFuture<JsonNode> response = new CompletableFuture<>();
+        pending.put(id, response);
+        Thread.startVirtualThread(() -> {
+            if (ended
+                    || !write(JSON.createObjectNode()
+                            .put("id", id)
+                            .put("method", method.name)
+                            .putPOJO("request", request))) {
+                response.completeExceptionally(new IOException("the other process has ended"));
+            }
+        });
+        return response.whenComplete((_, _) -> pending.remove(id))
+                .thenApply(json -> JSON.convertValue(json, method.response));
+    }
+
+    /** Serves requests and delivers responses, until the other process closes its end. */
+    void serve(InputStream in) {
+        try (BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
+                JsonNode message = JSON.readTree(line);
+                if (message.has("method")) {
+                    Thread.startVirtualThread(() -> write(invoke(message)));
+                } else {
+                    Optional.ofNullable(pending.get(message.path("id").asLong()))
+                            .ifPresent(call -> complete(call, message));
+                }
+            }
+        } catch (IOException _) {
+            // The other process has ended.
+        } finally {
+            ended = true;
+            pending.values()
+                    .forEach(call -> call.completeExceptionally(new IOException("the other process has ended")));
+        }
+    }
+
+    private static void complete(CompletableFuture<JsonNode> call, JsonNode response) {
+        if (response.has("error")) {
+            call.completeExceptionally(new IOException(response.path("error").asText()));
+        } else {
+            call.complete(response.path("result"));
+        }
+    }
+
+    private JsonNode invoke(JsonNode message) {
+        ObjectNode response =
+                JSON.createObjectNode().put("id", message.path("id").asLong());
+        try {
+            Handler<JsonNode, ?> handler =
+                    Objects.requireNonNull(handlers.get(message.path("method").asText()), "unknown method");
+            return response.putPOJO("result", handler.handle(message.path("request")));
+        } catch (InterruptedException | ExecutionException | RuntimeException | LinkageError e) {
+            return response.put("error", String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Returns false if the other process has ended. */
+    private synchronized boolean write(JsonNode message) {
+        try {
+            out.write(JSON.writeValueAsBytes(message));
+            out.write('\n');
+            out.flush();
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private static final class BytesSerializer extends JsonSerializer<Bytes> {
+        @Override
+        public void serialize(Bytes value, JsonGenerator json, SerializerProvider provider) throws IOException {
+            json.writeBinary(value.array());
+        }
+    }
+
+    private static final class BytesDeserializer extends JsonDeserializer<Bytes> {
+        @Override
+        public Bytes deserialize(JsonParser json, DeserializationContext context) throws IOException {
+            return Bytes.wrap(json.getBinaryValue());
+        }
+    }
+}

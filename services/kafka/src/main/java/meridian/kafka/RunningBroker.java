@@ -1,0 +1,124 @@
+package meridian.kafka;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import meridian.cluster.Job;
+import meridian.component.NodeContext;
+import meridian.kafka.feed.Feeds;
+import meridian.raft.Role;
+import meridian.server.Supervisor;
+import org.apache.kafka.clients.admin.Admin;
+
+/** A broker that serves, and the jobs that the node runs beside it. */
+final class RunningBroker implements Supervisor.Instance {
+    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    /** Kafka has thousands of metrics to go through. */
+    private static final Duration LOAD_INTERVAL = Duration.ofSeconds(5);
+
+    private static final Duration LAG_INTERVAL = Duration.ofSeconds(15);
+
+    private final BrokerProcess process;
+    private final NodeContext node;
+    private final Map<String, Object> client;
+    private final Decommission decommission;
+    private final List<Job> jobs;
+
+    private volatile boolean closed;
+    private volatile boolean joining;
+    private volatile Broker.Load load = Broker.Load.UNKNOWN;
+    private volatile Map<String, Double> lags = Map.of();
+    private Feeds.Wanted feeds = Feeds.Wanted.NONE;
+
+    /** @param client settings for a client of this broker that may do everything */
+    RunningBroker(
+            BrokerProcess process,
+            NodeContext node,
+            Map<String, Object> client,
+            FeedRegistry registry,
+            BrokerMap.Entry self) {
+        this.joining = self.controller();
+        this.process = process;
+        this.node = node;
+        this.client = client;
+        this.decommission = new Decommission(node, client);
+        this.jobs = List.of(
+                node.jobs().every("feeds", POLL_INTERVAL, () -> updateFeeds(registry)),
+                node.jobs().every("join-quorum", POLL_INTERVAL, () -> checkQuorum(self.id())),
+                node.jobs().every("load", LOAD_INTERVAL, () -> load = process.load()),
+                node.jobs().onLeader("decommission", POLL_INTERVAL, _ -> decommission.run()),
+                node.jobs().onLeader("group-lags", LAG_INTERVAL, _ -> updateLags()));
+    }
+
+    private boolean leads() {
+        return node.store().group().role() == Role.LEADER;
+    }
+
+    /** The leader runs all feeds. Kafka's transactions fence those of a former one. */
+    private void updateFeeds(FeedRegistry registry) throws InterruptedException, ExecutionException {
+        Feeds.Wanted wanted = leads() ? registry.wanted(feeds) : Feeds.Wanted.NONE;
+        if (!wanted.equals(feeds)) {
+            process.setFeeds(wanted);
+            feeds = wanted;
+        }
+    }
+
+    private void updateLags() throws InterruptedException, ExecutionException {
+        try (AdminLease lease = new AdminLease(Admin.create(client))) {
+            lags = ConsumerLag.of(lease.admin());
+        }
+    }
+
+    private void checkQuorum(int id) throws InterruptedException, ExecutionException {
+        if (joining) {
+            try (AdminLease lease = new AdminLease(Admin.create(client))) {
+                joining = lease.admin().describeMetadataQuorum().quorumInfo().get().voters().stream()
+                        .noneMatch(voter -> voter.replicaId() == id);
+            }
+        }
+    }
+
+    /** Whether it is a controller that has no vote yet. */
+    boolean isJoining() {
+        return joining;
+    }
+
+    boolean isOpen() {
+        return !closed;
+    }
+
+    Map<String, Object> client() {
+        return client;
+    }
+
+    Decommission decommission() {
+        return decommission;
+    }
+
+    Broker.Load currentLoad() {
+        return process.load();
+    }
+
+    Broker.Load recentLoad() {
+        return load;
+    }
+
+    /** By group. Only the leader reports them. */
+    Map<String, Double> lags() {
+        return leads() ? lags : Map.of();
+    }
+
+    @Override
+    public boolean poll() {
+        return process.poll();
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        jobs.forEach(Job::cancel);
+        process.close();
+    }
+}

@@ -1,0 +1,117 @@
+package meridian.kafka;
+
+import java.lang.reflect.Field;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import kafka.network.RequestChannel;
+import meridian.net.LinkStatus;
+import org.apache.kafka.network.BaseRequest;
+import org.apache.kafka.network.Request;
+
+/**
+ * Applies {@code region cut} and simulated round trips to the requests of other brokers. It replaces a private field of Kafka's
+ * request channel, and is installed only with {@code links.shaping-allowed}.
+ */
+final class SimulatedLinks {
+    /** The client ids of Kafka's brokers and of our own clients have the broker's id as their first number. */
+    private static final Pattern BROKER_ID = Pattern.compile("\\d{1,9}");
+
+    /** More than the default of {@code replica.fetch.wait.max.ms}. */
+    private static final Duration FETCH_WAIT_MAX = Duration.ofMillis(700);
+
+    private volatile Shapes shapes = Shapes.NONE;
+
+    /** By the ids of the other brokers. */
+    record Shapes(Set<Integer> cut, Map<Integer, Long> roundTripNanos) {
+        static final Shapes NONE = new Shapes(Set.of(), Map.of());
+
+        static Shapes of(List<LinkStatus> links, BrokerMap brokers) {
+            Shapes shapes = new Shapes(new HashSet<>(), new HashMap<>());
+            for (LinkStatus link : links) {
+                BrokerMap.Entry broker = brokers.brokers().get(link.peer().name());
+                if (broker != null && link.shape().cut()) {
+                    shapes.cut.add(broker.id());
+                } else if (broker != null && link.shape().delay().isPositive()) {
+                    shapes.roundTripNanos.put(
+                            broker.id(), 2 * link.shape().delay().toNanos());
+                }
+            }
+            return shapes;
+        }
+    }
+
+    /** After a cut it returns when the fetches that were waiting for messages have ended. */
+    void set(Shapes next) {
+        boolean cutsMore = !shapes.cut.containsAll(next.cut);
+        shapes = next;
+        if (cutsMore) {
+            LockSupport.parkNanos(FETCH_WAIT_MAX.toNanos());
+        }
+    }
+
+    /** To be called before the channel gets its first request. Its handlers poll with a timeout, and so find the new queue. */
+    void install(RequestChannel channel) {
+        try {
+            Field queue = RequestChannel.class.getDeclaredField("requestQueue");
+            queue.setAccessible(true);
+            if (!(queue.get(channel) instanceof ShapedQueue)) {
+                queue.set(channel, new ShapedQueue(channel));
+            }
+        } catch (ReflectiveOperationException e) {
+            throw new LinkageError("This version of Kafka is not supported", e);
+        }
+    }
+
+    /** Zero for a request of a client. */
+    private static int sender(Request request) {
+        String listener = request.context().listenerName.value();
+        Matcher id = BROKER_ID.matcher(request.context().clientId());
+        return (listener.equals(BrokerSettings.BROKERS) || listener.equals(BrokerSettings.CONTROLLERS)) && id.find()
+                ? Integer.parseInt(id.group())
+                : 0;
+    }
+
+    /** Kafka reads a connection's next request after the response, so delays keep the order and are bounded in number. */
+    @SuppressWarnings("serial") // It is never serialized.
+    private final class ShapedQueue extends ArrayBlockingQueue<BaseRequest> {
+        private final RequestChannel channel;
+
+        ShapedQueue(RequestChannel channel) {
+            super(channel.queueSize());
+            this.channel = channel;
+        }
+
+        @Override
+        public void put(BaseRequest next) throws InterruptedException {
+            int sender = next instanceof Request request ? sender(request) : 0;
+            long delay = shapes.roundTripNanos.getOrDefault(sender, 0L);
+            if (next instanceof Request request && shapes.cut.contains(sender)) {
+                channel.closeConnection(request, Map.of());
+                request.releaseBuffer();
+            } else if (delay > 0) {
+                CompletableFuture.delayedExecutor(delay, TimeUnit.NANOSECONDS, Thread::startVirtualThread)
+                        .execute(() -> deliver(next));
+            } else {
+                super.put(next);
+            }
+        }
+
+        private void deliver(BaseRequest request) {
+            try {
+                super.put(request);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+}

@@ -1,0 +1,114 @@
+package meridian.kafka;
+
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import meridian.base.Machine;
+import meridian.s3.RemoteStorage;
+import meridian.s3.StorageLocation;
+import org.apache.kafka.server.log.remote.storage.LogSegmentData;
+import org.apache.kafka.server.log.remote.storage.RemoteLogSegmentMetadata;
+import org.apache.kafka.server.log.remote.storage.RemoteResourceNotFoundException;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
+import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
+import org.jspecify.annotations.Nullable;
+
+/** Keeps old segments of topics in a bucket (KIP-405). Kafka makes it by its name, and decides what goes there and when. */
+public final class TieredStorage implements RemoteStorageManager {
+    private static final String PREFIX = "rsm.config.";
+    private static final String LOG = "log";
+
+    private volatile @Nullable StorageLocation location;
+
+    /** As a broker's settings, since that may run in another process. */
+    static Map<String, String> settings(StorageLocation location) {
+        Map<String, String> settings = new HashMap<>();
+        settings.put("remote.log.storage.system.enable", "true");
+        settings.put("remote.log.storage.manager.class.name", TieredStorage.class.getName());
+        settings.put(PREFIX + "url", location.url());
+        settings.put(PREFIX + "region", location.region());
+        location.credentials().ifPresent(file -> settings.put(PREFIX + "credentials", file.toString()));
+        location.authorities().ifPresent(file -> settings.put(PREFIX + "authorities", file.toString()));
+        return settings;
+    }
+
+    @Override
+    public void configure(Map<String, ?> settings) {
+        Function<String, Optional<String>> text =
+                name -> Optional.ofNullable(settings.get(name)).map(Object::toString);
+        location = new StorageLocation(
+                text.apply("url").orElseThrow(),
+                text.apply("region").orElseThrow(),
+                text.apply("credentials").map(Path::of),
+                text.apply("authorities").map(Path::of));
+    }
+
+    private <T> T use(Function<RemoteStorage, T> work) throws RemoteStorageException {
+        try {
+            return work.apply(Objects.requireNonNull(location).open(Machine.disk()));
+        } catch (RuntimeException e) {
+            throw new RemoteStorageException(e);
+        }
+    }
+
+    /** A segment's id is new for each attempt to copy it. */
+    private static String name(RemoteLogSegmentMetadata segment, Object part) {
+        return segment.topicIdPartition().topicPartition() + "/" + segment.startOffset() + "-"
+                + segment.remoteLogSegmentId().id() + "/" + part.toString().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public Optional<RemoteLogSegmentMetadata.CustomMetadata> copyLogSegmentData(
+            RemoteLogSegmentMetadata segment, LogSegmentData data) throws RemoteStorageException {
+        byte[] epochs = new byte[data.leaderEpochIndex().remaining()];
+        data.leaderEpochIndex().duplicate().get(epochs);
+        return use(storage -> {
+            storage.put(name(segment, LOG), data.logSegment());
+            storage.put(name(segment, IndexType.OFFSET), data.offsetIndex());
+            storage.put(name(segment, IndexType.TIMESTAMP), data.timeIndex());
+            storage.put(name(segment, IndexType.PRODUCER_SNAPSHOT), data.producerSnapshotIndex());
+            storage.put(name(segment, IndexType.LEADER_EPOCH), epochs);
+            data.transactionIndex().ifPresent(file -> storage.put(name(segment, IndexType.TRANSACTION), file));
+            return Optional.empty();
+        });
+    }
+
+    @Override
+    public InputStream fetchLogSegment(RemoteLogSegmentMetadata segment, int start) throws RemoteStorageException {
+        return fetch(name(segment, LOG), start, RemoteStorage.END);
+    }
+
+    @Override
+    public InputStream fetchLogSegment(RemoteLogSegmentMetadata segment, int start, int last)
+            throws RemoteStorageException {
+        return fetch(name(segment, LOG), start, last + 1L);
+    }
+
+    @Override
+    public InputStream fetchIndex(RemoteLogSegmentMetadata segment, IndexType type) throws RemoteStorageException {
+        return fetch(name(segment, type), 0, RemoteStorage.END);
+    }
+
+    private InputStream fetch(String name, long from, long to) throws RemoteStorageException {
+        return use(storage -> storage.open(name, from, to))
+                .orElseThrow(() -> new RemoteResourceNotFoundException(name));
+    }
+
+    @Override
+    public void deleteLogSegmentData(RemoteLogSegmentMetadata segment) throws RemoteStorageException {
+        use(storage -> {
+            storage.delete(name(segment, LOG));
+            Stream.of(IndexType.values()).forEach(type -> storage.delete(name(segment, type)));
+            return true;
+        });
+    }
+
+    @Override
+    public void close() {}
+}

@@ -1,0 +1,77 @@
+package meridian.kafka.command;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.locks.LockSupport;
+import meridian.command.ExitCode;
+import meridian.command.Failure;
+import meridian.command.Screen;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import picocli.CommandLine.Mixin;
+
+/** A command that asks the brokers to do or to tell something. */
+abstract class AdminCommand implements Callable<Integer> {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final int POLLS_MAX = 60;
+
+    @Mixin
+    final KafkaOptions connection;
+
+    final Screen screen;
+
+    AdminCommand(KafkaOptions connection, Screen screen) {
+        this.connection = connection;
+        this.screen = screen;
+    }
+
+    @Override
+    public final Integer call() {
+        try (Admin admin = connection.admin()) {
+            run(admin);
+            return ExitCode.OK;
+        }
+    }
+
+    abstract void run(Admin admin);
+
+    final void create(Admin admin, List<NewTopic> topics) {
+        create(admin, topics, new CreateTopicsOptions());
+    }
+
+    /** At the first use of Kafka, waits until the responding broker knows so many. */
+    static List<Node> brokers(Admin admin, int wanted) {
+        for (int polls = 0; true; polls++) {
+            List<Node> brokers =
+                    List.copyOf(KafkaOptions.get(admin.describeCluster().nodes()));
+            if (brokers.size() >= wanted || polls == POLLS_MAX) {
+                return brokers;
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    /** At the first use of Kafka one broker answers while others still start. */
+    final CreateTopicsResult create(Admin admin, List<NewTopic> topics, CreateTopicsOptions options) {
+        for (int polls = 0; true; polls++) {
+            try {
+                CreateTopicsResult result = admin.createTopics(topics, options);
+                KafkaOptions.get(result.all());
+                return result;
+            } catch (Failure e) {
+                if (!(e.getCause() instanceof InvalidReplicationFactorException) || polls == POLLS_MAX) {
+                    throw e;
+                }
+                if (polls == 0) {
+                    screen.remark("Too few brokers run for that yet: waiting for others.");
+                }
+                LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+            }
+        }
+    }
+}

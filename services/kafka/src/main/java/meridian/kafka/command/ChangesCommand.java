@@ -1,0 +1,116 @@
+package meridian.kafka.command;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import meridian.command.ExitCode;
+import meridian.command.Failure;
+import meridian.command.Json;
+import meridian.command.Remote;
+import meridian.command.Screen;
+import meridian.spaces.Spaces;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Manages the topics that get each change of some keys. */
+public abstract class ChangesCommand implements Callable<Integer> {
+    // Operations of the nodes.
+    public static final String CREATE = "create-change-feed";
+    public static final String DELETE = "delete-change-feed";
+    public static final String LIST = "list-change-feeds";
+
+    @Mixin
+    final Remote remote;
+
+    final Screen screen;
+
+    private ChangesCommand(Remote remote, Screen screen) {
+        this.remote = remote;
+        this.screen = screen;
+    }
+
+    final ObjectNode request(String topic) {
+        return Json.object().put("topic", topic).put("space", remote.space().orElse(Spaces.DEFAULT));
+    }
+
+    @Command(
+            name = "create",
+            description = "Fills a topic with every change of some keys, in order, each once.",
+            footer = {
+                "",
+                "It begins with the keys that are there. The message's key is the key; one without a value tells that it was",
+                "deleted. Make the topic first if it is to have settings of its own.",
+                "",
+                "Examples:",
+                "  meridian changes create orders-changes --from-keys orders/",
+                "  meridian changes create stock --from-keys stock/ --space shop"
+            })
+    static final class Create extends ChangesCommand {
+        @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
+        private String topic = "";
+
+        @Option(names = "--from-keys", required = true, paramLabel = "PREFIX", description = "How the keys begin.")
+        private String prefix = "";
+
+        Create(Remote remote, Screen screen) {
+            super(remote, screen);
+        }
+
+        @Override
+        public Integer call() {
+            remote.with(session -> session.run(CREATE, request(topic).put("prefix", prefix)));
+            screen.remark(topic + " gets each change of the keys that begin with " + prefix + ".");
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists these topics with the keys that they are about.",
+            footer = {"", "Examples:", "  meridian changes list"})
+    static final class ListChanges extends ChangesCommand {
+        ListChanges(Remote remote, Screen screen) {
+            super(remote, screen);
+        }
+
+        @Override
+        public Integer call() {
+            List<List<String>> rows = new ArrayList<>(List.of(List.of("TOPIC", "KEYS", "SPACE")));
+            remote.with(session -> session.run(LIST, Json.object()))
+                    .path("feeds")
+                    .forEach(each -> rows.add(List.of(
+                            each.path("topic").asText(),
+                            each.path("prefix").asText(),
+                            each.path("space").asText())));
+            screen.table(rows);
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = "Sends a topic no more changes. The topic stays.",
+            footer = {"", "Examples:", "  meridian changes delete orders-changes"})
+    static final class Delete extends ChangesCommand {
+        @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
+        private String topic = "";
+
+        Delete(Remote remote, Screen screen) {
+            super(remote, screen);
+        }
+
+        @Override
+        public Integer call() {
+            if (!remote.with(session -> session.run(DELETE, request(topic)))
+                    .path("deleted")
+                    .asBoolean()) {
+                throw new Failure("No changes are sent to " + topic + ". See ./meridian changes list");
+            }
+            screen.remark(topic + " gets no more changes.");
+            return ExitCode.OK;
+        }
+    }
+}

@@ -1,0 +1,165 @@
+package meridian.kafka.command;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import meridian.command.ExitCode;
+import meridian.command.Failure;
+import meridian.command.Json;
+import meridian.command.OutputFormat;
+import meridian.command.Screen;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "consume",
+        description = "Writes a topic's messages, from the first to the last there is, and ends.",
+        footer = {
+            "",
+            "With --group it writes those that no other member of the group got, and the group remembers it.",
+            "",
+            "Examples:",
+            "  meridian topic consume orders",
+            "  meridian topic consume orders --group billing --count 10",
+            "  meridian topic consume orders --output json | jq .key"
+        })
+class ConsumeCommand implements Callable<Integer> {
+    private static final Duration POLL = Duration.ofMillis(250);
+
+    @Mixin
+    private final KafkaOptions connection;
+
+    @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
+    private String topic = "";
+
+    @Option(names = "--group", paramLabel = "NAME", description = "The consumer group to be a member of.")
+    private @Nullable String group;
+
+    @Option(names = "--count", paramLabel = "N", description = "End after so many messages.")
+    private long count = Long.MAX_VALUE;
+
+    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json, one object a line (default: text).")
+    private OutputFormat output = OutputFormat.text;
+
+    private final Screen screen;
+
+    ConsumeCommand(KafkaOptions connection, Screen screen) {
+        this.connection = connection;
+        this.screen = screen;
+    }
+
+    @Command(
+            name = "watch",
+            description = "Writes the messages that come from now on, until it is stopped.",
+            footer = {"", "Examples:", "  meridian topic watch orders"})
+    static final class Watch extends ConsumeCommand {
+        @Option(names = "--from-beginning", description = "Begin with the messages that are there.")
+        private boolean fromBeginning;
+
+        Watch(KafkaOptions connection, Screen screen) {
+            super(connection, screen);
+        }
+
+        @Override
+        boolean follows() {
+            return true;
+        }
+
+        @Override
+        boolean beginsAtEnd() {
+            return !fromBeginning;
+        }
+    }
+
+    boolean follows() {
+        return false;
+    }
+
+    boolean beginsAtEnd() {
+        return false;
+    }
+
+    @Override
+    public final Integer call() {
+        Map<String, Object> settings = connection.settings();
+        settings.put("auto.offset.reset", beginsAtEnd() ? "latest" : "earliest");
+        settings.put("isolation.level", "read_committed");
+        settings.put("enable.auto.commit", "false");
+        if (group != null) {
+            settings.put("group.id", group);
+        }
+        try (KafkaConsumer<String, String> consumer =
+                new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+            begin(consumer);
+            long written = 0;
+            while (written < count) {
+                var records = consumer.poll(POLL);
+                for (ConsumerRecord<String, String> record : records) {
+                    if (written < count) {
+                        write(record);
+                        written++;
+                    } else if (group != null) {
+                        // The group goes on with the first that was not written.
+                        consumer.seek(new TopicPartition(record.topic(), record.partition()), record.offset());
+                        break;
+                    }
+                }
+                if (group != null && !records.isEmpty()) {
+                    consumer.commitSync();
+                }
+                if (!follows() && records.isEmpty() && isAtEnd(consumer)) {
+                    break;
+                }
+            }
+            return ExitCode.OK;
+        } catch (KafkaException e) {
+            throw new Failure(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private void begin(KafkaConsumer<String, String> consumer) {
+        if (group != null) {
+            consumer.subscribe(List.of(topic));
+            return;
+        }
+        List<TopicPartition> partitions = consumer.partitionsFor(topic).stream()
+                .map(each -> new TopicPartition(each.topic(), each.partition()))
+                .toList();
+        if (partitions.isEmpty()) {
+            throw new Failure("There is no topic " + topic + ". Make it: ./meridian topic create " + topic);
+        }
+        consumer.assign(partitions);
+    }
+
+    private static boolean isAtEnd(KafkaConsumer<String, String> consumer) {
+        var assigned = consumer.assignment();
+        return !assigned.isEmpty()
+                && consumer.endOffsets(assigned).entrySet().stream()
+                        .allMatch(end -> consumer.position(end.getKey()) >= end.getValue());
+    }
+
+    private void write(ConsumerRecord<String, String> record) {
+        switch (output) {
+            case text -> screen.say(String.valueOf(record.value()));
+            case json -> {
+                ObjectNode json = Json.object()
+                        .put("partition", record.partition())
+                        .put("offset", record.offset())
+                        .put("timestamp", record.timestamp())
+                        .put("key", record.key())
+                        .put("value", record.value());
+                screen.say(json.toString());
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package meridian.kafka.command;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import meridian.base.Address;
+import meridian.base.Disk;
+import meridian.command.Failure;
+import meridian.command.PasswordSource;
+import meridian.command.Remote;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Which brokers a command talks to, and as whom. */
+final class KafkaOptions {
+    private static final int PORT = 9092;
+
+    @Mixin
+    private final Remote remote;
+
+    @Option(
+            names = "--bootstrap-server",
+            paramLabel = "HOST:PORT",
+            description =
+                    "Brokers to ask first, with commas between them (default: port 9092 of the nodes that are named,"
+                            + " or where those of this machine listen).")
+    private @Nullable String servers;
+
+    private final Disk disk;
+    private final PasswordSource passwords;
+
+    KafkaOptions(Remote remote, Disk disk, PasswordSource passwords) {
+        this.remote = remote;
+        this.disk = disk;
+        this.passwords = passwords;
+    }
+
+    /** What a client of Kafka has to be told. */
+    Map<String, Object> settings() {
+        Map<String, Object> settings = new HashMap<>();
+        Optional<String> user = remote.user();
+        Optional<Remote.ClientTls> tls = remote.tls();
+        settings.put("bootstrap.servers", servers == null ? servers(user.isPresent()) : servers);
+        settings.put("client.id", "meridian");
+        tls.ifPresent(files -> {
+            settings.put("ssl.truststore.type", "PEM");
+            settings.put("ssl.truststore.certificates", read(files.authorities()));
+            if (files.certificate() != null && files.key() != null) {
+                settings.put("ssl.keystore.type", "PEM");
+                settings.put("ssl.keystore.certificate.chain", read(files.certificate()));
+                settings.put("ssl.keystore.key", read(files.key()));
+            }
+        });
+        user.ifPresent(name -> {
+            String secret = passwords.token().orElseGet(() -> passwords.own(name));
+            settings.put("sasl.mechanism", "PLAIN");
+            settings.put(
+                    "sasl.jaas.config",
+                    "org.apache.kafka.common.security.plain.PlainLoginModule required username=" + quoted(name)
+                            + " password=" + quoted(secret) + ";");
+        });
+        settings.put("security.protocol", (user.isPresent() ? "SASL_" : "") + (tls.isPresent() ? "SSL" : "PLAINTEXT"));
+        return settings;
+    }
+
+    private static String quoted(String text) {
+        return '"' + text.replace("\\", "\\\\").replace("\"", "\\\"") + '"';
+    }
+
+    private String read(Path file) {
+        return new String(disk.read(file), StandardCharsets.UTF_8);
+    }
+
+    /** @param login does somebody log in? That has a port of its own, the one after the first */
+    private String servers(boolean login) {
+        return remote.listening("kafka", PORT).stream()
+                .map(each -> login ? new Address(each.host(), each.port() + 1) : each)
+                .map(Address::toString)
+                .collect(Collectors.joining(","));
+    }
+
+    Admin admin() {
+        return Admin.create(settings());
+    }
+
+    /** @throws Failure with what Kafka refused */
+    static <T> T get(@Nullable KafkaFuture<T> answer) {
+        try {
+            return Objects.requireNonNull(answer, "asked for").get();
+        } catch (ExecutionException e) {
+            Throwable cause = e.getCause() == null ? e : e.getCause();
+            throw new Failure(
+                    cause instanceof KafkaException ? String.valueOf(cause.getMessage()) : String.valueOf(cause),
+                    cause);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new Failure("Interrupted.", e);
+        }
+    }
+}

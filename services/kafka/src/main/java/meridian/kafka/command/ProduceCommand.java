@@ -1,0 +1,86 @@
+package meridian.kafka.command;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicReference;
+import meridian.command.ExitCode;
+import meridian.command.Failure;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+        name = "produce",
+        description = "Sends each line of the input as a message.",
+        footer = {
+            "",
+            "Ends when all are acknowledged; with an exit code other than 0 when one is not.",
+            "",
+            "Examples:",
+            "  echo hello | meridian topic produce greetings",
+            "  meridian topic produce orders --key-separator : < orders.txt"
+        })
+final class ProduceCommand implements Callable<Integer> {
+    @Mixin
+    private final KafkaOptions connection;
+
+    @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
+    private String topic = "";
+
+    @Option(
+            names = "--key-separator",
+            paramLabel = "TEXT",
+            description = "What stands between key and value in a line. Without it messages have no keys.")
+    private @Nullable String separator;
+
+    @Option(names = "--header", paramLabel = "KEY=VALUE", description = "A header of each message.")
+    private Map<String, String> headers = Map.of();
+
+    private final InputStream input;
+
+    ProduceCommand(KafkaOptions connection, InputStream input) {
+        this.connection = connection;
+        this.input = input;
+    }
+
+    @Override
+    public Integer call() throws IOException {
+        Map<String, Object> settings = connection.settings();
+        settings.put("linger.ms", "5");
+        // A broker that was started again recognises only the last batch that is sent twice.
+        settings.put("max.in.flight.requests.per.connection", "1");
+        AtomicReference<@Nullable Exception> error = new AtomicReference<>();
+        try (KafkaProducer<String, String> producer =
+                        new KafkaProducer<>(settings, new StringSerializer(), new StringSerializer());
+                BufferedReader lines = new BufferedReader(new InputStreamReader(input, StandardCharsets.UTF_8))) {
+            for (String line = lines.readLine(); line != null && error.get() == null; line = lines.readLine()) {
+                producer.send(message(line), (_, problem) -> error.compareAndSet(null, problem));
+            }
+            producer.flush();
+        }
+        Exception problem = error.get();
+        if (problem != null) {
+            throw new Failure("Not all messages were acknowledged: " + problem.getMessage(), problem);
+        }
+        return ExitCode.OK;
+    }
+
+    private ProducerRecord<String, String> message(String line) {
+        int end = separator == null ? -1 : line.indexOf(separator);
+        ProducerRecord<String, String> message = end < 0 || separator == null
+                ? new ProducerRecord<>(topic, line)
+                : new ProducerRecord<>(topic, line.substring(0, end), line.substring(end + separator.length()));
+        headers.forEach((key, value) -> message.headers().add(key, value.getBytes(StandardCharsets.UTF_8)));
+        return message;
+    }
+}

@@ -1,0 +1,98 @@
+package meridian.kafka.command;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.command.Screen;
+import meridian.kafka.delay.DelayRelay;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Makes and deletes queues: topics that belong together, and how a share group reads them. */
+abstract class QueueCommand extends AdminCommand {
+    @Parameters(paramLabel = "NAME", description = "The queue's name.")
+    String name = "";
+
+    private QueueCommand(KafkaOptions connection, Screen screen) {
+        super(connection, screen);
+    }
+
+    @Command(
+            name = "create",
+            description = "Makes a queue: topics for its messages, for delayed and for dead ones.",
+            footer = {
+                "",
+                "Consumers read it as members of the share group of the same name. What they reject, or do not acknowledge",
+                "after five deliveries, goes to NAME.dead. What is sent to NAME.delayed with the header meridian-delay (such as",
+                "10m) or meridian-deliver-at (such as 2027-01-31T08:00:00Z) comes to NAME when it is due.",
+                "",
+                "Examples:",
+                "  meridian queue create jobs",
+                "  echo later | meridian topic produce jobs.delayed --header meridian-delay=10s"
+            })
+    static final class Create extends QueueCommand {
+        @Option(names = "--partitions", paramLabel = "N", description = "Into how many parts it is split (default: 1).")
+        private @Nullable Integer partitions;
+
+        Create(KafkaOptions connection, Screen screen) {
+            super(connection, screen);
+        }
+
+        @Override
+        void run(Admin admin) {
+            Map<String, String> forEver = Map.of("retention.ms", "-1");
+            create(
+                    admin,
+                    List.of(
+                            topic(name),
+                            topic(name + DelayRelay.DELAYED).configs(forEver),
+                            topic(name + DelayRelay.DEAD)
+                                    .configs(Map.of(
+                                            "retention.ms", "-1", "errors.deadletterqueue.group.enable", "true"))));
+            List<AlterConfigOp> reading = Map.of(
+                            "share.auto.offset.reset", "earliest",
+                            "errors.deadletterqueue.topic.name", name + DelayRelay.DEAD,
+                            "errors.deadletterqueue.copy.record.enable", "true")
+                    .entrySet()
+                    .stream()
+                    .map(each -> new AlterConfigOp(
+                            new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
+                    .toList();
+            KafkaOptions.get(
+                    admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, name), reading))
+                            .all());
+            screen.remark("Made " + name + ". Its consumers are the share group " + name + ".");
+        }
+
+        private NewTopic topic(String topic) {
+            return new NewTopic(topic, Optional.ofNullable(partitions), Optional.empty());
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = "Deletes a queue with all its messages.",
+            footer = {"", "Examples:", "  meridian queue delete jobs"})
+    static final class Delete extends QueueCommand {
+        Delete(KafkaOptions connection, Screen screen) {
+            super(connection, screen);
+        }
+
+        @Override
+        void run(Admin admin) {
+            KafkaOptions.get(admin.deleteTopics(Stream.of("", DelayRelay.DELAYED, DelayRelay.DEAD)
+                            .map(ending -> name + ending)
+                            .toList())
+                    .all());
+            screen.remark("Deleted " + name + ".");
+        }
+    }
+}

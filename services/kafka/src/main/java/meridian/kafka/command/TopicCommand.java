@@ -1,0 +1,290 @@
+package meridian.kafka.command;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import meridian.command.Json;
+import meridian.command.OutputFormat;
+import meridian.command.Screen;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.CreateTopicsResult;
+import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.TopicPartitionInfo;
+import org.apache.kafka.common.config.ConfigResource;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** Makes and changes topics. */
+abstract class TopicCommand extends AdminCommand {
+    /** Kafka's name for: flush after so many messages. */
+    private static final String FLUSH = "flush.messages";
+
+    private static final String NEVER = Long.toString(Long.MAX_VALUE);
+
+    private TopicCommand(KafkaOptions connection, Screen screen) {
+        super(connection, screen);
+    }
+
+    static Map<String, String> settings(Map<String, String> given, @Nullable Boolean fsync) {
+        Map<String, String> settings = new HashMap<>(given);
+        if (fsync != null) {
+            settings.put(FLUSH, fsync ? "1" : NEVER);
+        }
+        return settings;
+    }
+
+    @Command(
+            name = "create",
+            description = "Makes a topic.",
+            footer = {
+                "",
+                "A message is acknowledged when it is on the disks of two nodes. --no-fsync acknowledges it in their memory:",
+                "faster, and what was acknowledged last is lost when they lose power together.",
+                "",
+                "Examples:",
+                "  meridian topic create orders --partitions 12",
+                "  meridian topic create clicks --no-fsync --set retention.ms=86400000"
+            })
+    static final class Create extends TopicCommand {
+        @Parameters(paramLabel = "NAME", description = "The topic's name.")
+        private String name = "";
+
+        @Option(names = "--partitions", paramLabel = "N", description = "Into how many parts it is split (default: 1).")
+        private @Nullable Integer partitions;
+
+        @Option(
+                names = "--replicas",
+                paramLabel = "N",
+                description = "How many nodes keep it (default: 3, or all there are).")
+        private @Nullable Short replicas;
+
+        @Option(names = "--no-fsync", description = "Acknowledge messages before they are on disk.")
+        private boolean unsafe;
+
+        @Option(names = "--home", paramLabel = "REGION", description = "Where its leaders are (default: anywhere).")
+        private String home = "";
+
+        @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting of the topic, as Kafka calls it.")
+        private Map<String, String> settings = Map.of();
+
+        Create(KafkaOptions connection, Screen screen) {
+            super(connection, screen);
+        }
+
+        @Override
+        void run(Admin admin) {
+            NewTopic topic = new NewTopic(name, Optional.ofNullable(partitions), Optional.ofNullable(replicas))
+                    .configs(settings(settings, unsafe ? Boolean.FALSE : null));
+            if (!home.isEmpty()) {
+                CreateTopicsResult usual = create(admin, List.of(topic), new CreateTopicsOptions().validateOnly(true));
+                topic = new NewTopic(
+                                name,
+                                new HomeAssignment(
+                                                home, brokers(admin, KafkaOptions.get(usual.replicationFactor(name))))
+                                        .replicas(
+                                                KafkaOptions.get(usual.numPartitions(name)),
+                                                KafkaOptions.get(usual.replicationFactor(name))))
+                        .configs(topic.configs());
+            }
+            create(admin, List.of(topic));
+            screen.remark("Made " + name + ".");
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists all topics that one may see.",
+            footer = {"", "Examples:", "  meridian topic list"})
+    static final class ListTopics extends TopicCommand {
+        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
+        private OutputFormat output = OutputFormat.text;
+
+        ListTopics(KafkaOptions connection, Screen screen) {
+            super(connection, screen);
+        }
+
+        @Override
+        void run(Admin admin) {
+            List<TopicDescription> topics = KafkaOptions.get(admin.describeTopics(
+                                    KafkaOptions.get(admin.listTopics().names()))
+                            .allTopicNames())
+                    .values()
+                    .stream()
+                    .sorted(Comparator.comparing(TopicDescription::name))
+                    .toList();
+            switch (output) {
+                case json -> {
+                    ObjectNode root = Json.object();
+                    root.putArray("topics")
+                            .addAll(topics.stream().map(TopicCommand::json).toList());
+                    screen.json(root);
+                }
+                case text -> {
+                    List<List<String>> rows = new ArrayList<>(List.of(List.of("TOPIC", "PARTITIONS", "REPLICAS")));
+                    topics.forEach(topic -> rows.add(List.of(
+                            topic.name(),
+                            Integer.toString(topic.partitions().size()),
+                            Integer.toString(
+                                    topic.partitions().getFirst().replicas().size()))));
+                    screen.table(rows);
+                }
+            }
+        }
+    }
+
+    @Command(
+            name = "describe",
+            description = "Shows where a topic's partitions are, and the settings that it has of its own.",
+            footer = {"", "Examples:", "  meridian topic describe orders"})
+    static final class Describe extends TopicCommand {
+        @Parameters(paramLabel = "NAME", description = "The topic's name.")
+        private String name = "";
+
+        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
+        private OutputFormat output = OutputFormat.text;
+
+        Describe(KafkaOptions connection, Screen screen) {
+            super(connection, screen);
+        }
+
+        @Override
+        void run(Admin admin) {
+            TopicDescription topic = KafkaOptions.get(
+                    admin.describeTopics(List.of(name)).topicNameValues().get(name));
+            ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, name);
+            Map<String, String> own =
+                    KafkaOptions.get(admin.describeConfigs(List.of(resource))
+                                    .values()
+                                    .get(resource))
+                            .entries()
+                            .stream()
+                            .filter(entry -> entry.source() == ConfigEntry.ConfigSource.DYNAMIC_TOPIC_CONFIG)
+                            .collect(Collectors.toMap(
+                                    ConfigEntry::name, ConfigEntry::value, (first, _) -> first, TreeMap::new));
+            switch (output) {
+                case json -> {
+                    ObjectNode root = json(topic);
+                    own.forEach(root.putObject("settings")::put);
+                    screen.json(root);
+                }
+                case text -> {
+                    List<List<String>> rows =
+                            new ArrayList<>(List.of(List.of("PARTITION", "LEADER", "REPLICAS", "IN SYNC")));
+                    topic.partitions()
+                            .forEach(each -> rows.add(List.of(
+                                    Integer.toString(each.partition()),
+                                    leader(each),
+                                    ids(each.replicas()),
+                                    ids(each.isr()))));
+                    screen.table(rows);
+                    own.forEach((key, value) -> screen.say(key + "=" + value));
+                }
+            }
+        }
+    }
+
+    @Command(
+            name = "alter",
+            description = "Gives a topic more partitions, or other settings.",
+            footer = {
+                "",
+                "More partitions put the same key elsewhere from then on.",
+                "",
+                "Examples:",
+                "  meridian topic alter orders --partitions 24",
+                "  meridian topic alter orders --set retention.ms=-1 --fsync"
+            })
+    static final class Alter extends TopicCommand {
+        @Parameters(paramLabel = "NAME", description = "The topic's name.")
+        private String name = "";
+
+        @Option(
+                names = "--partitions",
+                paramLabel = "N",
+                description = "How many partitions it is to have; never fewer.")
+        private @Nullable Integer partitions;
+
+        @Option(
+                names = "--fsync",
+                negatable = true,
+                description = "Acknowledge messages when they are on disk, or with --no-fsync before.")
+        private @Nullable Boolean fsync;
+
+        @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting of the topic, as Kafka calls it.")
+        private Map<String, String> settings = Map.of();
+
+        Alter(KafkaOptions connection, Screen screen) {
+            super(connection, screen);
+        }
+
+        @Override
+        void run(Admin admin) {
+            if (partitions != null) {
+                KafkaOptions.get(admin.createPartitions(Map.of(name, NewPartitions.increaseTo(partitions)))
+                        .all());
+            }
+            List<AlterConfigOp> changes = settings(settings, fsync).entrySet().stream()
+                    .map(each -> new AlterConfigOp(
+                            new ConfigEntry(each.getKey(), each.getValue()), AlterConfigOp.OpType.SET))
+                    .toList();
+            if (!changes.isEmpty()) {
+                KafkaOptions.get(admin.incrementalAlterConfigs(
+                                Map.of(new ConfigResource(ConfigResource.Type.TOPIC, name), changes))
+                        .all());
+            }
+            screen.remark("Changed " + name + ".");
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = "Deletes a topic with all its messages.",
+            footer = {"", "Examples:", "  meridian topic delete orders"})
+    static final class Delete extends TopicCommand {
+        @Parameters(paramLabel = "NAME", description = "The topic's name.")
+        private String name = "";
+
+        Delete(KafkaOptions connection, Screen screen) {
+            super(connection, screen);
+        }
+
+        @Override
+        void run(Admin admin) {
+            KafkaOptions.get(admin.deleteTopics(List.of(name)).all());
+            screen.remark("Deleted " + name + ".");
+        }
+    }
+
+    private static ObjectNode json(TopicDescription topic) {
+        ObjectNode root = Json.object().put("name", topic.name());
+        for (TopicPartitionInfo each : topic.partitions()) {
+            ObjectNode partition = root.withArray("partitions").addObject().put("partition", each.partition());
+            Optional.ofNullable(each.leader()).ifPresent(leader -> partition.put("leader", leader.id()));
+            each.replicas().forEach(node -> partition.withArray("replicas").add(node.id()));
+            each.isr().forEach(node -> partition.withArray("inSync").add(node.id()));
+        }
+        return root;
+    }
+
+    private static String leader(TopicPartitionInfo partition) {
+        return Optional.ofNullable(partition.leader()).map(Node::idString).orElse("none");
+    }
+
+    private static String ids(List<Node> nodes) {
+        return nodes.stream().map(Node::idString).collect(Collectors.joining(","));
+    }
+}

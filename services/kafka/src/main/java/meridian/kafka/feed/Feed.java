@@ -1,0 +1,266 @@
+package meridian.kafka.feed;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import meridian.base.Bytes;
+import meridian.base.KeyRange;
+import meridian.kafka.feed.FeedStore.Change;
+import meridian.kafka.feed.FeedStore.Kind;
+import meridian.kafka.feed.FeedStore.Page;
+import meridian.kafka.feed.FeedStore.Query;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.InvalidRecordException;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the changes of a source. Messages and the revision that they reach go in one transaction, and whoever begins to send ends
+ * what another node was sending: so each change is sent once, whichever node does it.
+ */
+final class Feed implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
+    /** More than any value of the store. */
+    private static final String MESSAGE_BYTES_MAX = Integer.toString(15 << 20);
+
+    private static final String VALUE_DROPPED = "The message is too large for this topic too, and was dropped.";
+    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+
+    private final Source source;
+    private final FeedStore store;
+    private final Map<String, Object> connection;
+    private final CountDownLatch closing = new CountDownLatch(1);
+    private final Thread thread =
+            Thread.ofPlatform().name("kafka-feed").daemon().unstarted(this::run);
+    private final Set<String> existingTopics = new HashSet<>();
+
+    /** Why a topic has refused the message of a change, which has no value here. */
+    private final Map<Change, String> rejected = new ConcurrentHashMap<>();
+
+    private Feed(Source source, FeedStore store, Map<String, Object> connection) {
+        this.source = source;
+        this.store = store;
+        this.connection = connection;
+    }
+
+    /** @param connection settings for a client that may do everything */
+    static Feed start(Source source, FeedStore store, Map<String, Object> connection) {
+        Feed feed = new Feed(source, store, connection);
+        feed.thread.start();
+        return feed;
+    }
+
+    private boolean isOpen() {
+        return closing.getCount() > 0;
+    }
+
+    private void run() {
+        try {
+            do {
+                try (Admin admin = Admin.create(connection);
+                        KafkaProducer<byte[], byte[]> producer = producer()) {
+                    existingTopics.clear();
+                    create(admin, source.topic());
+                    producer.initTransactions();
+                    feed(admin, producer);
+                } catch (KafkaException | ExecutionException e) {
+                    // What was not committed did not happen: another try begins where the last one ended.
+                    LOG.warn("Feed {} failed; retrying in 1 s: {}", source.name(), e.toString());
+                }
+            } while (!closing.await(RETRY_PAUSE.toNanos(), TimeUnit.NANOSECONDS));
+        } catch (InterruptedException _) {
+            // That is how it is closed.
+        }
+    }
+
+    private KafkaProducer<byte[], byte[]> producer() {
+        Map<String, Object> settings = new HashMap<>(connection);
+        settings.put("transactional.id", Feeds.GROUP_PREFIX + source.name());
+        settings.put("max.block.ms", "10000");
+        settings.put("linger.ms", "1");
+        settings.put("max.request.size", MESSAGE_BYTES_MAX);
+        return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+    }
+
+    private static void create(Admin admin, String topic) throws InterruptedException, ExecutionException {
+        try {
+            admin.createTopics(List.of(new NewTopic(topic, Optional.empty(), Optional.empty())
+                            .configs(Map.of("max.message.bytes", MESSAGE_BYTES_MAX))))
+                    .all()
+                    .get();
+        } catch (ExecutionException e) {
+            if (!(e.getCause() instanceof TopicExistsException)) {
+                throw e;
+            }
+        }
+    }
+
+    /** Where the revision is kept that the messages reach: as the position in the first partition of the source's topic. */
+    private TopicPartition progress() {
+        return new TopicPartition(source.topic(), 0);
+    }
+
+    private long position(Admin admin) throws InterruptedException, ExecutionException {
+        String group = Feeds.GROUP_PREFIX + source.name();
+        return Optional.ofNullable(
+                        admin.listConsumerGroupOffsets(group, new ListConsumerGroupOffsetsOptions().requireStable(true))
+                                .partitionsToOffsetAndMetadata()
+                                .get()
+                                .get(progress()))
+                .map(OffsetAndMetadata::offset)
+                .orElse(0L);
+    }
+
+    private void feed(Admin admin, KafkaProducer<byte[], byte[]> producer)
+            throws InterruptedException, ExecutionException {
+        long reached = position(admin);
+        // Keys that are deleted when they are sent are all still there, whatever has been compacted.
+        boolean readKeys = reached == 0 || source.isConsumed();
+        while (isOpen()) {
+            if (readKeys) {
+                reached = source.isConsumed() ? sendWaiting(admin, producer, reached) : sendState(admin, producer);
+            }
+            Page page = store.read(new Query(
+                    source.space(), source.isConsumed() ? Kind.WATCH_PUTS : Kind.WATCH_ALL, source.range(), reached));
+            readKeys = page.incomplete();
+            if (readKeys) {
+                LOG.warn(
+                        "Changes for feed {} were compacted before they were sent; sending the current keys",
+                        source.name());
+            } else if (!page.changes().isEmpty()) {
+                send(admin, producer, page, reached);
+            }
+            reached = page.revision();
+        }
+    }
+
+    /** Sends keys that are deleted when they are sent, in the order of their revisions. Returns the revision that it reached. */
+    private long sendWaiting(Admin admin, KafkaProducer<byte[], byte[]> producer, long reached)
+            throws InterruptedException, ExecutionException {
+        Page page;
+        do {
+            page = store.read(new Query(source.space(), Kind.BY_REVISION, source.range(), 0));
+            send(admin, producer, page, reached);
+        } while (page.incomplete());
+        return page.revision();
+    }
+
+    /** Sends all keys as they are at one revision, which it returns. */
+    private long sendState(Admin admin, KafkaProducer<byte[], byte[]> producer)
+            throws InterruptedException, ExecutionException {
+        producer.beginTransaction();
+        Page page = store.read(new Query(source.space(), Kind.BY_KEY, source.range(), 0));
+        produce(admin, producer, page.changes());
+        while (page.incomplete()) {
+            KeyRange rest = new KeyRange(
+                    page.changes().getLast().key().successor(), source.range().end());
+            page = store.read(new Query(source.space(), Kind.BY_KEY, rest, page.revision()));
+            produce(admin, producer, page.changes());
+        }
+        commit(producer, page.revision());
+        return page.revision();
+    }
+
+    /** @param reached changes up to this revision have been sent, although their keys may not have been deleted */
+    private void send(Admin admin, KafkaProducer<byte[], byte[]> producer, Page page, long reached)
+            throws InterruptedException, ExecutionException {
+        if (page.revision() > reached) {
+            producer.beginTransaction();
+            produce(
+                    admin,
+                    producer,
+                    page.changes().stream()
+                            .filter(each -> each.revision() > reached)
+                            .toList());
+            commit(producer, page.revision());
+        }
+        if (source.isConsumed()) {
+            store.delete(new FeedStore.Deletion(
+                    source.space(),
+                    page.changes().stream().map(Change::withoutValue).toList()));
+        }
+    }
+
+    /** A message that a topic refuses aborts the transaction. The next attempt sends it to the dead-letter topic. */
+    private void produce(Admin admin, KafkaProducer<byte[], byte[]> producer, List<Change> changes)
+            throws InterruptedException, ExecutionException {
+        for (Change change : changes) {
+            Optional<ProducerRecord<byte[], byte[]>> message = source.message(change);
+            if (message.isPresent()) {
+                producer.send(route(admin, change, message.get()), (_, error) -> {
+                    if (error instanceof RecordTooLargeException || error instanceof InvalidRecordException) {
+                        rejected.merge(
+                                change.withoutValue(), String.valueOf(error.getMessage()), (_, _) -> VALUE_DROPPED);
+                    }
+                });
+            }
+        }
+    }
+
+    private ProducerRecord<byte[], byte[]> route(Admin admin, Change change, ProducerRecord<byte[], byte[]> message)
+            throws InterruptedException, ExecutionException {
+        String error =
+                exists(admin, message.topic()) ? rejected.get(change.withoutValue()) : "The topic does not exist.";
+        if (error == null) {
+            return message;
+        }
+        if (!exists(admin, Source.Sent.UNSENT)) {
+            create(admin, Source.Sent.UNSENT);
+        }
+        boolean dropValue = VALUE_DROPPED.equals(rejected.get(change.withoutValue()));
+        ProducerRecord<byte[], byte[]> unsent = new ProducerRecord<>(
+                Source.Sent.UNSENT, dropValue ? null : message.key(), dropValue ? null : message.value());
+        unsent.headers()
+                .add("meridian-topic", Bytes.utf8(message.topic()).array())
+                .add(
+                        "meridian-error",
+                        Bytes.utf8(dropValue ? VALUE_DROPPED : error).array());
+        return unsent;
+    }
+
+    private boolean exists(Admin admin, String topic) throws InterruptedException, ExecutionException {
+        if (!existingTopics.contains(topic) && admin.listTopics().names().get().contains(topic)) {
+            existingTopics.add(topic);
+        }
+        return existingTopics.contains(topic);
+    }
+
+    @SuppressWarnings("removal") // There is no consumer to ask for its group: only the revision is kept under its name.
+    private void commit(KafkaProducer<byte[], byte[]> producer, long revision) {
+        producer.sendOffsetsToTransaction(
+                Map.of(progress(), new OffsetAndMetadata(revision)),
+                new ConsumerGroupMetadata(Feeds.GROUP_PREFIX + source.name()));
+        producer.commitTransaction();
+        rejected.keySet().removeIf(change -> change.revision() <= revision);
+    }
+
+    @Override
+    public void close() {
+        closing.countDown();
+        thread.interrupt();
+        try {
+            thread.join(RETRY_PAUSE);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}

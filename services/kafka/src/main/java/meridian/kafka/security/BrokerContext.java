@@ -1,0 +1,37 @@
+package meridian.kafka.security;
+
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import meridian.access.Access;
+import meridian.access.AuditEntry;
+import meridian.access.Authorizer;
+import meridian.access.Caller;
+import org.jspecify.annotations.Nullable;
+
+/** What the broker's plug-ins know of the node. */
+public interface BrokerContext {
+    /** Kafka creates its plug-ins itself and gives them only strings. There is one broker in a process. */
+    AtomicReference<@Nullable BrokerContext> CURRENT = new AtomicReference<>();
+
+    static BrokerContext current() {
+        return Objects.requireNonNull(CURRENT.get(), "set before the broker starts");
+    }
+
+    /** The node sends it after each change. */
+    Access access();
+
+    long unixMillis();
+
+    default Authorizer authorizer(Caller caller) {
+        return Authorizer.at(unixMillis(), access(), caller);
+    }
+
+    /** @param secret a password or a token */
+    Optional<Caller> login(String name, String secret, String host);
+
+    /** Does not block. */
+    void audit(AuditEntry entry);
+
+    Optional<String> diskRefusal();
+}

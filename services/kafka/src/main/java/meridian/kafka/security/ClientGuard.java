@@ -1,0 +1,263 @@
+package meridian.kafka.security;
+
+import java.io.IOException;
+import java.lang.reflect.Field;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedSet;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import meridian.access.Caller;
+import org.apache.kafka.common.memory.MemoryPool;
+import org.apache.kafka.common.network.Authenticator;
+import org.apache.kafka.common.network.ChannelBuilder;
+import org.apache.kafka.common.network.ChannelMetadataRegistry;
+import org.apache.kafka.common.network.InvalidReceiveException;
+import org.apache.kafka.common.network.KafkaChannel;
+import org.apache.kafka.common.network.NetworkReceive;
+import org.apache.kafka.common.network.Selector;
+import org.apache.kafka.common.network.TransportLayer;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Limits and closes the connections of clients, for which Kafka has no plug-in. It replaces a private field of Kafka's selectors:
+ * with a version of Kafka that lacks the field the broker does not start.
+ */
+public final class ClientGuard {
+    /** For a client without any permission on Kafka's resources. */
+    public static final int UNTRUSTED_REQUEST_BYTES_MAX = 16 << 10;
+
+    private static final int UNTRUSTED_CONNECTIONS_MAX = 1_000;
+
+    /** What an incomplete request must grow by between two checks, while request memory is scarce. */
+    private static final int PROGRESS_BYTES_MIN = 256 << 10;
+
+    private static final Field CHANNEL_BUILDER = field(Selector.class, "channelBuilder");
+    private static final Field TRANSPORT = field(KafkaChannel.class, "transportLayer");
+    private static final Field AUTHENTICATORS = field(KafkaChannel.class, "authenticatorCreator");
+
+    /** The connection whose SASL exchange the network thread is in. */
+    private static final ScopedValue<Connection> AUTHENTICATING = ScopedValue.newInstance();
+
+    private final BrokerContext context;
+    private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
+    private final SequencedSet<Connection> untrusted = new LinkedHashSet<>();
+
+    public ClientGuard(BrokerContext context) {
+        this.context = context;
+    }
+
+    private static Field field(Class<?> type, String name) {
+        try {
+            Field field = type.getDeclaredField(name);
+            field.setAccessible(true);
+            return field;
+        } catch (NoSuchFieldException e) {
+            throw new LinkageError("This version of Kafka is not supported", e);
+        }
+    }
+
+    @SuppressWarnings({"unchecked", "TypeParameterUnusedInFormals"}) // The fields' types are known.
+    private static <T> T read(Field field, Object owner) {
+        try {
+            return (T) field.get(owner);
+        } catch (IllegalAccessException e) {
+            throw new LinkageError("This version of Kafka is not supported", e);
+        }
+    }
+
+    /** To be called before the selector's thread starts. */
+    public void install(Selector selector) {
+        try {
+            CHANNEL_BUILDER.set(selector, new Builder(read(CHANNEL_BUILDER, selector)));
+        } catch (IllegalAccessException e) {
+            throw new LinkageError("This version of Kafka is not supported", e);
+        }
+    }
+
+    /** Checks the password or token of the connection that this thread is authenticating. */
+    static boolean login(String name, String secret) {
+        return AUTHENTICATING.get().login(name, secret);
+    }
+
+    /** Closes connections whose password was changed, whose user was deleted, or whose token was revoked or has expired. */
+    public void closeRevoked() {
+        connections.stream().filter(Connection::isRevoked).forEach(Connection::disconnect);
+    }
+
+    /** Kafka allocates a request's announced size at once, so a few silent clients could take all request memory. */
+    public void closeStalled() {
+        connections.stream().filter(Connection::isStalled).forEach(Connection::disconnect);
+    }
+
+    /** The oldest untrusted connection gives way, so that such connections never reach Kafka's {@code max.connections}. */
+    private synchronized void add(Connection connection) {
+        connections.add(connection);
+        untrusted.add(connection);
+        if (untrusted.size() > UNTRUSTED_CONNECTIONS_MAX) {
+            untrusted.removeFirst().disconnect();
+        }
+    }
+
+    private synchronized void removeUntrusted(Connection connection) {
+        untrusted.remove(connection);
+    }
+
+    private final class Builder implements ChannelBuilder {
+        private final ChannelBuilder original;
+
+        Builder(ChannelBuilder original) {
+            this.original = original;
+        }
+
+        @Override
+        public KafkaChannel buildChannel(
+                String id, SelectionKey key, int receiveBytesMax, MemoryPool pool, ChannelMetadataRegistry metadata) {
+            KafkaChannel built = original.buildChannel(id, key, receiveBytesMax, pool, metadata);
+            Connection connection = new Connection(built, (SocketChannel) key.channel(), receiveBytesMax, pool);
+            add(connection);
+            return connection.channel;
+        }
+
+        @Override
+        public void configure(Map<String, ?> configs) {
+            original.configure(configs);
+        }
+
+        @Override
+        public void close() {
+            original.close();
+        }
+    }
+
+    /** One client. It is its channel's memory pool, because Kafka asks the pool as soon as a request's size is known. */
+    private final class Connection implements MemoryPool {
+        private final SocketChannel socket;
+        private final MemoryPool pool;
+        private final KafkaChannel channel;
+        private volatile @Nullable Caller loggedIn;
+        private boolean trusted;
+
+        // As of the last check for stalled requests.
+        private @Nullable NetworkReceive lastReceive;
+        private int lastBytesRead;
+
+        Connection(KafkaChannel built, SocketChannel socket, int receiveBytesMax, MemoryPool pool) {
+            this.socket = socket;
+            this.pool = pool;
+            TransportLayer transport = read(TRANSPORT, built);
+            Supplier<Authenticator> authenticators = read(AUTHENTICATORS, built);
+            this.channel =
+                    new KafkaChannel(
+                            built.id(),
+                            transport,
+                            authenticators,
+                            receiveBytesMax,
+                            this,
+                            built.channelMetadataRegistry()) {
+                        @Override
+                        public void prepare() throws IOException {
+                            ScopedValue.where(AUTHENTICATING, Connection.this).call(() -> {
+                                super.prepare();
+                                return true;
+                            });
+                        }
+
+                        // While access control is off, a login proves nothing.
+                        @Override
+                        public KafkaPrincipal principal() {
+                            return loggedIn instanceof Caller.Anonymous ? KafkaPrincipal.ANONYMOUS : super.principal();
+                        }
+
+                        @Override
+                        public void close() throws IOException {
+                            connections.remove(Connection.this);
+                            removeUntrusted(Connection.this);
+                            super.close();
+                        }
+                    };
+        }
+
+        boolean login(String name, String secret) {
+            Optional<Caller> caller =
+                    context.login(name, secret, channel.socketAddress().getHostAddress());
+            caller.ifPresent(each -> loggedIn = each);
+            caller.ifPresent(this::trustIfPermitted);
+            return caller.isPresent();
+        }
+
+        boolean isRevoked() {
+            Caller caller = loggedIn;
+            return caller != null && context.authorizer(caller).login().isPresent();
+        }
+
+        /** Reads the network thread's state without a lock: an old value only delays the result. */
+        boolean isStalled() {
+            NetworkReceive receive = channel.currentReceive();
+            ByteBuffer buffer = receive == null ? null : receive.payload();
+            boolean stalled = buffer != null
+                    && Objects.equals(receive, lastReceive)
+                    && buffer.position() - lastBytesRead < PROGRESS_BYTES_MIN;
+            lastReceive = buffer == null ? null : receive;
+            lastBytesRead = buffer == null ? 0 : buffer.position();
+            return stalled && pool.availableMemory() < pool.size() / 2;
+        }
+
+        /** For any thread: the network thread reads the end of the stream, and cleans up. */
+        void disconnect() {
+            try {
+                socket.shutdownInput().shutdownOutput();
+            } catch (IOException _) {
+                // It is closed already.
+            }
+        }
+
+        @Override
+        public @Nullable ByteBuffer tryAllocate(int bytes) {
+            boolean large = bytes > UNTRUSTED_REQUEST_BYTES_MAX;
+            boolean permitted = (trusted && !large)
+                    || trustIfPermitted(RoleAuthorizer.caller(channel.principal(), channel.socketAddress()));
+            if (large && !permitted) {
+                throw new InvalidReceiveException("A client without permissions sent a request of " + bytes + " bytes");
+            }
+            return pool.tryAllocate(bytes);
+        }
+
+        /** Returns whether the caller has any permission on Kafka's resources. */
+        private boolean trustIfPermitted(Caller caller) {
+            boolean permitted = RoleAuthorizer.KINDS.stream().anyMatch(context.authorizer(caller)::hasAny);
+            if (permitted && !trusted) {
+                trusted = true;
+                removeUntrusted(this);
+            }
+            return permitted;
+        }
+
+        @Override
+        public void release(ByteBuffer buffer) {
+            pool.release(buffer);
+        }
+
+        @Override
+        public long size() {
+            return pool.size();
+        }
+
+        @Override
+        public long availableMemory() {
+            return pool.availableMemory();
+        }
+
+        @Override
+        public boolean isOutOfMemory() {
+            return pool.isOutOfMemory();
+        }
+    }
+}

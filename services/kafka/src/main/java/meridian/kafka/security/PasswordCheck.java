@@ -1,0 +1,37 @@
+package meridian.kafka.security;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import javax.security.auth.callback.Callback;
+import javax.security.auth.callback.NameCallback;
+import javax.security.auth.callback.UnsupportedCallbackException;
+import javax.security.auth.login.AppConfigurationEntry;
+import org.apache.kafka.common.security.auth.AuthenticateCallbackHandler;
+import org.apache.kafka.common.security.plain.PlainAuthenticateCallback;
+
+/** Checks a SASL PLAIN login, whose password may also be a token. */
+public final class PasswordCheck implements AuthenticateCallbackHandler {
+    @Override
+    public void configure(Map<String, ?> configs, String mechanism, List<AppConfigurationEntry> entries) {
+        // It has no settings.
+    }
+
+    @Override
+    public void handle(Callback[] callbacks) throws UnsupportedCallbackException {
+        String name = "";
+        for (Callback callback : callbacks) {
+            switch (callback) {
+                case NameCallback asked -> name = Objects.requireNonNullElse(asked.getDefaultName(), "");
+                case PlainAuthenticateCallback asked ->
+                    asked.authenticated(ClientGuard.login(name, new String(asked.password())));
+                default -> throw new UnsupportedCallbackException(callback);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        // It holds nothing.
+    }
+}

@@ -1,0 +1,163 @@
+package meridian.kafka.security;
+
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLException;
+import javax.net.ssl.TrustManagerFactory;
+import meridian.base.Disk;
+import meridian.base.Machine;
+import meridian.server.CertifiedKey;
+import meridian.server.ReloadedFiles;
+import meridian.server.TlsFiles;
+import org.apache.kafka.common.security.auth.SslEngineFactory;
+import org.jspecify.annotations.Nullable;
+
+/** TLS for the broker's ports by the node's own files. New connections use new files at once, without a restart. */
+public abstract sealed class ReloadedTls implements SslEngineFactory {
+    private static final char[] NO_PASSWORD = {};
+    private static final String PROTOCOL = "TLSv1.3";
+
+    /** Kafka creates the factories itself, in the broker's process and for the node's own clients. */
+    private static final AtomicReference<Installed> INSTALLED =
+            new AtomicReference<>(new Installed(Machine.disk(), Optional.empty(), Optional.empty()));
+
+    private record Installed(Disk disk, Optional<TlsFiles> clients, Optional<TlsFiles> nodes) {}
+
+    public static void install(Disk disk, Optional<TlsFiles> clients, Optional<TlsFiles> nodes) {
+        INSTALLED.set(new Installed(disk, clients, nodes));
+    }
+
+    private static Installed installed() {
+        return Objects.requireNonNull(INSTALLED.get());
+    }
+
+    private final Optional<TlsFiles> files;
+    private final boolean demandsCertificate;
+    private @Nullable ReloadedFiles<Material> material;
+
+    private record Material(KeyStore keys, KeyStore trusted, SSLContext context) {}
+
+    ReloadedTls(Optional<TlsFiles> files, boolean demandsCertificate) {
+        this.files = files;
+        this.demandsCertificate = demandsCertificate;
+    }
+
+    /** Of the first port for clients. */
+    public static final class OfClients extends ReloadedTls {
+        public OfClients() {
+            super(
+                    installed().clients(),
+                    installed().clients().flatMap(TlsFiles::authorities).isPresent());
+        }
+    }
+
+    /** Of the port for clients who log in. */
+    public static final class OfLogins extends ReloadedTls {
+        public OfLogins() {
+            super(installed().clients(), false);
+        }
+    }
+
+    /** Between nodes. */
+    public static final class OfNodes extends ReloadedTls {
+        public OfNodes() {
+            super(installed().nodes(), true);
+        }
+    }
+
+    @Override
+    public void configure(Map<String, ?> configs) {
+        material = files.orElseThrow(() -> new IllegalStateException("there are no files for TLS"))
+                .open("kafka.tls", installed().disk(), ReloadedTls::make);
+    }
+
+    private static Material make(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
+        try {
+            KeyStore keys = empty();
+            keys.setKeyEntry(
+                    "node", identity.key(), NO_PASSWORD, identity.chain().toArray(X509Certificate[]::new));
+            KeyStore trusted = empty();
+            for (X509Certificate authority : authorities) {
+                trusted.setCertificateEntry("authority-" + trusted.size(), authority);
+            }
+            KeyManagerFactory own = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            own.init(keys, NO_PASSWORD);
+            SSLContext context = SSLContext.getInstance("TLS");
+            if (authorities.isEmpty()) {
+                context.init(own.getKeyManagers(), null, null);
+            } else {
+                TrustManagerFactory others = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+                others.init(trusted);
+                context.init(own.getKeyManagers(), others.getTrustManagers(), null);
+            }
+            return new Material(keys, trusted, context);
+        } catch (GeneralSecurityException | IOException e) {
+            throw new SSLException(e);
+        }
+    }
+
+    private static KeyStore empty() throws GeneralSecurityException, IOException {
+        KeyStore store = KeyStore.getInstance("PKCS12");
+        store.load(null, null);
+        return store;
+    }
+
+    private Material current() {
+        return Objects.requireNonNull(material, "configured first").current();
+    }
+
+    /** Nodes are known by their names, not by their hosts. */
+    @Override
+    public SSLEngine createClientSslEngine(String host, int port, String identification) {
+        SSLEngine engine = current().context.createSSLEngine(host, port);
+        engine.setUseClientMode(true);
+        engine.setEnabledProtocols(new String[] {PROTOCOL});
+        return engine;
+    }
+
+    @Override
+    public SSLEngine createServerSslEngine(String host, int port) {
+        SSLEngine engine = current().context.createSSLEngine(host, port);
+        engine.setUseClientMode(false);
+        engine.setNeedClientAuth(demandsCertificate);
+        return engine;
+    }
+
+    @Override
+    public boolean shouldBeRebuilt(Map<String, Object> next) {
+        return false;
+    }
+
+    @Override
+    public Set<String> reconfigurableConfigs() {
+        return Set.of();
+    }
+
+    @Override
+    public KeyStore keystore() {
+        return current().keys;
+    }
+
+    @Override
+    public KeyStore truststore() {
+        return current().trusted;
+    }
+
+    @Override
+    public void close() {
+        if (material != null) {
+            material.close();
+        }
+    }
+}

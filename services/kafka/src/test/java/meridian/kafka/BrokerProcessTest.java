@@ -1,0 +1,115 @@
+package meridian.kafka;
+
+import static meridian.testcluster.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Map;
+import meridian.terminal.ClusterCommands;
+import meridian.testcluster.TestCluster;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
+
+/** What happens to Kafka's process does not reach the node. */
+@Tag("process")
+@Isolated("finds the broker among the children of this process")
+@Timeout(180)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class BrokerProcessTest {
+    @AutoClose
+    private final TestCluster cluster = TestCluster.ofSize(1)
+            .with(ClusterCommands.REQUIRED)
+            .with(new KafkaComponent())
+            .settings("kafka: {startup: always, memory: 192MiB, settings: {group.initial.rebalance.delay.ms: 0}}")
+            .start();
+
+    private final ClusterCommands commands = new ClusterCommands(cluster);
+    private final String address = "127.0.0.1:" + cluster.port(0, "kafka");
+
+    @BeforeEach
+    void awaitBroker() {
+        commands.until("status", "kafka +healthy .* leads");
+    }
+
+    private static ProcessHandle broker() {
+        return ProcessHandle.current().children().findFirst().orElseThrow();
+    }
+
+    private static void signal(String name) throws IOException, InterruptedException {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + broker().pid())
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
+    @Test
+    void a_killed_broker_is_reported_and_restarted_with_its_data() {
+        commands.done("topic create kept");
+        commands.pipe("message\n", "topic", "produce", "kept");
+
+        broker().destroyForcibly();
+
+        commands.until("status", "kafka .* exited with code 137");
+        commands.done("kv put during restart");
+        awaitBroker();
+        assertThat(commands.done("topic consume kept")).isEqualToIgnoringNewLines("message");
+    }
+
+    @Test
+    void a_stopped_broker_is_reported_while_the_store_goes_on() throws Exception {
+        signal("STOP");
+        try {
+            commands.until("status", "kafka .* does not respond");
+            commands.done("kv put while stopped");
+        } finally {
+            signal("CONT");
+        }
+        awaitBroker();
+    }
+
+    @Test
+    void a_delayed_batch_that_is_larger_than_the_heap_is_delivered() throws Exception {
+        int messages = 250;
+        long pid = broker().pid();
+        commands.done("queue create jobs --partitions 1");
+        Map<String, Object> settings = Map.of(
+                "bootstrap.servers", address,
+                "compression.type", "zstd",
+                "batch.size", 300_000_000,
+                "buffer.memory", 400_000_000,
+                "linger.ms", 60_000);
+        try (var producer = new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
+            for (int i = 0; i < messages; i++) {
+                var message = new ProducerRecord<byte[], byte[]>("jobs.delayed", new byte[1_000_000]);
+                message.headers().add("meridian-delay", "1ms".getBytes(StandardCharsets.US_ASCII));
+                producer.send(message);
+            }
+        }
+
+        TopicPartition queue = new TopicPartition("jobs", 0);
+        try (Admin admin = Admin.create(Map.of("bootstrap.servers", address))) {
+            await(
+                    true,
+                    () -> admin.listOffsets(Map.of(queue, OffsetSpec.latest()))
+                                    .partitionResult(queue)
+                                    .toCompletionStage()
+                                    .toCompletableFuture()
+                                    .join()
+                                    .offset()
+                            >= messages);
+        }
+        assertThat(broker().pid()).isEqualTo(pid);
+    }
+}

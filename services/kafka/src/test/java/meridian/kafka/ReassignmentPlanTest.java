@@ -1,0 +1,51 @@
+package meridian.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import meridian.cluster.Site;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
+
+class ReassignmentPlanTest {
+    private static final TopicPartition FIRST = new TopicPartition("orders", 0);
+    private static final TopicPartition SECOND = new TopicPartition("orders", 1);
+
+    @Test
+    void who_has_few_replicas_takes_the_place_of_who_leaves() {
+        ReassignmentPlan placement = new ReassignmentPlan(
+                sites(Map.of(1, "a", 2, "a", 4, "a", 5, "a")),
+                Map.of(SECOND, List.of(1, 3, 4), new TopicPartition("bills", 0), List.of(1, 2)));
+        assertThat(placement.without(3)).containsExactly(Map.entry(SECOND, List.of(1, 5, 4)));
+    }
+
+    @Test
+    void a_region_without_a_replica_comes_first() {
+        ReassignmentPlan placement = new ReassignmentPlan(
+                sites(Map.of(1, "eu", 2, "us", 4, "eu", 5, "asia")), Map.of(FIRST, List.of(1, 2, 3)));
+        assertThat(placement.without(3)).containsEntry(FIRST, List.of(1, 2, 5));
+    }
+
+    @Test
+    void where_nobody_can_the_others_remain_and_the_only_one_does_not_go() {
+        ReassignmentPlan placement =
+                new ReassignmentPlan(sites(Map.of(1, "a")), Map.of(FIRST, List.of(1, 3), SECOND, List.of(3)));
+        assertThat(placement.without(3)).containsEntry(FIRST, List.of(1)).containsEntry(SECOND, List.of(1));
+        assertThat(new ReassignmentPlan(Map.of(), Map.of(SECOND, List.of(3))).without(3))
+                .isEmpty();
+    }
+
+    @Test
+    void within_a_region_a_zone_without_a_replica_comes_first() {
+        ReassignmentPlan plan = new ReassignmentPlan(
+                sites(Map.of(1, "eu/a", 2, "eu/b", 4, "eu/a", 5, "eu/c")), Map.of(FIRST, List.of(1, 2, 3)));
+        assertThat(plan.without(3)).containsEntry(FIRST, List.of(1, 2, 5));
+    }
+
+    private static Map<Integer, Site> sites(Map<Integer, String> racks) {
+        return racks.entrySet().stream()
+                .collect(Collectors.toMap(Map.Entry::getKey, each -> Rack.parse(each.getKey(), each.getValue())));
+    }
+}

@@ -1,5 +1,0 @@
-/** Commands for topics and consumer groups. They use Kafka's own clients, as programs do. */
-@NullMarked
-package meridian.log.command;
-
-import org.jspecify.annotations.NullMarked;

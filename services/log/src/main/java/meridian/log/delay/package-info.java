@@ -1,5 +1,0 @@
-/** Messages that are to arrive later: they wait in a topic of their own, and are moved when they are due. */
-@NullMarked
-package meridian.log.delay;
-
-import org.jspecify.annotations.NullMarked;

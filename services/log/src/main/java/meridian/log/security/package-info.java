@@ -1,5 +1,0 @@
-/** What the broker asks about who calls and what they may. Kafka makes these objects, by the names of their classes. */
-@NullMarked
-package meridian.log.security;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,196 @@
+package meridian.bench;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import meridian.base.Address;
+import meridian.base.Ticker;
+import meridian.bench.process.ProcessUsage;
+import meridian.bench.process.Profiler;
+import meridian.bench.report.LoadResults;
+import meridian.bench.report.Measure;
+import meridian.bench.report.Sample;
+import meridian.bench.report.Window;
+
+/** One system's turn in one round: it serves already, and now it is filled and warmed up, if it was not, and measured. */
+final class Turn {
+    private final BenchmarkRun.Plan plan;
+    private final Contender contender;
+    private final RunningSystem running;
+    private final int round;
+    private final boolean warm;
+    private final Progress progress;
+    private final Ticker ticker;
+
+    /** @param warm whether the same processes had a turn before */
+    Turn(
+            BenchmarkRun.Plan plan,
+            Contender contender,
+            RunningSystem running,
+            int round,
+            boolean warm,
+            Progress progress,
+            Ticker ticker) {
+        this.plan = plan;
+        this.contender = contender;
+        this.running = running;
+        this.round = round;
+        this.warm = warm;
+        this.progress = progress;
+        this.ticker = ticker;
+    }
+
+    /** One sample for each workload and drill that was asked for. */
+    List<Sample> measure() {
+        Optional<Drill> drill = contender.suite().drill().filter(wanted -> isWanted(wanted.measure()));
+        List<Sample> samples = new ArrayList<>();
+        drill.filter(first -> first.comesFirst() && !warm).map(this::sample).ifPresent(samples::add);
+        samples.addAll(underLoad());
+        drill.filter(last -> !last.comesFirst()).map(this::sample).ifPresent(samples::add);
+        return samples;
+    }
+
+    private boolean isWanted(Measure measure) {
+        return plan.only().contains(measure.name());
+    }
+
+    private List<Workload> wanted(List<Workload> workloads) {
+        return workloads.stream()
+                .filter(workload -> isWanted(workload.measure()))
+                .toList();
+    }
+
+    private List<Sample> underLoad() {
+        List<Workload> workloads = wanted(contender.suite().workloads());
+        List<Sample> samples = new ArrayList<>();
+        Duration warmUp = warm ? Duration.ZERO : plan.schedule().warmup();
+        if (!warm && contender.suite() instanceof ColdStartSuite suite) {
+            Duration first = Collections.min(List.of(warmUp, ColdStartSuite.FIRST_LOAD_LENGTH));
+            samples.addAll(cold(suite, workloads, first));
+            warmUp = warmUp.minus(first);
+        } else if (!warm && !workloads.isEmpty()) {
+            contender.suite().fill(running.endpoints());
+        }
+        if (!workloads.isEmpty() && warmUp.isPositive()) {
+            warmUp(workloads, warmUp, _ -> {});
+        }
+        workloads.forEach(workload -> samples.add(sample(workload)));
+        return samples;
+    }
+
+    private List<Sample> cold(ColdStartSuite suite, List<Workload> workloads, Duration firstLoad) {
+        List<Workload> cold = wanted(suite.coldWorkloads());
+        List<Workload> all = workloads.isEmpty() ? cold : workloads;
+        List<Sample> samples = new ArrayList<>();
+        if (!all.isEmpty() || isWanted(ColdStartSuite.FILL)) {
+            samples.add(sample(ColdStartSuite.FILL, () -> suite.measureFill(running.endpoints())));
+        }
+        if (!all.isEmpty() && firstLoad.isPositive()) {
+            samples.add(sample(ColdStartSuite.FIRST_LOAD, () -> {
+                List<Window> windows = new ArrayList<>();
+                warmUp(all, firstLoad, traffic -> windows.add(traffic.closeWindow()));
+                return Window.merge(windows, firstLoad);
+            }));
+        }
+        cold.forEach(workload -> samples.add(sample(workload)));
+        return samples;
+    }
+
+    private Sample sample(Workload workload) {
+        return said(workload.measure(), sample(workload.measure(), measure(workload, targets(), leader())));
+    }
+
+    /** For load that this process generates. */
+    private Sample sample(Measure measure, Supplier<Window> load) {
+        List<Long> generator = List.of(ProcessHandle.current().pid());
+        ProcessUsage serverBefore = ProcessUsage.of(running.processIds());
+        ProcessUsage generatorBefore = ProcessUsage.of(generator);
+        Window window = load.get();
+        ProcessUsage server = ProcessUsage.of(running.processIds()).since(serverBefore);
+        return said(
+                measure,
+                sample(
+                        measure,
+                        LoadResults.of(
+                                window, server, ProcessUsage.of(generator).since(generatorBefore))));
+    }
+
+    private List<Address> targets() {
+        return plan.leaderOnly() ? List.of(leader()) : running.endpoints();
+    }
+
+    private Address leader() {
+        return contender.suite().protocol().leader(running.endpoints());
+    }
+
+    private Sample said(Measure measure, Sample sample) {
+        progress.say("  %s", sample.text(measure.quantity()));
+        return sample;
+    }
+
+    /** The leader is asked for anew, as it may have changed under load. */
+    private Sample sample(Drill drill) {
+        Measure measure = drill.measure();
+        double value = drill.run(running, leader());
+        return said(measure, new Sample(measure.name(), contender.name(), round, value, Optional.empty()));
+    }
+
+    /** All workloads at once, so that the JIT compiler meets everything that will be measured. */
+    private void warmUp(List<Workload> workloads, Duration length, Consumer<Traffic> atEnd) {
+        progress.say("  warming up for %d s", length.toSeconds());
+        List<Address> targets = targets();
+        List<Traffic> all = new ArrayList<>();
+        try {
+            workloads.forEach(workload -> all.add(workload.begin(targets, ticker)));
+            all.getFirst().run(length);
+            all.forEach(atEnd);
+        } finally {
+            all.forEach(Traffic::close);
+        }
+    }
+
+    private LoadResults measure(Workload workload, List<Address> targets, Address leader) {
+        try (Traffic traffic = workload.begin(targets, ticker)) {
+            traffic.run(plan.schedule().settle());
+            List<Long> generator = traffic.processIds();
+            try (Profiler.Recording _ = profile(workload, leader)) {
+                ProcessUsage serverBefore = ProcessUsage.of(running.processIds());
+                ProcessUsage generatorBefore = ProcessUsage.of(generator);
+                traffic.openWindow();
+                traffic.run(plan.schedule().window());
+                ProcessUsage server = ProcessUsage.of(running.processIds()).since(serverBefore);
+                ProcessUsage load = ProcessUsage.of(generator).since(generatorBefore);
+                return LoadResults.of(traffic.closeWindow(), server, load);
+            }
+        }
+    }
+
+    private Profiler.Recording profile(Workload workload, Address leader) {
+        if (!contender.system().onJvm()) {
+            return Profiler.NOTHING;
+        }
+        long process = running.processIds().get(running.endpoints().indexOf(leader));
+        return plan.profiler()
+                .record(
+                        process,
+                        contender.name() + "-" + round + "-"
+                                + workload.measure().name());
+    }
+
+    private Sample sample(Measure measure, LoadResults figures) {
+        double value =
+                switch (measure.quantity()) {
+                    case OPERATIONS_PER_SECOND -> figures.operationsPerSecond();
+                    case MEDIAN_MILLIS -> figures.p50Millis();
+                    case TAIL_MILLIS -> figures.p999Millis();
+                    case CPU_MICROS -> figures.serverMicrosPerOperation();
+                    case SECONDS, KILOBYTES ->
+                        throw new IllegalArgumentException(measure.name() + " is not measured under load");
+                };
+        return new Sample(measure.name(), contender.name(), round, value, Optional.of(figures));
+    }
+}

@@ -1,0 +1,79 @@
+package meridian.bench.cache;
+
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import meridian.base.Machine;
+import meridian.bench.BenchFailure;
+import meridian.bench.Benchmark;
+import meridian.bench.MeridianSystem;
+import meridian.bench.Peer;
+import meridian.bench.Progress;
+import meridian.bench.RunOptions;
+import meridian.bench.SystemUnderTest;
+import meridian.bench.cache.CacheSuite.Kind;
+import meridian.bench.etcd.EtcdCommand;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code bench cache}: the cache of one node next to Redis. */
+@Command(name = "cache", description = "Runs the cache of one node and redis-server in turn.")
+public final class CacheCommand implements Callable<Integer> {
+    /** Where the launcher puts the cache's port. */
+    private static final int BEHIND_CLIENTS = 7;
+
+    @Mixin
+    private RunOptions options = new RunOptions();
+
+    @Option(names = "--large", description = "Measures latency with 4 GiB of entries. Needs 14 GiB of memory.")
+    private boolean large;
+
+    @Option(names = "--replicas", description = "Measures three nodes next to one, and a failover.")
+    private boolean replicas;
+
+    @Spec
+    private CommandSpec spec = CommandSpec.create();
+
+    @Override
+    public Integer call() {
+        Path home = EtcdCommand.home();
+        if (large && replicas) {
+            throw new BenchFailure("--large and --replicas are two benchmarks: choose one.");
+        } else if (large) {
+            run(
+                    "cache-large",
+                    Kind.LARGE,
+                    redis(Kind.LARGE),
+                    work -> new MeridianSystem(home, work, 1, "cache: {memory: 5GiB}\n", "--heap=7g"));
+        } else if (replicas) {
+            Peer alone = new Peer(
+                    "alone",
+                    () -> new MeridianSystem(home, home.resolve("target"), 1, "").called("alone"),
+                    suite(BEHIND_CLIENTS, Kind.ALONE));
+            run("cache-replicas", Kind.REPLICATED, alone, work -> new MeridianSystem(home, work, 3, ""));
+        } else {
+            run("cache", Kind.SMALL, redis(Kind.SMALL), work -> new MeridianSystem(home, work, 1, ""));
+        }
+        return 0;
+    }
+
+    private static Peer redis(Kind kind) {
+        return new Peer(RedisSystem.NAME, RedisSystem::installed, suite(0, kind));
+    }
+
+    private static CacheSuite suite(int offset, Kind kind) {
+        return new CacheSuite(new RedisProtocol(offset, Machine.ticker()), kind);
+    }
+
+    private void run(String name, Kind kind, Peer peer, Function<Path, SystemUnderTest> meridian) {
+        new Benchmark(name, List.of(peer), options, meridian, EtcdCommand.home(), Machine.clock(), Machine.ticker())
+                .run(
+                        suite(BEHIND_CLIENTS, kind),
+                        new Progress(spec.commandLine().getErr()),
+                        spec.commandLine().getOut());
+    }
+}

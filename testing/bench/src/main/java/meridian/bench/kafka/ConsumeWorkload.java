@@ -1,0 +1,59 @@
+package meridian.bench.kafka;
+
+import java.time.Duration;
+import java.util.List;
+import meridian.base.Address;
+import meridian.base.Ticker;
+import meridian.bench.LocalTraffic;
+import meridian.bench.Traffic;
+import meridian.bench.Workload;
+import meridian.bench.report.Measure;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.ByteArrayDeserializer;
+
+/** A consumer that reads all of a topic, from the beginning again whenever it is through. The time is that of a poll. */
+record ConsumeWorkload(Measure measure, Kafka kafka, String topic) implements Workload {
+    private static final Duration POLL = Duration.ofMillis(100);
+
+    @Override
+    public Traffic begin(List<Address> endpoints, Ticker ticker) {
+        return new Reading(
+                        new KafkaConsumer<>(
+                                kafka.settings(endpoints), new ByteArrayDeserializer(), new ByteArrayDeserializer()),
+                        topic,
+                        ticker)
+                .start();
+    }
+
+    private static final class Reading extends LocalTraffic {
+        private final KafkaConsumer<byte[], byte[]> consumer;
+        private final String topic;
+
+        Reading(KafkaConsumer<byte[], byte[]> consumer, String topic, Ticker ticker) {
+            super("bench-consumer", ticker);
+            this.consumer = consumer;
+            this.topic = topic;
+        }
+
+        @Override
+        protected void go() {
+            try (consumer) {
+                List<TopicPartition> all = consumer.partitionsFor(topic).stream()
+                        .map(each -> new TopicPartition(topic, each.partition()))
+                        .toList();
+                consumer.assign(all);
+                consumer.seekToBeginning(all);
+                while (isWanted()) {
+                    long begin = now();
+                    int count = consumer.poll(POLL).count();
+                    if (count == 0) {
+                        consumer.seekToBeginning(all);
+                    } else {
+                        ended(begin, count);
+                    }
+                }
+            }
+        }
+    }
+}

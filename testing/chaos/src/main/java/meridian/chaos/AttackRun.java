@@ -1,0 +1,195 @@
+package meridian.chaos;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import meridian.base.Address;
+import meridian.chaos.base.Await;
+import meridian.chaos.base.Folders;
+import meridian.chaos.load.StoreClient;
+import meridian.chaos.attack.Attack;
+import meridian.chaos.attack.LegitimateClient;
+import meridian.chaos.attack.Target;
+import meridian.protocol.AccessGrpc;
+import meridian.protocol.CreateTokenRequest;
+import meridian.testkit.FreePorts;
+
+/** A cluster with access control and a gateway on each node, used by ordinary clients while strangers attack it. */
+final class AttackRun implements AutoCloseable {
+    static final String SETTINGS = NodeFile.SMALL + """
+            edge:
+              config: edge.yaml
+            """;
+
+    /** Anna, whose password nobody needs here. */
+    private static final String USERS =
+            "anna:$pbkdf2-sha256$6400$.6UI/S.nXIk8jcbdHx3Fhg$98jZicV16ODfEsEZeYPGHU3kbrUrvUEXOPimVSQDD44\n";
+
+    private static final String FIRST_DEED = "Auth/UserAdd";
+    private static final Duration READY_MAX = Duration.ofMinutes(3);
+    private static final Duration REST = Duration.ofSeconds(1);
+
+    /** What an attack may add to the logs on a node's disk, whatever it does. */
+    private static final long LOG_BYTES_MAX = 4 << 20;
+
+    private final ProcessCluster cluster;
+    private final Map<NodeProcess, Target> targets;
+    private final Map<NodeProcess, LegitimateClient> customers = new LinkedHashMap<>();
+    private long logBytes;
+
+    private AttackRun(ProcessCluster cluster, Map<NodeProcess, Target> targets) {
+        this.cluster = cluster;
+        this.targets = targets;
+    }
+
+    /** Starts the cluster. */
+    static AttackRun begin(ProcessCluster cluster) {
+        Map<NodeProcess, Address> gateways = new LinkedHashMap<>();
+        for (NodeProcess node : cluster.nodes()) {
+            Address gateway = new Address("127.0.0.1", FreePorts.take(1));
+            gateways.put(node, gateway);
+            Folders.write(node.place().folder().resolve("edge.yaml"), gatewayAt(gateway));
+            Folders.write(node.place().folder().resolve("users.txt"), USERS);
+        }
+        cluster.start();
+        NodeProcess first = cluster.nodes().getFirst();
+        LegitimateClient.addUsers(first.place().client());
+        String rootToken = createToken(first, "root");
+        String guestToken = createToken(first, Target.GUEST);
+        LegitimateClient.enableAccessControl(first.place().client());
+        Map<NodeProcess, Target> targets = new LinkedHashMap<>();
+        gateways.forEach(
+                (node, gateway) -> targets.put(node, new Target(node.place(), gateway, node.pid(), guestToken)));
+        Target any = targets.values().iterator().next();
+        Await.until("the bucket and the topic exist", READY_MAX, () -> LegitimateClient.prepare(any, rootToken));
+        AttackRun siege = new AttackRun(cluster, targets);
+        targets.forEach((node, target) -> siege.customers.put(node, new LegitimateClient(target, rootToken)));
+        siege.awaitService();
+        siege.logBytes = siege.measureLogs();
+        siege.waits();
+        return siege;
+    }
+
+    private static String createToken(NodeProcess node, String user) {
+        try (StoreClient client = new StoreClient(node.place().endpoint())) {
+            return AccessGrpc.newBlockingStub(client.channel())
+                    .createToken(CreateTokenRequest.newBuilder().setUser(user).build())
+                    .getSecret();
+        }
+    }
+
+    private void awaitService() {
+        Await.pause(REST);
+        Await.until(
+                "all protocols are served",
+                READY_MAX,
+                () -> customers.values().stream().allMatch(LegitimateClient::isServed));
+    }
+
+    private static String gatewayAt(Address listener) {
+        return """
+                listeners: {web: {address: "%s"}}
+                routes:
+                  - match: {path: "/admin/*"}
+                    answer: {text: "for operators only"}
+                    guard: {basic: {users: users.txt}}
+                  - answer: {text: "for everybody"}
+                """.formatted(listener);
+    }
+
+    /**
+     * Returns what was not as it should be; throws if a node has ended.
+     *
+     * @param waitMax for how long an ordinary client may not be served meanwhile
+     */
+    List<String> endure(Attack attack, Duration waitMax, Consumer<String> log) {
+        try (ExecutorService threads = Executors.newCachedThreadPool()) {
+            targets.values().stream()
+                    .map(target -> CompletableFuture.runAsync(() -> attack.on(target), threads))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+        cluster.nodes().forEach(NodeProcess::requireNoCrash);
+        awaitService();
+        Map<LegitimateClient.Use, Duration> waits = waits();
+        long before = logBytes;
+        logBytes = measureLogs();
+        log.accept("%-20s not served for %s at most; logs grew by %,d bytes"
+                .formatted(attack.word(), describe(waits), logBytes - before));
+        List<String> problems = new ArrayList<>();
+        waits.forEach((use, wait) -> {
+            if (wait.compareTo(waitMax) > 0 && !attack.interrupts(use)) {
+                problems.add(attack.word() + " kept ordinary clients from " + describe(use) + " for " + wait.toMillis()
+                        + " ms");
+            }
+        });
+        if (logBytes - before > LOG_BYTES_MAX * targets.size()) {
+            problems.add(attack.word() + " made the nodes write " + (logBytes - before) + " bytes to their logs");
+        }
+        if (!isFirstDeedKnown()) {
+            problems.add(attack.word() + " took from the audit log who made the first user");
+        }
+        return problems;
+    }
+
+    private boolean isFirstDeedKnown() {
+        return cluster.nodes().stream()
+                .map(node -> node.place().data().resolve("audit.jsonl"))
+                .anyMatch(log -> Folders.read(log).contains(FIRST_DEED));
+    }
+
+    private Map<LegitimateClient.Use, Duration> waits() {
+        Map<LegitimateClient.Use, Duration> longest = new EnumMap<>(LegitimateClient.Use.class);
+        customers
+                .values()
+                .forEach(customer -> customer.longestWaits()
+                        .forEach((use, wait) -> longest.merge(use, wait, (a, b) -> a.compareTo(b) > 0 ? a : b)));
+        return longest;
+    }
+
+    private long measureLogs() {
+        return cluster.nodes().stream()
+                .flatMap(node -> Folders.find(node.place().folder(), AttackRun::isLog).stream())
+                .mapToLong(Folders::size)
+                .sum();
+    }
+
+    private static boolean isLog(Path file) {
+        String name = file.getFileName().toString();
+        return name.contains(".log") || name.contains(".jsonl");
+    }
+
+    private static String describe(Map<LegitimateClient.Use, Duration> waits) {
+        StringBuilder text = new StringBuilder();
+        waits.forEach((use, wait) -> text.append(text.isEmpty() ? "" : ", ")
+                .append(describe(use))
+                .append(' ')
+                .append(wait.toMillis())
+                .append(" ms"));
+        return text.toString();
+    }
+
+    private static String describe(LegitimateClient.Use use) {
+        return switch (use) {
+            case STORE -> "the store";
+            case GATEWAY -> "the gateway";
+            case HEALTH -> "/health";
+            case CACHE -> "the cache";
+            case S3 -> "S3";
+            case KAFKA -> "Kafka";
+        };
+    }
+
+    @Override
+    public void close() {
+        customers.values().forEach(LegitimateClient::close);
+    }
+}

@@ -1,0 +1,59 @@
+package meridian.chaos;
+
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import meridian.chaos.base.ChaosFailure;
+import meridian.chaos.host.Mechanisms;
+import meridian.cli.local.Installation;
+import meridian.main.Components;
+
+/**
+ * The product as a user has it, whose processes are tormented.
+ *
+ * @param home the folder of the sources
+ * @param build where the launcher assembled it
+ */
+record Product(Path home, Path build) {
+    private static final Path OWN = Path.of("testing", "chaos", "target");
+    private static final String LAUNCHER = "meridian";
+
+    /** Several nodes share a small machine with other work. */
+    private static final List<String> SMALL = List.of("-Xms32m", "-Xmx192m", "-XX:TieredStopAtLevel=1");
+
+    /** As the launcher says; or else its newest build, which {@code ./meridian test} brings up to date first. */
+    static Product installed() {
+        Path start = Path.of(System.getProperty("meridian.home", "")).toAbsolutePath();
+        for (Path folder = start; folder != null; folder = folder.getParent()) {
+            if (Files.isExecutable(folder.resolve(LAUNCHER))) {
+                return new Product(
+                        folder,
+                        Optional.ofNullable(System.getProperty("meridian.build"))
+                                .map(Path::of)
+                                .orElse(folder.resolve("target/builds/current")));
+            }
+        }
+        throw new ChaosFailure("There is no launcher '" + LAUNCHER + "' in " + start
+                + " or above it: start this by ./meridian chaos, or from within the sources.");
+    }
+
+    /** Tries what this machine has for making faults, in a folder that no other process uses. */
+    Mechanisms probe() {
+        String own = "probe-" + ProcessHandle.current().pid();
+        return Mechanisms.probe(home.resolve(OWN).resolve(own));
+    }
+
+    /** How the product's own command is started. */
+    List<String> command(List<String> arguments) {
+        return new Installation(home, build, Components.ALL).command(arguments);
+    }
+
+    /** @param scratch where the process may put temporary files */
+    List<String> node(Path configuration, Path scratch) {
+        List<String> options = new ArrayList<>(SMALL);
+        options.add("-Djava.io.tmpdir=" + scratch);
+        return new Installation(home, build, Components.ALL).node(options, configuration);
+    }
+}

@@ -1,0 +1,230 @@
+package meridian.chaos.attack;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import meridian.base.Address;
+import meridian.chaos.base.Await;
+import meridian.chaos.base.ChaosFailure;
+
+/** What an unauthenticated client, or a user without permissions, may try. Each takes some seconds and ends by itself, whatever the node does. */
+public enum Attack {
+    UNFINISHED_CALLS("calls with large headers that never send a request") {
+        @Override
+        void strike(Target target) throws IOException {
+            try (Line line = Line.ofStranger(target.client(), TIMEOUT)) {
+                line.ignoreAnswers();
+                line.send(Frames.hello());
+                for (int i = 0; i < 30_000; i++) {
+                    line.send(Frames.call(2 * i + 1, "/etcdserverpb.KV/Range", 7_000));
+                }
+                Await.pause(HOLD);
+            }
+        }
+    },
+
+    NESTED_TRANSACTIONS("transactions of 60,000 steps") {
+        @Override
+        void strike(Target target) throws IOException {
+            List<String> steps = new ArrayList<>();
+            for (int i = 0; i < 30_000; i++) {
+                steps.add("{\"request_delete_range\":{\"key\":\"%1$s\"}},{\"request_put\":{\"key\":\"%1$s\"}}"
+                        .formatted(Texts.base64(Integer.toString(i, Character.MAX_RADIX))));
+            }
+            String body = "{\"success\":[" + String.join(",", steps) + "]}";
+            for (int i = 0; i < 5; i++) {
+                answer(target.client(), Texts.post("/v3/kv/txn", body));
+                answer(target.client(), Texts.post("/v3/kv/txn", body, "Authorization: " + target.guestToken()));
+            }
+        }
+    },
+
+    UNFINISHED_BODIES("requests that lack their last bytes") {
+        @Override
+        void strike(Target target) throws IOException {
+            String begun = Texts.post("/v3/kv/put", "x".repeat(1_400_000));
+            hold(target.client(), 60, begun.substring(0, begun.length() - 1));
+        }
+    },
+
+    IDLE_FRAMES("frames of HTTP/2 that say nothing") {
+        @Override
+        void strike(Target target) throws IOException {
+            for (int type : new int[] {Frames.SETTINGS, Frames.DATA, Frames.RST_STREAM}) {
+                int stream = type == Frames.SETTINGS ? 0 : 1;
+                byte[] content = new byte[type == Frames.RST_STREAM ? 4 : 0];
+                repeat(target.client(), 20, 20_000, Frames.frame(type, 0, stream, content));
+            }
+        }
+    },
+
+    BROKEN_FRAMES("connections that break the rules of HTTP/2") {
+        @Override
+        void strike(Target target) throws IOException {
+            repeat(target.client(), 1_500, 1, Frames.frame(Frames.DATA, 0, 0, new byte[10]));
+            repeat(target.client(), 1_500, 1, Frames.frame(Frames.HEADERS, 4, 1, new byte[] {-1, -1, -1, -1}));
+        }
+    },
+
+    LOGINS("logins with names of a megabyte, and guesses") {
+        @Override
+        void strike(Target target) throws IOException {
+            for (int i = 0; i < 60; i++) {
+                answer(target.client(), login(i + "x".repeat(1_000_000)));
+            }
+            for (int i = 0; i < 300; i++) {
+                answer(target.client(), login("root" + i % 7));
+            }
+        }
+
+        private static String login(String name) {
+            return Texts.post("/v3/auth/authenticate", "{\"name\":\"" + name + "\",\"password\":\"guess\"}");
+        }
+    },
+
+    SILENCE("connections on which nothing comes") {
+        @Override
+        void strike(Target target) throws IOException {
+            for (Address port : List.of(
+                    target.client(),
+                    target.metrics(),
+                    target.gateway(),
+                    target.place().peer(),
+                    target.place().port("cache"),
+                    target.s3(),
+                    target.place().port("kafka"))) {
+                hold(port, 300, "");
+            }
+        }
+    },
+
+    KAFKA_SIZES("Kafka requests that announce megabytes and never come") {
+        @Override
+        void strike(Target target) throws IOException {
+            ProtocolAttacks.kafkaSizes(target);
+        }
+    },
+
+    KAFKA_NAMES("thousands of long names that Kafka refuses") {
+        @Override
+        void strike(Target target) throws IOException {
+            ProtocolAttacks.kafkaNames(target);
+        }
+    },
+
+    CACHE_REQUESTS("unfinished commands, scripts and patterns for the cache") {
+        @Override
+        void strike(Target target) throws IOException {
+            ProtocolAttacks.cache(target);
+        }
+    },
+
+    S3_BODIES("unfinished forms and large batch deletes") {
+        @Override
+        void strike(Target target) throws IOException {
+            ProtocolAttacks.s3(target);
+        }
+    },
+
+    KAFKA_PROCESS("Kafka's process is suspended, and then killed") {
+        @Override
+        void strike(Target target) throws IOException {
+            ProtocolAttacks.kafkaProcess(target);
+        }
+    },
+
+    OTHER_SPELLINGS("a guarded path of the gateway, written otherwise") {
+        @Override
+        void strike(Target target) throws IOException {
+            for (String path :
+                    List.of("/admin/a", "//admin/a", "/%2fadmin/a", "/x/..%2fadmin/a", "/x/%2e%2e/admin/a")) {
+                String answer = answer(target.gateway(), Texts.get(path));
+                if (!answer.startsWith("HTTP/1.1 4")) {
+                    throw new ChaosFailure("The gateway let a stranger have " + path + ": " + answer);
+                }
+            }
+        }
+    };
+
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration HOLD = Duration.ofSeconds(2);
+
+    private final String meaning;
+
+    Attack(String meaning) {
+        this.meaning = meaning;
+    }
+
+    /** What it is called on the command line. */
+    public String word() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    public String meaning() {
+        return meaning;
+    }
+
+    /** Whether the clients of this protocol are not served meanwhile, whatever the node does. */
+    public boolean interrupts(LegitimateClient.Use use) {
+        return this == KAFKA_PROCESS && use == LegitimateClient.Use.KAFKA;
+    }
+
+    /** Ends early with an exception when the node hangs up, as it should sooner or later. */
+    abstract void strike(Target target) throws IOException;
+
+    public void on(Target target) {
+        try {
+            strike(target);
+        } catch (IOException _) {
+            // The node has had enough of it.
+        }
+    }
+
+    static String answer(Address to, String request) {
+        try (Line line = Line.ofStranger(to, TIMEOUT)) {
+            line.send(request);
+            return line.readToEnd();
+        } catch (IOException e) {
+            return e.toString();
+        }
+    }
+
+    static void hold(Address to, int connections, String begun) throws IOException {
+        List<Line> lines = new ArrayList<>();
+        try {
+            for (int i = 0; i < connections; i++) {
+                Line line = Line.ofStranger(to, TIMEOUT);
+                lines.add(line);
+                line.ignoreAnswers();
+                try {
+                    line.send(begun);
+                } catch (IOException _) {
+                    // The node has closed this one; the next gets another connection.
+                }
+            }
+            Await.pause(HOLD);
+        } finally {
+            for (Line line : lines) {
+                line.close();
+            }
+        }
+    }
+
+    private static void repeat(Address to, int connections, int times, byte[] frame) throws IOException {
+        byte[] all = new byte[frame.length * times];
+        for (int i = 0; i < times; i++) {
+            System.arraycopy(frame, 0, all, i * frame.length, frame.length);
+        }
+        for (int i = 0; i < connections; i++) {
+            try (Line line = Line.ofStranger(to, TIMEOUT)) {
+                line.ignoreAnswers();
+                line.send(Frames.hello());
+                line.send(all);
+            } catch (IOException _) {
+                // It hung up in the middle; the next one gets another connection.
+            }
+        }
+    }
+}

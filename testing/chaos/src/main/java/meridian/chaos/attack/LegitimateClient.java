@@ -1,0 +1,201 @@
+package meridian.chaos.attack;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
+import meridian.base.Address;
+import meridian.base.Machine;
+import meridian.base.Ticker;
+import meridian.chaos.base.Await;
+import meridian.chaos.base.ChaosFailure;
+import meridian.s3.ObjectName;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.security.plain.PlainLoginModule;
+import org.apache.kafka.common.serialization.StringSerializer;
+
+/** The user root, who uses all protocols of a node all the time, and measures the longest wait for each. */
+public final class LegitimateClient implements AutoCloseable {
+    static final String BUCKET = "customer";
+
+    private static final String TOPIC = "customer";
+    private static final String HTTP_OK = "HTTP/1.1 200";
+    private static final Duration EVERY = Duration.ofMillis(50);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final String PASSWORD = "a long password";
+
+    private final Ticker ticker = Machine.ticker();
+    private final Map<Use, Wait> waits = new EnumMap<>(Use.class);
+    private final KafkaProducer<String, String> producer;
+    private volatile boolean closed;
+
+    /** @param token root's API token */
+    public LegitimateClient(Target node, String token) {
+        String login = "Authorization: " + token;
+        begin(Use.STORE, node.client(), Texts.post("/v3/kv/put", "{\"key\":\"Y3VzdG9tZXI=\"}", login), HTTP_OK);
+        begin(Use.GATEWAY, node.gateway(), Texts.get("/"), HTTP_OK);
+        begin(Use.HEALTH, node.metrics(), Texts.get("/health"), HTTP_OK);
+        begin(
+                Use.CACHE,
+                node.place().port("cache"),
+                Texts.resp("AUTH", "root", token) + Texts.resp("SET", "customer", "v") + Texts.resp("QUIT"),
+                "+OK\r\n+OK");
+        begin(Use.S3, node.s3(), put(node, token, "key-" + node.place().id()), HTTP_OK);
+        producer = new KafkaProducer<>(kafka(node, token), new StringSerializer(), new StringSerializer());
+        begin(Use.KAFKA, this::produce);
+    }
+
+    private static String put(Target node, String token, String key) {
+        return Texts.s3(node.s3(), token, "PUT", new ObjectName(BUCKET, key), Map.of()) + "Content-Length: 0\r\n\r\n";
+    }
+
+    private static Map<String, Object> kafka(Target node, String token) {
+        return Map.of(
+                "bootstrap.servers",
+                node.kafkaLogins().toString(),
+                "security.protocol",
+                "SASL_PLAINTEXT",
+                "sasl.mechanism",
+                "PLAIN",
+                "sasl.jaas.config",
+                PlainLoginModule.class.getName() + " required username=root password=\"" + token + "\";");
+    }
+
+    private boolean produce() {
+        try {
+            return producer.send(new ProducerRecord<>(TOPIC, "message")).get().hasOffset();
+        } catch (InterruptedException | ExecutionException | KafkaException | IllegalStateException _) {
+            return false;
+        }
+    }
+
+    /** Creates the bucket and the topic, and so starts S3 and Kafka. Returns whether both exist. */
+    public static boolean prepare(Target node, String token) {
+        try (Admin admin = Admin.create(kafka(node, token))) {
+            admin.createTopics(List.of(new NewTopic(TOPIC, Optional.empty(), Optional.empty())))
+                    .all()
+                    .get();
+        } catch (InterruptedException | ExecutionException e) {
+            if (!(e.getCause() instanceof TopicExistsException)) {
+                return false;
+            }
+        }
+        return say(node.s3(), put(node, token, "")).matches("(?s)HTTP/1.1 (200|409).*");
+    }
+
+    public enum Use {
+        STORE,
+        GATEWAY,
+        HEALTH,
+        CACHE,
+        S3,
+        KAFKA
+    }
+
+    /** The time since the last answer, and the longest there was. */
+    private static final class Wait {
+        private long since;
+        private long lastAnswer;
+        private Duration longest = Duration.ZERO;
+
+        Wait(long since) {
+            this.since = since;
+            this.lastAnswer = since - TIMEOUT.toNanos();
+        }
+
+        synchronized void answered(Ticker ticker) {
+            longest = longest(ticker);
+            since = ticker.nanos();
+            lastAnswer = since;
+        }
+
+        synchronized boolean isServed(Ticker ticker) {
+            return ticker.since(lastAnswer).toSeconds() == 0;
+        }
+
+        synchronized Duration longest(Ticker ticker) {
+            Duration open = ticker.since(since);
+            return open.compareTo(longest) > 0 ? open : longest;
+        }
+
+        synchronized void reset(Ticker ticker) {
+            since = ticker.nanos();
+            longest = Duration.ZERO;
+        }
+    }
+
+    private void begin(Use use, Address port, String request, String expected) {
+        begin(use, () -> say(port, request).startsWith(expected));
+    }
+
+    private void begin(Use use, BooleanSupplier served) {
+        Wait wait = new Wait(ticker.nanos());
+        waits.put(use, wait);
+        Thread.ofVirtual().start(() -> {
+            while (!closed) {
+                if (served.getAsBoolean()) {
+                    wait.answered(ticker);
+                }
+                Await.pause(EVERY);
+            }
+        });
+    }
+
+    /** For how long he was not served at most, since this was asked last. */
+    public Map<Use, Duration> longestWaits() {
+        Map<Use, Duration> longest = new EnumMap<>(Use.class);
+        waits.forEach((use, wait) -> {
+            longest.put(use, wait.longest(ticker));
+            wait.reset(ticker);
+        });
+        return longest;
+    }
+
+    /** Have all protocols answered within the last second? */
+    public boolean isServed() {
+        return waits.values().stream().allMatch(wait -> wait.isServed(ticker));
+    }
+
+    /** Creates the users root and {@link Target#GUEST}. */
+    public static void addUsers(Address node) {
+        for (String user : List.of("root", Target.GUEST)) {
+            require(node, "/v3/auth/user/add", "{\"name\":\"" + user + "\",\"password\":\"" + PASSWORD + "\"}");
+        }
+        require(node, "/v3/auth/user/grant", "{\"user\":\"root\",\"role\":\"root\"}");
+    }
+
+    public static void enableAccessControl(Address node) {
+        require(node, "/v3/auth/enable", "{}");
+    }
+
+    private static void require(Address node, String path, String body) {
+        String answer = say(node, Texts.post(path, body));
+        if (!answer.startsWith("HTTP/1.1 200")) {
+            throw new ChaosFailure(path + " failed: " + answer);
+        }
+    }
+
+    private static String say(Address port, String request) {
+        try (Line line = Line.ofCustomer(port, TIMEOUT)) {
+            line.send(request);
+            return line.readToEnd();
+        } catch (IOException e) {
+            return e.toString();
+        }
+    }
+
+    @Override
+    public void close() {
+        closed = true;
+        producer.close(Duration.ZERO);
+    }
+}

@@ -1,0 +1,76 @@
+package meridian.chaos.attack;
+
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import meridian.base.Address;
+
+/** A connection on which anything may be said. */
+final class Line implements AutoCloseable {
+    private static final String UNAUTHENTICATED = "127.0.0.2";
+    private static final String CUSTOMER = "127.0.0.1";
+
+    private final Socket socket;
+
+    private Line(Socket socket) {
+        this.socket = socket;
+    }
+
+    static Line ofStranger(Address to, Duration timeout) throws IOException {
+        return open(UNAUTHENTICATED, to, timeout);
+    }
+
+    static Line ofCustomer(Address to, Duration timeout) throws IOException {
+        return open(CUSTOMER, to, timeout);
+    }
+
+    private static Line open(String from, Address to, Duration timeout) throws IOException {
+        Socket socket = new Socket();
+        try {
+            int millis = Math.toIntExact(timeout.toMillis());
+            socket.bind(new InetSocketAddress(InetAddress.getByName(from), 0));
+            socket.connect(new InetSocketAddress(to.host(), to.port()), millis);
+            socket.setSoTimeout(millis);
+            return new Line(socket);
+        } catch (IOException e) {
+            socket.close();
+            throw e;
+        }
+    }
+
+    void send(byte[] bytes) throws IOException {
+        socket.getOutputStream().write(bytes);
+    }
+
+    void send(String text) throws IOException {
+        send(text.getBytes(StandardCharsets.ISO_8859_1));
+    }
+
+    /** All that comes until the other side closes. */
+    String readToEnd() throws IOException {
+        ByteArrayOutputStream answer = new ByteArrayOutputStream();
+        socket.getInputStream().transferTo(answer);
+        return answer.toString(StandardCharsets.UTF_8);
+    }
+
+    /** Takes what comes and forgets it, so that the other side never has to wait for us. */
+    void ignoreAnswers() {
+        Thread.ofVirtual().start(() -> {
+            try {
+                socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+            } catch (IOException _) {
+                // It is over then.
+            }
+        });
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

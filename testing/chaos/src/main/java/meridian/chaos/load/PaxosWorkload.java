@@ -1,0 +1,82 @@
+package meridian.chaos.load;
+
+import java.nio.file.Path;
+import java.util.List;
+import meridian.chaos.load.Workload.Count;
+import meridian.protocol.CreateSpaceRequest;
+
+/** The clients of {@link KeyValueWorkload} in a Paxos space. No log tells what happened, so only their answers are judged. */
+final class PaxosWorkload implements Workload {
+    private static final String SPACE = "registers";
+
+    private final WholeSpace space;
+    private final KeyValueWorkload clients;
+
+    PaxosWorkload(WorkloadContext stage) {
+        space = new WholeSpace(
+                stage.endpoints(),
+                CreateSpaceRequest.newBuilder()
+                        .setName(SPACE)
+                        .setKind("paxos")
+                        .setSurvive("region")
+                        .build());
+        clients = new KeyValueWorkload(new WorkloadContext(
+                stage.endpoints().stream().map(each -> each.in(SPACE)).toList(),
+                stage.everything(),
+                stage.name(),
+                stage.timeline(),
+                stage.randomness()));
+    }
+
+    @Override
+    public String name() {
+        return clients.name();
+    }
+
+    @Override
+    public void start() {
+        space.await();
+        clients.start();
+    }
+
+    @Override
+    public void awaitCopies() {
+        space.await();
+    }
+
+    @Override
+    public void refresh() {
+        clients.refresh();
+    }
+
+    @Override
+    public List<Thread> race(Endpoint endpoint, String why) {
+        return clients.race(endpoint.in(SPACE), why);
+    }
+
+    @Override
+    public void stop() {
+        space.await();
+        clients.stopAndReadAll();
+    }
+
+    @Override
+    public Count count() {
+        return clients.count();
+    }
+
+    @Override
+    public List<Finding> judge(FinalState truth) {
+        return clients.judgeAnswers(truth.witness());
+    }
+
+    @Override
+    public void save(Path folder) {
+        clients.save(folder);
+    }
+
+    @Override
+    public void close() {
+        clients.close();
+    }
+}

@@ -1,0 +1,135 @@
+package meridian.chaos.load;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import meridian.base.Machine;
+import meridian.chaos.load.Workload.Count;
+import meridian.protocol.CreateSpaceRequest;
+
+/** Runs the same workloads, with the same keys, in two spaces. Each is judged by its own history, where the other's writes have no cause. */
+public final class SpacesWorkload implements Workload {
+    private static final List<String> HOMES = List.of("eu", "us");
+
+    private final WorkloadContext stage;
+    private final List<Part> parts;
+    private final Map<String, Long> starts = new HashMap<>();
+
+    /** A space is called after its home. */
+    private record Part(String space, List<Endpoint> endpoints, List<Workload> workloads) {}
+
+    public SpacesWorkload(WorkloadContext stage) {
+        this(stage, space -> space);
+    }
+
+    /** @param route the space that requests for one really reach: for a mistake that has to be found */
+    public SpacesWorkload(WorkloadContext stage, UnaryOperator<String> route) {
+        this.stage = stage;
+        this.parts = HOMES.stream()
+                .map(space -> {
+                    List<Endpoint> endpoints = stage.endpoints().stream()
+                            .map(each -> each.in(route.apply(space)))
+                            .toList();
+                    Function<String, WorkloadContext> within = name -> new WorkloadContext(
+                            endpoints,
+                            stage.prefix(),
+                            name,
+                            stage.timeline(),
+                            stage.randomness().fork());
+                    return new Part(
+                            space,
+                            endpoints,
+                            List.of(
+                                    new KeyValueWorkload(within.apply("kv")),
+                                    new StalenessWorkload(within.apply("age"))));
+                })
+                .toList();
+    }
+
+    private Stream<Workload> all() {
+        return parts.stream().flatMap(part -> part.workloads.stream());
+    }
+
+    @Override
+    public String name() {
+        return stage.name();
+    }
+
+    @Override
+    public void start() {
+        awaitCopies();
+        parts.forEach(part -> starts.put(part.space, ask(part.endpoints.getFirst(), StoreClient::revision) + 1));
+        all().forEach(Workload::start);
+    }
+
+    private static <T> T ask(Endpoint endpoint, Function<StoreClient, T> question) {
+        try (StoreClient client = new StoreClient(endpoint)) {
+            return question.apply(client);
+        }
+    }
+
+    @Override
+    public void awaitCopies() {
+        HOMES.forEach(space -> new WholeSpace(
+                        stage.endpoints(),
+                        CreateSpaceRequest.newBuilder()
+                                .setName(space)
+                                .setHome(space)
+                                .setSurvive("region")
+                                .build())
+                .await());
+    }
+
+    @Override
+    public void refresh() {
+        all().forEach(Workload::refresh);
+    }
+
+    @Override
+    public void stop() {
+        awaitCopies();
+        all().forEach(Workload::stop);
+    }
+
+    @Override
+    public Count count() {
+        return all().map(Workload::count).reduce(Count.NOTHING, Count::plus);
+    }
+
+    @Override
+    public List<Finding> judge(FinalState ofDefault) {
+        List<Finding> findings = new ArrayList<>();
+        findings.add(Finding.of(
+                "no key of a space is in the default one",
+                () -> Finding.require(ofDefault.of(stage.own()).isEmpty(), "some are")));
+        for (Part part : parts) {
+            FinalState truth = FinalState.ask(
+                    part.endpoints, stage.own(), starts.getOrDefault(part.space, 1L), FinalState.hashes(part.endpoints));
+            Stream.concat(
+                            Stream.of(truth.agreement()),
+                            part.workloads.stream().flatMap(each -> each.judge(truth).stream()))
+                    .forEach(found ->
+                            findings.add(new Finding("space " + part.space + ": " + found.checker(), found.problem())));
+        }
+        return findings;
+    }
+
+    @Override
+    public void save(Path folder) {
+        for (Part part : parts) {
+            Path own = folder.resolve("space-" + part.space);
+            Machine.disk().makeFolders(own);
+            part.workloads.forEach(each -> each.save(own));
+        }
+    }
+
+    @Override
+    public void close() {
+        all().forEach(Workload::close);
+    }
+}

@@ -1,0 +1,127 @@
+package meridian.chaos.load;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KVGrpc;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.grpc.Metadata;
+import io.grpc.StatusRuntimeException;
+import io.grpc.stub.MetadataUtils;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import meridian.chaos.base.Await;
+import meridian.chaos.base.Folders;
+import meridian.chaos.load.Workload.Count;
+import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.StalenessChecker;
+
+/** Writers of one key, and on each node a reader who allows an age of a second. */
+final class StalenessWorkload implements Workload {
+    private static final Duration MAX_AGE = Duration.ofSeconds(1);
+    private static final Duration BETWEEN = Duration.ofMillis(100);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Metadata.Key<String> AGE = Metadata.Key.of("meridian-age", Metadata.ASCII_STRING_MARSHALLER);
+
+    private final WorkloadContext stage;
+    private final StalenessChecker checker = new StalenessChecker();
+    private final List<Thread> threads = new ArrayList<>();
+    private volatile boolean over;
+
+    StalenessWorkload(WorkloadContext stage) {
+        this.stage = stage;
+    }
+
+    @Override
+    public String name() {
+        return stage.name();
+    }
+
+    @Override
+    public void start() {
+        for (Endpoint endpoint : stage.endpoints()) {
+            repeat(endpoint, this::write);
+            repeat(endpoint, client -> read(endpoint, client));
+        }
+    }
+
+    private void repeat(Endpoint endpoint, Consumer<StoreClient> action) {
+        threads.add(Thread.ofVirtual().start(() -> {
+            try (StoreClient client = new StoreClient(endpoint)) {
+                while (!over) {
+                    client.retryNow();
+                    action.accept(client);
+                    Await.pause(BETWEEN);
+                }
+            }
+        }));
+    }
+
+    private void write(StoreClient client) {
+        if (client.ask(new Ask.Put(stage.own(), stage.own()), TIMEOUT) instanceof Reply.Answered<?> done) {
+            synchronized (checker) {
+                checker.wrote(stage.timeline().now(), done.revision());
+            }
+        }
+    }
+
+    private void read(Endpoint endpoint, StoreClient client) {
+        AtomicReference<Metadata> trailers = new AtomicReference<>(new Metadata());
+        Duration begin = stage.timeline().now();
+        try {
+            RangeResponse answer = KVGrpc.newBlockingStub(client.channel())
+                    .withDeadlineAfter(TIMEOUT)
+                    .withInterceptors(
+                            StoreClient.header("meridian-max-age", MAX_AGE.toMillis() + "ms"),
+                            MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers))
+                    .range(RangeRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8(stage.prefix()))
+                            .build());
+            long age = Long.parseLong(String.valueOf(trailers.get().get(AGE)).replace("ms", ""));
+            checker.read(new StalenessChecker.Read(
+                    endpoint.node().name(),
+                    begin,
+                    answer.getKvsList().stream()
+                            .mapToLong(KeyValue::getModRevision)
+                            .sum(),
+                    Duration.ofMillis(age),
+                    MAX_AGE));
+        } catch (StatusRuntimeException _) {
+            // To refuse is allowed.
+        }
+    }
+
+    @Override
+    public void stop() {
+        over = true;
+        Await.end(threads);
+    }
+
+    @Override
+    public Count count() {
+        return new Count(checker.reads().size(), 0);
+    }
+
+    @Override
+    public List<Finding> judge(FinalState truth) {
+        return List.of(Finding.of("no read is older than it says", () -> {
+            Finding.require(
+                    checker.reads().stream().anyMatch(read -> read.age().isPositive()), "no node answered by itself");
+            checker.require();
+        }));
+    }
+
+    @Override
+    public void save(Path folder) {
+        Folders.write(folder.resolve(name() + ".txt"), Finding.lines(checker.reads()));
+    }
+
+    @Override
+    public void close() {
+        over = true;
+    }
+}

@@ -1,0 +1,54 @@
+package meridian.chaos.load;
+
+import io.grpc.StatusRuntimeException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import meridian.chaos.base.Await;
+import meridian.protocol.CreateSpaceRequest;
+import meridian.protocol.ReplicaStatus;
+import meridian.protocol.SpaceStatus;
+import meridian.protocol.SpacesGrpc;
+import meridian.protocol.SurveyRequest;
+
+/** Makes a space, and waits until it can bear the next fault. */
+record WholeSpace(List<Endpoint> endpoints, CreateSpaceRequest wanted) {
+    private static final Duration READY_MAX = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    void await() {
+        try (StoreClient client = new StoreClient(endpoints.getFirst())) {
+            Await.until("space " + wanted.getName() + " is as it was asked for", READY_MAX, () -> isWhole(client));
+        }
+    }
+
+    private boolean isWhole(StoreClient client) {
+        var spaces = SpacesGrpc.newBlockingStub(client.channel()).withDeadlineAfter(TIMEOUT);
+        try {
+            List<SpaceStatus> known =
+                    spaces.survey(SurveyRequest.getDefaultInstance()).getSpacesList();
+            Optional<SpaceStatus> found = known.stream()
+                    .filter(each -> each.getName().equals(wanted.getName()))
+                    .findFirst();
+            if (found.isEmpty()
+                    && known.getFirst().getReplicasList().stream()
+                            .noneMatch(each -> each.getRegion().isEmpty())) {
+                spaces.createSpace(wanted);
+            }
+            return found.filter(this::isWhole).isPresent();
+        } catch (StatusRuntimeException _) {
+            return false;
+        }
+    }
+
+    private boolean isWhole(SpaceStatus space) {
+        List<ReplicaStatus> replicas = space.getReplicasList();
+        return space.getCanLoseCount() == 3
+                && replicas.size() == endpoints.size()
+                && replicas.stream().allMatch(ReplicaStatus::getReady)
+                && (wanted.getHome().isEmpty()
+                        || replicas.stream()
+                                .anyMatch(each -> each.getNode().equals(space.getLeader())
+                                        && each.getRegion().equals(space.getHome())));
+    }
+}
