@@ -26,7 +26,7 @@ def target(number, query, legend):
 
 
 def graph(title, unit, description, *queries, width=12, stack=False, top=None):
-    """Lines over time. Each query comes with what its lines are called."""
+    """A time series panel. Each query comes with its legend."""
     lines = {"fillOpacity": 30 if stack else 8, "showPoints": "never", "spanNulls": False}
     if stack:
         lines["stacking"] = {"mode": "normal"}
@@ -49,7 +49,7 @@ def graph(title, unit, description, *queries, width=12, stack=False, top=None):
 
 
 def figure(title, unit, description, query, *steps, legend="", width=4, name=False):
-    """One number, or the name of its line. Each step is a value and the colour from there on."""
+    """A stat panel. Each step is a threshold and its colour."""
     colours = [{"value": value, "color": colour} for value, colour in steps or [(None, "blue")]]
     return {
         "type": "stat",
@@ -67,7 +67,7 @@ def figure(title, unit, description, query, *steps, legend="", width=4, name=Fal
             "textMode": "name" if name else "value",
             "reduceOptions": {"calcs": ["lastNotNull"], "fields": "", "values": False},
         },
-        # As it is now: over time there would be a line for each node that ever led.
+        # An instant query: a range query would return every past leader.
         "targets": [{**target(0, query, legend), "instant": True, "range": False}],
     }
 
@@ -77,7 +77,7 @@ def row(title):
 
 
 def share_below(buckets, by="instance"):
-    """The time that half and nearly all of something took."""
+    """Queries for the median and the 99th percentile."""
     return [
         (f"histogram_quantile({part}, sum by ({by}, le) (rate({buckets}[$__rate_interval])))", "{{%s}} %s" % (by, name))
         for part, name in [(0.5, "half"), (0.99, "99 %")]
@@ -89,9 +89,9 @@ COMPONENTS = [runpy.run_path(str(file), globals()) for file in sorted(OPS.parent
 
 OVERVIEW = [
     row("Now"),
-    figure("Nodes that answer", "none", "Nodes that Prometheus reached at its last try.",
+    figure("Nodes up", "none", "Nodes that Prometheus reached in its last scrape.",
            'sum(up{job="meridian", @})', (None, BAD), (1, GOOD)),
-    figure("Leader", "none", "Who leads. None: no writes and no linearizable reads.",
+    figure("Leader", "none", "The current leader. Without one, writes and linearizable reads fail.",
            "meridian_raft_leading{@} == 1", (None, GOOD), legend="{{instance}}", name=True),
     figure("Alerts", "none", "Alerts that fire, of all clusters. docs/guides/monitoring.md says what to do about each.",
            'count(ALERTS{alertstate="firing", alertname=~"Meridian.*"}) or vector(0)', (None, GOOD), (1, BAD)),
@@ -102,23 +102,23 @@ OVERVIEW = [
     figure("Elections today", "none", "Each one interrupts writes for a moment.",
            "max(changes(meridian_raft_term{@}[1d]))", (None, GOOD), (3, LOOK), (20, BAD)),
     row("Clients"),
-    graph("Requests", "reqps", "Requests of etcd's clients, by method. Streams count when they end.",
+    graph("Requests", "reqps", "etcd API requests by method. Streams are counted when they end.",
           ("sum by (grpc_method) (rate(grpc_server_handled_total{@}[$__rate_interval]))", "{{grpc_method}}"), stack=True),
     graph("Requests by outcome", "reqps",
-          "Anything but OK. NotFound and the like are answers; Unavailable means that nobody leads, ResourceExhausted that a limit is reached.",
+          "All statuses except OK. NotFound is a normal response; Unavailable means no leader, ResourceExhausted that a limit is reached.",
           ('sum by (grpc_code) (rate(grpc_server_handled_total{grpc_code!="OK", @}[$__rate_interval])) or vector(0)', "{{grpc_code}}")),
-    graph("How long writes take", "s", "From this node through the leader, onto the disks of a majority, into the store.",
+    graph("Write latency", "s", "From submission on this node until the write is committed and applied.",
           *share_below("meridian_raft_batch_seconds_bucket{@}")),
-    graph("How long the disks take", "s", "For an fsync of the log. A good disk needs less than 10 ms for 99 %.",
+    graph("Fsync latency", "s", "Fsync of the Raft log. A good disk has a 99th percentile below 10 ms.",
           *share_below("meridian_raft_fsync_seconds_bucket{@}")),
     row("Components"),
     graph("State", "none", "0 disabled, 1 idle, 2 ready, 3 starting, 4 syncing, 5 degraded, 6 failed; the worst of all nodes.",
           ("max by (component) (meridian_component_state{@})", "{{component}}"), width=8, top=6),
     *(panel for component in COMPONENTS for panel in component.get("OVERVIEW", [])),
     row("Machines"),
-    graph("Processors", "percentunit", "Share of each machine's processors that is busy, with all that runs there.",
+    graph("CPU", "percentunit", "CPU utilisation of each machine, including other processes.",
           ("system_cpu_usage{@}", "{{instance}}"), width=8, top=1),
-    graph("Memory", "bytes", "What the processes have in memory.",
+    graph("Memory", "bytes", "Resident memory of the processes.",
           ("process_resident_memory_bytes{@}", "{{instance}}"), width=8),
     graph("Disk free", "bytes", "On the disks with the data folders.",
           ("meridian_disk_free_bytes{@}", "{{instance}}"), width=8),
@@ -126,79 +126,79 @@ OVERVIEW = [
 
 STORE = [
     row("Consensus"),
-    graph("Who leads", "none", "1 for the leader. Two at once: one of them was cut off and does not know yet.",
+    graph("Leader", "none", "1 for the leader. If there are two, one is partitioned and has not stepped down yet.",
           ("meridian_raft_leading{@}", "{{instance}}"), width=8, top=1),
     graph("Term", "none", "Each step is an election.", ("max(meridian_raft_term{@})", "term"), width=8),
-    graph("Entries behind", "none", "How many log entries a node has still to apply.",
+    graph("Apply lag", "none", "Log entries that a node has not applied yet.",
           ("scalar(max(meridian_raft_committed_index{@})) - meridian_raft_applied_index{@}", "{{instance}}"), width=8),
-    graph("Round trips", "s", "From node to node and back, as measured last.",
+    graph("Round trips", "s", "The latest round-trip time between nodes.",
           ("meridian_link_round_trip_seconds{@}", "{{instance}} to {{peer}}"), width=8),
-    graph("Between the nodes", "Bps", "Bytes sent to other nodes.",
+    graph("Peer traffic", "Bps", "Bytes sent to other nodes.",
           ("sum by (instance) (rate(meridian_link_sent_bytes_total{@}[$__rate_interval]))", "{{instance}}"), width=8),
-    graph("Lost connections", "none", "Connections between nodes that had to be made again within five minutes.",
+    graph("Reconnects", "none", "Connections between nodes that were re-established within five minutes.",
           ("sum by (instance, peer) (increase(meridian_link_reconnects_total{@}[5m]))", "{{instance}} to {{peer}}"), width=8),
-    row("The way of a write"),
-    graph("1. Until it has its outcome", "s", "The whole way, from this node's clients on. What follows are its parts.",
+    row("Write path"),
+    graph("1. Total latency", "s", "From submission to outcome. The next panels show its parts.",
           *share_below("meridian_raft_batch_seconds_bucket{@}")),
-    graph("2. Onto the disk", "s", "An fsync of the log; the leader needs that of a majority.",
+    graph("2. Fsync", "s", "An fsync of the log; the leader needs that of a majority.",
           *share_below("meridian_raft_fsync_seconds_bucket{@}")),
-    graph("3. Into the store", "s", "To apply an entry, which holds all writes that waited together.",
+    graph("3. Apply", "s", "The time to apply one log entry, which holds a batch of writes.",
           *share_below("meridian_store_apply_seconds_bucket{@}")),
-    graph("Making the store durable", "s", "Goes on beside the writes; the log can be shortened after it.",
+    graph("Store flush", "s", "Runs in the background; the log can be truncated afterwards.",
           ("sum by (instance) (rate(meridian_store_persist_seconds_sum{@}[5m])) / sum by (instance) (rate(meridian_store_persist_seconds_count{@}[5m]))", "{{instance}}")),
-    graph("Writes that wait", "none", "All without outcome, and those of them that are not on their way to the leader yet.",
+    graph("Pending writes", "none", "All pending writes, and those not yet sent to the leader.",
           ("meridian_store_writes_pending{@}", "{{instance}}"),
           ("meridian_raft_commands_waiting{@}", "{{instance}} not sent yet")),
-    graph("Writes given up", "ops", "Because nobody led in time or too many waited. Their clients were told.",
+    graph("Failed writes", "ops", "Writes that timed out without a leader or were rejected by a full queue.",
           ("rate(meridian_store_writes_failed_total{@}[$__rate_interval])", "{{instance}}")),
-    row("Requests of etcd's clients"),
-    graph("Time by method", "s", "99 % took less. Streams are left out: how long they last is up to the client.",
+    row("etcd API requests"),
+    graph("Latency by method", "s", "99th percentile, excluding streams.",
           ("histogram_quantile(0.99, sum by (method, le) (rate(meridian_client_requests_seconds_bucket{@}[$__rate_interval])))", "{{method}}")),
-    graph("By status", "reqps", "Requests that ended, by gRPC's status.",
+    graph("By status", "reqps", "Completed requests by gRPC status.",
           ("sum by (grpc_code) (rate(grpc_server_handled_total{@}[$__rate_interval]))", "{{grpc_code}}"), stack=True),
-    row("What is in it"),
-    graph("Database", "bytes", "Size of the files. What is not in use comes back by `./meridian defrag`; at the quota writes are refused.",
+    row("Contents"),
+    graph("Database", "bytes", "Size of the files. `./meridian defrag` reclaims unused space; at the quota writes are rejected.",
           ("meridian_store_size_bytes{@}", "{{instance}}"),
           ("meridian_store_size_in_use_bytes{@}", "{{instance}} in use"),
           ("max(meridian_store_quota_bytes{@})", "quota")),
     graph("Watches and leases", "none", "The leader counts the leases, each node the watches of its own clients.",
           ("sum(meridian_store_watchers{@})", "watches"), ("sum(meridian_store_leases{@})", "leases"), width=6),
-    graph("Slow watchers", "none", "How often within five minutes a client was slower than the changes that it watches.",
+    graph("Slow watchers", "none", "How often a watcher fell behind within five minutes.",
           ("increase(meridian_store_watchers_fell_behind_total{@}[5m])", "{{instance}}"), width=6),
 ]
 
 MACHINE = [
     row("Java"),
-    graph("Heap", "bytes", "In use, with garbage that is still to be collected.",
+    graph("Heap", "bytes", "Used heap, including garbage.",
           ('sum by (instance) (jvm_memory_used_bytes{area="heap", @})', "{{instance}}"), width=8),
-    graph("Heap after a collection", "percentunit", "What really is in use. Near 100 % the heap is too small.",
+    graph("Heap after GC", "percentunit", "Live data. Near 100 % the heap is too small.",
           ("jvm_gc_live_data_size_bytes{@} / jvm_gc_max_data_size_bytes{@}", "{{instance}}"), width=8, top=1),
-    graph("Standing still", "percentunit", "Share of the time in which garbage collection stops everything.",
+    graph("GC pause time", "percentunit", "Share of time spent in stop-the-world pauses.",
           ("sum by (instance) (rate(jvm_gc_pause_seconds_sum{@}[5m]))", "{{instance}}"), width=8),
-    graph("Longest pause", "s", "For garbage collection, within the last minutes. From a second on leaders may change.",
+    graph("Longest pause", "s", "The longest recent GC pause. A pause of a second can cause an election.",
           ("max by (instance) (jvm_gc_pause_seconds_max{@})", "{{instance}}"), width=8),
-    graph("Memory beside the heap", "bytes", "Buffers of the network, and others.",
+    graph("Off-heap memory", "bytes", "Network buffers and other direct memory.",
           ("sum by (instance) (jvm_buffer_memory_used_bytes{@})", "{{instance}}"), width=8),
-    graph("Threads", "none", "Threads that the system knows; virtual ones do not count.", ("jvm_threads_live_threads{@}", "{{instance}}"), width=8),
+    graph("Threads", "none", "Platform threads; virtual threads are not counted.", ("jvm_threads_live_threads{@}", "{{instance}}"), width=8),
     row("Process"),
-    graph("Processor time", "none", "Processors that the process keeps busy.",
+    graph("CPU usage", "none", "Cores used by the process.",
           ("rate(process_cpu_seconds_total{@}[$__rate_interval])", "{{instance}}"), width=8),
-    graph("Memory", "bytes", "What the process has in memory, with all that is beside the heap.", ("process_resident_memory_bytes{@}", "{{instance}}"), width=8),
-    graph("Files and connections", "percentunit", "Share of those that the process may have open.",
+    graph("Memory", "bytes", "Resident memory, including off-heap memory.", ("process_resident_memory_bytes{@}", "{{instance}}"), width=8),
+    graph("File descriptors", "percentunit", "Open file descriptors as a share of the limit.",
           ("process_open_fds{@} / process_max_fds{@}", "{{instance}}"), width=8, top=1),
-    graph("Age", "s", "Time since the process started: each fall is a restart.",
+    graph("Uptime", "s", "Time since the process started: each drop is a restart.",
           ("time() - process_start_time_seconds{@}", "{{instance}}"), width=8),
     row("Machine"),
-    graph("Processors", "percentunit", "Share that is busy, with all that runs on the machine.", ("system_cpu_usage{@}", "{{instance}}"), width=8, top=1),
-    graph("Load", "none", "Tasks that run or wait for a processor, for each processor.",
+    graph("CPU", "percentunit", "CPU utilisation, including other processes.", ("system_cpu_usage{@}", "{{instance}}"), width=8, top=1),
+    graph("Load", "none", "Load average per processor.",
           ("system_load_average_1m{@} / system_cpus{@}", "{{instance}}"), width=8),
     graph("Disk free", "bytes", "On the disk with the data folder.", ("meridian_disk_free_bytes{@}", "{{instance}}"), width=8),
 ]
 
 DASHBOARDS = {
-    "overview": ("Overview", "Is everything well, and if not, where to look.", OVERVIEW),
-    "store": ("Store and consensus", "What becomes of a write, and what takes its time.", STORE),
-    "machine": ("JVM and machine", "What the processes take, and what there is.", MACHINE),
+    "overview": ("Overview", "Health of the cluster and its components.", OVERVIEW),
+    "store": ("Store and consensus", "Raft, write latency and the store.", STORE),
+    "machine": ("JVM and machine", "Resource usage of the processes and machines.", MACHINE),
     **{each["NAME"]: (each["TITLE"], each["DESCRIPTION"], each["PANELS"]) for each in COMPONENTS},
 }
 
@@ -220,7 +220,7 @@ def choice(name, label, query):
 
 
 def placed(panels):
-    """From left to right, and on in the next line when one does not fit."""
+    """Lays out panels from left to right, wrapping at the grid's width."""
     x = y = line = 0
     for number, panel in enumerate(panels, start=1):
         panel = dict(panel)
@@ -248,7 +248,7 @@ def dashboard(name, title, description, panels):
             {
                 "type": "dashboards",
                 "title": "Meridian",
-                "tooltip": "The other dashboards, with what is chosen here",
+                "tooltip": "The other dashboards, with the same selection",
                 "icon": "external link",
                 "targetBlank": False,
                 "tags": ["meridian"],

@@ -1,4 +1,4 @@
-# The node of this machine. As it is here it stands alone, and serves this machine only.
+# This machine's node. By default it is a single-node cluster that listens on loopback.
 # `meridian config docs` explains all settings, `meridian config check FILE` finds mistakes.
 node:
   id: n1

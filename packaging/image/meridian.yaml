@@ -1,5 +1,5 @@
 # The node of a container. Put your own file in its place (`meridian config docs` explains all settings), or use these
-# variables. Beyond the container nobody is served without certificates, unless MERIDIAN_ALLOW_INSECURE is true.
+# variables. Remote clients need certificates, unless MERIDIAN_ALLOW_INSECURE is true.
 node:
   id: "${env:MERIDIAN_NODE:-n1}"
   data: /var/lib/meridian

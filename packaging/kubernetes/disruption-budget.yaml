@@ -1,4 +1,4 @@
-# Who drains machines takes one node at a time: two of three are a majority.
+# Evict one pod at a time: two of three are a majority.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

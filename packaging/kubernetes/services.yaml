@@ -12,7 +12,7 @@ spec:
     - {name: redis, port: 6379, targetPort: redis}
     - {name: s3, port: 9000, targetPort: s3}
 ---
-# For the nodes, which look for each other before any of them is ready, and for clients that want a particular one.
+# For the nodes, which discover each other before they are ready, and for clients that want a particular one.
 apiVersion: v1
 kind: Service
 metadata:

@@ -55,17 +55,17 @@ spec:
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/region']"}}
             - name: ZONE
               valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
-            # With "always" each node has a Kafka broker, too, and wants 512 MiB more.
+            # With "always" each node has a Kafka broker, too, and needs 512 MiB more.
             - {name: KAFKA, value: never}
           resources:
             requests: {cpu: 500m, memory: 1536Mi}
             limits: {memory: 3Gi} # with Kafka's process, once it is used
-          # In the pod, because the port for health beyond it demands a certificate.
+          # In the pod, because remote health checks require a certificate.
           readinessProbe:
             exec: {command: [wget, -q, -O, /dev/null, "http://127.0.0.1:2381/health"]}
             periodSeconds: 5
             timeoutSeconds: 5
-          # A node that lacks a majority is not ready, but a restart would not help: only one that answers nobody is stuck.
+          # A node that lacks a majority is not ready, but a restart would not help: only an unresponsive node is restarted.
           livenessProbe:
             tcpSocket: {port: client}
             periodSeconds: 10

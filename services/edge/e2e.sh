@@ -15,7 +15,7 @@ timeout 60 ./meridian edge run --config "$SCRATCH/edge.yaml" & gateway=$!
 comes() { timeout 30 sh -c "until curl -s -m 2 ${2-} http://127.0.0.1:7080/ | grep -q '$1'; do sleep 0.1; done"; }
 comes "from the origin"
 comes "from the origin" --http2-prior-knowledge
-timeout 20 ./meridian edge top --admin 127.0.0.1:7901 --every 1 --looks 1 | grep healthy
+timeout 20 ./meridian edge top --admin 127.0.0.1:7901 --every 1 --count 1 | grep healthy
 sed -i 's/^routes: .*/routes: [{answer: {text: from the gateway}}]/' "$SCRATCH/edge.yaml"
 comes "from the gateway"
 kill $gateway $origin

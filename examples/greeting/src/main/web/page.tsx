@@ -1,7 +1,7 @@
-import type { Node } from "@console/answers";
+import type { Node } from "@console/types";
 import { cluster } from "@console/live";
 import type { PageOf } from "@console/pages";
-import { Problems } from "@console/pieces/answer";
+import { Problems } from "@console/pieces/summary";
 import { Section } from "@console/pieces/pieces";
 import { type Column, Table } from "@console/pieces/table";
 import { count } from "@console/text";

@@ -7,4 +7,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.cluster }} has missed a backup"
-          description: "`./meridian backup now` tries one, and says why it fails."
+          description: "`./meridian backup now` starts a backup and shows the error."

@@ -6,5 +6,5 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "No other node has a copy of the cache of {{ $labels.cluster }}"
-          description: "If its owner fails it begins empty, and the databases behind it get all questions at once. `./meridian status` shows which nodes miss."
+          summary: "The cache of {{ $labels.cluster }} has no replica"
+          description: "If the primary fails, the cache restarts empty and all requests reach the databases behind it. `./meridian status` shows the missing nodes."

@@ -1,17 +1,17 @@
-import type { Node } from "@console/answers";
+import type { Node } from "@console/types";
 import { cluster } from "@console/live";
 import type { PageOf } from "@console/pages";
-import { Answer } from "@console/pieces/answer";
+import { Summary } from "@console/pieces/summary";
 import { Command, Empty, Mark, Section } from "@console/pieces/pieces";
 import { type Column, Table } from "@console/pieces/table";
 import { bytes, count, several } from "@console/text";
 
-/** What a node says of its cache. The owner of a shard answers for its keys, others keep copies. */
+/** A node's cache status. Each shard has one primary and its replicas. */
 interface CacheDetails {
   listen: string;
   /** No client has connected yet, so there is no primary. */
   idle?: boolean;
-  /** The copies are known by the owner alone. */
+  /** Only the primary knows its replicas. */
   shards: { owner: string; copies: number }[];
   keys: number;
   bytes: number;
@@ -39,7 +39,7 @@ function owned({ node, cache }: Row): { copies: number }[] {
 function role(row: Row): string {
   const all = row.cache.shards.length;
   const own = owned(row).length;
-  return own === all ? "answers" : own === 0 ? "keeps copies" : `answers for ${own} of ${several(all, "shard")}`;
+  return own === all ? "answers" : own === 0 ? "replica" : `primary of ${own} of ${several(all, "shard")}`;
 }
 
 const COLUMNS: Column<Row>[] = [
@@ -63,36 +63,36 @@ const COLUMNS: Column<Row>[] = [
 
 function hits(rows: Row[]): string {
   const found = rows.reduce((sum, { cache }) => sum + cache.hits, 0);
-  const asked = rows.reduce((sum, { cache }) => sum + cache.misses, found);
-  return asked === 0
-    ? "Nobody has asked it for anything yet."
-    : `${Math.round((found / asked) * 100)} % of what it was asked for was there.`;
+  const requested = rows.reduce((sum, { cache }) => sum + cache.misses, found);
+  return requested === 0
+    ? "No lookups yet."
+    : `Hit rate: ${Math.round((found / requested) * 100)} %.`;
 }
 
-/** Who answers, and how many nodes could go on for them. */
+/** The primaries and the number of replicas. */
 function State({ rows }: { rows: Row[] }) {
   if (rows.every(({ cache }) => cache.idle)) {
-    return <Answer title="The cache is not in use.">It starts when a client connects to any node.</Answer>;
+    return <Summary title="The cache is not in use.">It starts when a client connects to any node.</Summary>;
   }
   const shards = rows[0]?.cache.shards.length ?? 0;
-  const answering = rows.filter((row) => owned(row).length > 0);
-  const served = answering.flatMap(owned);
+  const primaries = rows.filter((row) => owned(row).length > 0);
+  const served = primaries.flatMap(owned);
   if (served.length < shards) {
     return (
-      <Answer
+      <Summary
         state="look"
-        title={shards === 1 ? "No node owns the cache now." : `Nobody owns ${shards - served.length} of ${shards} shards now.`}
+        title={shards === 1 ? "The cache has no primary." : `${shards - served.length} of ${shards} shards have no primary.`}
       >
-        Somebody will again as soon as a node leads the cluster.
-      </Answer>
+        Primaries are assigned once the cluster has a leader.
+      </Summary>
     );
   }
   const copies = Math.min(...served.map((shard) => shard.copies));
-  const who = answering.length === 1 ? `${answering[0]?.node.id} answers` : `${answering.length} nodes share the keys`;
+  const who = primaries.length === 1 ? `${primaries[0]?.node.id} is the primary` : `${primaries.length} nodes are primaries`;
   return (
-    <Answer title={`${who}, with ${several(copies, "copy", "copies")} on other nodes.`}>
+    <Summary title={`${who}, with ${several(copies, "replica")} on other nodes.`}>
       {hits(rows)} Clients may connect to any node.
-    </Answer>
+    </Summary>
   );
 }
 
@@ -101,8 +101,8 @@ function Cache() {
   if (!cluster.value) return null;
   if (rows.length === 0) {
     return (
-      <Empty title="No node offers a cache">
-        The section cache of the configuration says where Redis clients find it.
+      <Empty title="The cache is disabled on all nodes">
+        Set cache.listen in the configuration to enable it.
       </Empty>
     );
   }

@@ -1,16 +1,16 @@
 import { useState } from "preact/hooks";
-import type { Page } from "@console/answers";
-import { usePages, useSettled } from "@console/asked";
+import type { Page } from "@console/types";
+import { usePages, useDebounced } from "@console/request";
 import { now } from "@console/live";
 import { get, may, send } from "@console/node";
 import type { PageOf } from "@console/pages";
-import { Problems } from "@console/pieces/answer";
+import { Problems } from "@console/pieces/summary";
 import { Command, Empty, Mark, Section } from "@console/pieces/pieces";
-import { ask } from "@console/pieces/question";
+import { request } from "@console/pieces/confirm";
 import { type Column, Listing, Pager } from "@console/pieces/table";
 import { link } from "@console/place";
 import { duration, exactly, several, shell, when } from "@console/text";
-import { type KeyName, type KeyValue, shownKey } from "@console/pages/keys/answers";
+import { type KeyName, type KeyValue, shownKey } from "@console/pages/keys/types";
 
 const REFRESH = 3000;
 
@@ -18,7 +18,7 @@ interface Holder extends KeyName {
   value?: string;
   since?: number;
   lease?: string;
-  /** Milliseconds until its lease ends, unless it is renewed. */
+  /** Milliseconds until its lease expires, unless it is renewed. */
   left?: number;
 }
 
@@ -27,7 +27,7 @@ interface Lock {
   kind: string;
   holders: Holder[];
   waiting: number;
-  /** The next ones. */
+  /** The first waiters. */
   waiters: Holder[];
 }
 
@@ -49,7 +49,7 @@ const COLUMNS: Column<Lock>[] = [
       first ? (
         `${nameOf(first)}${others.length > 0 ? ` and ${several(others.length, "other")}` : ""}`
       ) : (
-        <span class="dim">nobody</span>
+        <span class="dim">none</span>
       ),
   },
   {
@@ -61,13 +61,13 @@ const COLUMNS: Column<Lock>[] = [
   { title: "Waiting", class: "n", cell: (lock) => lock.waiting || <span class="dim">0</span> },
 ];
 
-/** Whoever holds is not asked: it learns of it when it uses its lock next. */
-function takeAway(lock: Lock, holder: Holder): void {
-  ask({
-    title: `Take ${lock.name} away from ${nameOf(holder)}?`,
-    children: `${lock.waiting > 0 ? "The next who waits gets it at once." : "Nobody waits for it."} Whoever holds it may go on as if it did, until it looks.`,
+/** The holder is not notified; it finds out when it next uses the lock. */
+function forceRelease(lock: Lock, holder: Holder): void {
+  request({
+    title: `Force ${nameOf(holder)} to release ${lock.name}?`,
+    children: `${lock.waiting > 0 ? "The next waiter acquires it immediately." : "It has no waiters."} The holder is not notified and may continue its work.`,
     command: `meridian kv del ${shell(shownKey(holder))}`,
-    act: "Take it away",
+    act: "Force release",
     run: async () => {
       const { modRevision } = await get<KeyValue>("key", { key: holder.key, keyText: holder.keyText });
       await send("DELETE", "key", { key: holder.key, keyText: holder.keyText, ifModRevision: modRevision });
@@ -86,26 +86,26 @@ function Details({ lock }: { lock: Lock }) {
           <p key={holder.key}>
             <a href={link("keys", { key: holder.key })}>{nameOf(holder)}</a>
             {holder.left !== undefined && (
-              <span class="dim">, lost in {duration(holder.left)} unless renewed</span>
+              <span class="dim">, expires in {duration(holder.left)} unless renewed</span>
             )}{" "}
             {may("keys") && (
-              <button type="button" class="btn quiet" onClick={() => takeAway(lock, holder)}>
-                Take away…
+              <button type="button" class="btn quiet" onClick={() => forceRelease(lock, holder)}>
+                Force release…
               </button>
             )}
           </p>
         ))}
-        {lock.holders.length === 0 && <p class="dim">Nobody.</p>}
+        {lock.holders.length === 0 && <p class="dim">None.</p>}
       </div>
       <div>
-        <h3>Waiting, the next first</h3>
+        <h3>Waiters, in order</h3>
         <ol class="line">
           {lock.waiters.map((waiter) => (
             <li key={waiter.key}>{nameOf(waiter)}</li>
           ))}
         </ol>
         {more > 0 && <p class="note">and {several(more, "other")}</p>}
-        {lock.waiting === 0 && <p class="dim">Nobody.</p>}
+        {lock.waiting === 0 && <p class="dim">None.</p>}
       </div>
     </div>
   );
@@ -113,7 +113,7 @@ function Details({ lock }: { lock: Lock }) {
 
 function Locks() {
   const [typed, setTyped] = useState("");
-  const pages = usePages<Locks>("locks", { prefix: useSettled(typed) }, REFRESH);
+  const pages = usePages<Locks>("locks", { prefix: useDebounced(typed) }, REFRESH);
   const locks = pages.value?.locks ?? [];
   const waited = locks.filter((lock) => lock.waiting > 0).length;
   const about = waited > 0 && (
@@ -137,16 +137,16 @@ function Locks() {
         </div>
         <Listing
           name="Locks"
-          asked={pages}
+          requested={pages}
           columns={COLUMNS}
           rows={(value) => value.locks}
           id={(lock) => `${lock.name} (${lock.kind})`}
           more={(lock) => <Details lock={lock} />}
           empty={
             typed ? (
-              <Empty title="No lock begins so" />
+              <Empty title="No locks with this prefix" />
             ) : (
-              <Empty title="Nobody holds a lock" command="meridian lock backup -- sleep 60">
+              <Empty title="No locks are held" command="meridian lock backup -- sleep 60">
                 Hold one while a command runs:
               </Empty>
             )
@@ -159,4 +159,4 @@ function Locks() {
   );
 }
 
-export const page: PageOf = { name: "locks", title: "Locks", group: "Data", view: Locks };
+export const page: PageOf = { name: "coordination", title: "Coordination", group: "Data", view: Locks };

@@ -13,11 +13,11 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "The service {{ $labels.service }} has no healthy endpoint at {{ $labels.instance }}"
-          description: "`./meridian edge top` shows what its health checks find."
+          description: "`./meridian edge top` shows the health check results."
       - alert: MeridianGatewayErrors
         expr: meridian:edge_requests_failed:ratio5m > 0.05 and meridian:edge_requests:rate5m > 1
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests of the route {{ $labels.route }} fail at {{ $labels.instance }}"
-          description: "They got a status from 500 on, or no answer. The dashboard Gateway shows which endpoint they came from."
+          description: "They got a 5xx status or no response. The dashboard Edge shows the endpoints."

@@ -1,14 +1,14 @@
 import { useState } from "preact/hooks";
-import type { State } from "@console/answers";
-import { ROWS } from "@console/asked";
+import type { State } from "@console/types";
+import { ROWS } from "@console/request";
 import { may, send } from "@console/node";
 import { Choice, Facts, Mark, Section } from "@console/pieces/pieces";
-import { ask } from "@console/pieces/question";
+import { request } from "@console/pieces/confirm";
 import { Spark } from "@console/pieces/recorder";
 import { type Column, Table } from "@console/pieces/table";
 import { count, say, shell } from "@console/text";
-import { ErrorShare, took } from "./page";
-import { type EndpointState, type Look, type Traffic, traffic } from "./looks";
+import { ErrorShare, took } from "./cells";
+import { type EndpointState, type Sample, type Traffic, traffic } from "./samples";
 
 const MANY = 0.1;
 
@@ -16,35 +16,35 @@ export interface Endpoint {
   service: string;
   is: EndpointState;
   state: State;
-  /** Nothing if it is simply well. */
+  /** Empty if the endpoint is healthy. */
   word: string;
   traffic: Traffic;
-  /** Requests a second, look by look. */
+  /** Requests per second, for each sample. */
   lately: number[];
 }
 
 function judge(endpoint: EndpointState, { errorShare }: Traffic): { state: State; word: string } {
   if (endpoint.drained) return { state: "unused", word: "drained" };
-  if (!endpoint.healthy) return { state: "bad", word: "fails its checks" };
+  if (!endpoint.healthy) return { state: "bad", word: "unhealthy" };
   if (endpoint.ejectedSeconds > 0)
-    return { state: "bad", word: `left out for ${Math.ceil(endpoint.ejectedSeconds)} s` };
+    return { state: "bad", word: `ejected for ${Math.ceil(endpoint.ejectedSeconds)} s` };
   return errorShare > MANY ? { state: "bad", word: "fails" } : { state: "well", word: "" };
 }
 
 const ORDER: Record<State, number> = { bad: 0, look: 1, well: 2, unused: 3 };
 
 /** The worst first, and among equals the busiest. */
-export function rowsOf(looks: readonly Look[]): Endpoint[] {
-  const [first, last] = [looks[0], looks.at(-1)];
+export function rowsOf(samples: readonly Sample[]): Endpoint[] {
+  const [first, last] = [samples[0], samples.at(-1)];
   if (!first || !last) return [];
   const rows = last.status.services.flatMap(({ service, endpoints }) =>
     endpoints.map((is): Endpoint => {
-      const between = (earlier: Look, later: Look): Traffic =>
+      const between = (earlier: Sample, later: Sample): Traffic =>
         traffic(earlier, later, (status) =>
           status.endpoints.filter((each) => each.service === service && each.endpoint === is.endpoint),
         );
       const all = between(first, last);
-      const lately = looks.slice(1).map((look, index) => between(looks[index] ?? first, look).perSecond);
+      const lately = samples.slice(1).map((look, index) => between(samples[index] ?? first, look).perSecond);
       return { service, is, ...judge(is, all), traffic: all, lately };
     }),
   );
@@ -103,17 +103,17 @@ const COLUMNS: Column<Endpoint>[] = [
 
 function turn({ service, is }: Endpoint, again: () => void): void {
   const path = `edge/services/${encodeURIComponent(service)}/${is.endpoint}/${is.drained ? "admit" : "drain"}`;
-  ask({
-    title: is.drained ? `Send requests to ${is.endpoint} again?` : `Send nothing more to ${is.endpoint}?`,
+  request({
+    title: is.drained ? `Send requests to ${is.endpoint} again?` : `Drain ${is.endpoint}?`,
     children: is.drained
       ? `It serves ${service} as before.`
-      : `${count(is.inFlight)} requests under way end first. It stays in the list, and can be taken back.`,
+      : `${count(is.inFlight)} requests in flight will complete. The endpoint stays in the list and can be admitted again.`,
     command: `curl -X POST -H 'X-Meridian-Console: 1' -H 'Content-Type: application/json' ${shell(`${location.origin}/api/${path}`)}`,
-    act: is.drained ? "Admit it" : "Drain it",
+    act: is.drained ? "Admit" : "Drain",
     run: async () => {
       await send("POST", path);
       again();
-      return `${is.endpoint} ${is.drained ? "serves again" : "gets nothing more"}`;
+      return `${is.endpoint} ${is.drained ? "is admitted" : "is draining"}`;
     },
   });
 }
@@ -138,7 +138,7 @@ export function Endpoints({ rows, again }: { rows: readonly Endpoint[]; again: (
           ["In flight", count(row.is.inFlight)],
         ]}
       />
-      {may("gateway") && (
+      {may("edge") && (
         <p class="bar">
           <button type="button" class="btn" onClick={() => turn(row, again)}>
             {row.is.drained ? "Admit…" : "Drain…"}
@@ -175,7 +175,7 @@ export function Endpoints({ rows, again }: { rows: readonly Endpoint[]; again: (
         rows={found.slice(0, most)}
         id={({ service, is }) => `${service} ${is.endpoint}`}
         more={details}
-        empty={<p class="empty">No endpoint is like that.</p>}
+        empty={<p class="empty">No matching endpoints.</p>}
       />
       {found.length > most && (
         <p class="bar">

@@ -1,27 +1,28 @@
 import { useEffect, useRef, useState } from "preact/hooks";
-import { useAsked } from "@console/asked";
+import { useRequest } from "@console/request";
 import { cluster } from "@console/live";
 import type { PageOf } from "@console/pages";
-import { Answer } from "@console/pieces/answer";
-import { Empty, Section, Trouble } from "@console/pieces/pieces";
+import { Summary } from "@console/pieces/summary";
+import { Empty, Section, ErrorNotice } from "@console/pieces/pieces";
 import { type Column, Table } from "@console/pieces/table";
 import { count, say, several } from "@console/text";
+import { ErrorShare, took } from "./cells";
 import { Endpoints, rowsOf } from "./endpoints";
-import { type Look, type Status, type Traffic, traffic } from "./looks";
+import { type Sample, type Status, type Traffic, traffic } from "./samples";
 
 const REFRESH = 5000;
-const LOOKS = 13;
+const SAMPLES = 13;
 
-/** The looks of the last minute, the newest last. */
-function useLooks(status: Status | undefined, at: number): Look[] {
-  const [looks, setLooks] = useState<Look[]>([]);
+/** The samples of the last minute, oldest first. */
+function useSamples(status: Status | undefined, at: number): Sample[] {
+  const [samples, setLooks] = useState<Sample[]>([]);
   const seen = useRef(0);
   useEffect(() => {
     if (status === undefined || at === seen.current) return;
     seen.current = at;
-    setLooks((earlier) => [...earlier, { at, status }].slice(-LOOKS));
+    setLooks((earlier) => [...earlier, { at, status }].slice(-SAMPLES));
   }, [status, at]);
-  return looks;
+  return samples;
 }
 
 interface Route {
@@ -62,34 +63,21 @@ const ROUTES: Column<Route>[] = [
   },
 ];
 
-export function took(seconds: number | undefined): string {
-  return seconds === undefined ? "" : say(seconds, "s");
-}
-
-const MANY = 0.1;
-const SOME = 0.005;
-
-export function ErrorShare({ share }: { share: number }) {
-  const tone = share > MANY ? "is-bad" : share > SOME ? "is-warn" : undefined;
-  return <span class={tone}>{(share * 100).toFixed(2)} %</span>;
-}
-
 function Gateway() {
-  const asked = useAsked<Status>("edge/status", {}, REFRESH);
-  const looks = useLooks(asked.value, asked.at);
-  const [first, last] = [looks[0], looks.at(-1)];
-  if (asked.error?.status === 404) {
+  const requested = useRequest<Status>("edge/status", {}, REFRESH);
+  const samples = useSamples(requested.value, requested.at);
+  const [first, last] = [samples[0], samples.at(-1)];
+  if (requested.error?.status === 404) {
     return (
       <Empty title="No gateway is configured">
-        The section edge of the configuration says what it listens on and where it sends requests. Alone, it runs with
-        meridian edge run.
+        Configure listeners and routes in the edge section, or run a standalone gateway with meridian edge run.
       </Empty>
     );
   }
-  if (!first || !last) return <Trouble asked={asked} />;
+  if (!first || !last) return <ErrorNotice requested={requested} />;
 
   const all = traffic(first, last, (status) => status.routes);
-  const rows = rowsOf(looks);
+  const rows = rowsOf(samples);
   const failing = rows.filter((row) => row.state === "bad");
   const routes = last.status.routes.map(({ route }) => ({
     name: route,
@@ -98,28 +86,27 @@ function Gateway() {
   const share = `${(all.errorShare * 100).toFixed(2)} %`;
   return (
     <>
-      <Trouble asked={asked} />
-      <Answer
+      <ErrorNotice requested={requested} />
+      <Summary
         state={failing.length > 0 ? "look" : "well"}
         title={
           failing.length > 0
-            ? `${several(failing.length, "endpoint fails", "endpoints fail")}.`
-            : "All endpoints answer."
+            ? `${several(failing.length, "endpoint is unhealthy", "endpoints are unhealthy")}.`
+            : "All endpoints are healthy."
         }
       >
-        {looks.length > 1 ? `${count(all.perSecond)} requests a second, ${share} of them fail.` : "Counting…"}{" "}
-        {last.status.draining && "It accepts no new connections."} Seen from {cluster.value?.seenFrom}, whose gateway
-        this is.
-      </Answer>
+        {samples.length > 1 ? `${count(all.perSecond)} requests per second, error rate ${share}.` : "Measuring…"}{" "}
+        {last.status.draining && "It accepts no new connections."} This is the gateway of {cluster.value?.seenFrom}.
+      </Summary>
       <div class="grid">
-        <Endpoints rows={rows} again={asked.again} />
+        <Endpoints rows={rows} again={requested.again} />
         <Section title="Routes" about="last minute">
           <Table
             name="Routes"
             columns={ROUTES}
             rows={routes}
             id={(route) => route.name}
-            empty={<p class="empty">Nothing came yet.</p>}
+            empty={<p class="empty">No requests yet.</p>}
           />
         </Section>
       </div>
@@ -127,4 +114,4 @@ function Gateway() {
   );
 }
 
-export const page: PageOf = { name: "gateway", title: "Gateway", group: "Traffic", view: Gateway };
+export const page: PageOf = { name: "edge", title: "Edge", group: "Traffic", view: Gateway };

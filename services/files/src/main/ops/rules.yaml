@@ -6,5 +6,5 @@ groups:
         for: 15m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} lacks {{ $value }} chunks of files, and cannot get them"
+          summary: "{{ $labels.instance }} is missing {{ $value }} chunks and cannot repair them"
           description: "Bring back missing nodes and free disk space, then run `./meridian files repair`."

@@ -1,10 +1,10 @@
 import { useRef, useState } from "preact/hooks";
-import type { Page } from "@console/answers";
-import { useAsked, usePages } from "@console/asked";
+import type { Page } from "@console/types";
+import { useRequest, usePages } from "@console/request";
 import { now } from "@console/live";
-import { type Refusal, send } from "@console/node";
+import { type RequestError, send } from "@console/node";
 import type { PageOf } from "@console/pages";
-import { Command, Empty, Facts, Notice, Section, Trouble } from "@console/pieces/pieces";
+import { Command, Empty, Facts, Notice, Section, ErrorNotice } from "@console/pieces/pieces";
 import { type Column, Pager, Table } from "@console/pieces/table";
 import { link, place, written } from "@console/place";
 import { bytes, when } from "@console/text";
@@ -31,10 +31,10 @@ const COMMON: Column<Row>[] = [
 const BUCKETS: Column<Row>[] = [...COMMON, { title: "Survives", cell: (row) => row.survives }];
 const OBJECTS: Column<Row>[] = [
   ...COMMON,
-  { title: "Written", class: "mid", cell: (row) => row.modified !== undefined && when(row.modified, now.value) },
+  { title: "Modified", class: "mid", cell: (row) => row.modified !== undefined && when(row.modified, now.value) },
 ];
 
-/** What fits into a request to the operators' port as Base64. */
+/** The largest upload that fits into an admin request as Base64. */
 const PIECE = 45_000;
 
 async function upload(file: File, folder: string, tell: (percent: number) => void) {
@@ -47,7 +47,7 @@ async function upload(file: File, folder: string, tell: (percent: number) => voi
   }
 }
 
-function Upload({ path, failed }: { path: string; failed: (error?: Refusal) => void }) {
+function Upload({ path, failed }: { path: string; failed: (error?: RequestError) => void }) {
   const chooser = useRef<HTMLInputElement>(null);
   const [percent, setPercent] = useState<number>();
   const chosen = async (input: HTMLInputElement) => {
@@ -72,19 +72,19 @@ function Upload({ path, failed }: { path: string; failed: (error?: Refusal) => v
 
 function Folder({ path }: { path: string }) {
   const pages = usePages<Page & { rows: Row[] }>("files/list", { path }, REFRESH);
-  const [error, setError] = useState<Refusal>();
+  const [error, setError] = useState<RequestError>();
   const rows = pages.value?.rows;
   if (!path && rows?.length === 0) {
     return (
       <Empty title="No buckets yet" command="meridian files mb s3://photos">
-        Any S3 client can make one, too.
+        Create one with any S3 client, or:
       </Empty>
     );
   }
   return (
     <Section title={path ? "Objects" : "Buckets"} end={path && <Upload path={path} failed={setError} />}>
       {error && <Notice state="bad">{error.message}</Notice>}
-      <Trouble asked={pages} />
+      <ErrorNotice requested={pages} />
       <Table name="Files" columns={path ? OBJECTS : BUCKETS} rows={rows} id={(row) => row.path} />
       <Pager pages={pages} here={rows?.length ?? 0} />
     </Section>
@@ -92,8 +92,8 @@ function Folder({ path }: { path: string }) {
 }
 
 function Preview({ path }: { path: string }) {
-  const asked = useAsked<{ etag: string; text: string }>("files/preview", { path });
-  const [shared, setShared] = useState<{ url?: string; error?: Refusal }>({});
+  const requested = useRequest<{ etag: string; text: string }>("files/preview", { path });
+  const [shared, setShared] = useState<{ url?: string; error?: RequestError }>({});
   const share = () =>
     send<{ url: string }>("POST", `files/share${written({ path })}`).then(setShared, (error) => setShared({ error }));
   const button = (
@@ -103,11 +103,11 @@ function Preview({ path }: { path: string }) {
   );
   return (
     <Section title={steps(path).at(-1) ?? ""} end={button}>
-      <Trouble asked={asked} />
+      <ErrorNotice requested={requested} />
       {shared.error && <Notice state="bad">{shared.error.message}</Notice>}
       {shared.url && <Command text={`curl '${shared.url}'`} />}
-      <Facts facts={[["ETag", asked.value?.etag]]} />
-      {asked.value?.text && <Text value={asked.value.text} />}
+      <Facts facts={[["ETag", requested.value?.etag]]} />
+      {requested.value?.text && <Text value={requested.value.text} />}
     </Section>
   );
 }

@@ -6,26 +6,26 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $value }} Kafka partitions led by {{ $labels.instance }} take no messages"
-          description: "Too few of their replicas are there to acknowledge. Bring back the missing nodes: `./meridian status`, `./meridian topic describe TOPIC`."
+          summary: "{{ $value }} Kafka partitions led by {{ $labels.instance }} are below their minimum ISR"
+          description: "They reject writes with acks=all. Bring back the missing nodes: `./meridian status`, `./meridian topic describe TOPIC`."
       - alert: MeridianKafkaUnderReplicated
         expr: meridian_kafka_partitions_under_replicated > 0
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $value }} Kafka partitions led by {{ $labels.instance }} lack a replica"
+          summary: "{{ $value }} Kafka partitions led by {{ $labels.instance }} are under-replicated"
           description: "A node is down or cannot keep up. `./meridian topic describe TOPIC` shows which."
       - alert: MeridianKafkaBrokerMissing
         expr: meridian_kafka_running == 0 and on (cluster) max by (cluster) (meridian_kafka_running) == 1
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "Kafka's broker on {{ $labels.instance }} does not run"
-          description: "It does on other nodes. The node starts it again every few seconds: its log says why that fails."
+          summary: "The Kafka broker on {{ $labels.instance }} is not running"
+          description: "Brokers are running on other nodes. The node restarts it every few seconds; its log shows the error."
       - alert: MeridianKafkaGroupBehind
         expr: meridian_kafka_group_lag_messages > 1000 and deriv(meridian_kafka_group_lag_messages[30m]) > 0
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: "The consumer group {{ $labels.group }} is {{ $value }} messages behind, and loses ground"
+          summary: "The consumer group {{ $labels.group }} has a growing lag of {{ $value }} messages"
           description: "`./meridian group describe {{ $labels.group }}` shows in which partitions. Add consumers, up to one for each partition, or make them faster."

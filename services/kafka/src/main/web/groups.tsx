@@ -1,5 +1,5 @@
-import { useAsked } from "@console/asked";
-import { Command, Empty, Section, Trouble } from "@console/pieces/pieces";
+import { useRequest } from "@console/request";
+import { Command, Empty, Section, ErrorNotice } from "@console/pieces/pieces";
 import { type Column, Listing, Table } from "@console/pieces/table";
 import { count, shell } from "@console/text";
 
@@ -25,7 +25,7 @@ const COLUMNS: Column<Group>[] = [
   { title: "State", by: (group) => group.state, cell: (group) => <span class="dim">{group.state}</span> },
   { title: "Kind", class: "mid", by: (group) => group.type, cell: (group) => <span class="dim">{group.type}</span> },
   {
-    title: "Unread",
+    title: "Lag",
     class: "n",
     by: (group) => group.lag ?? 0,
     cell: (group) => group.lag !== undefined && count(group.lag),
@@ -35,42 +35,42 @@ const COLUMNS: Column<Group>[] = [
 const PROGRESS: Column<Progress>[] = [
   { title: "Topic", class: "name", by: (each) => each.topic, cell: (each) => each.topic },
   { title: "Partition", class: "n", by: (each) => each.partition, cell: (each) => each.partition },
-  { title: "Read up to", class: "n", by: (each) => each.position, cell: (each) => count(each.position) },
+  { title: "Committed offset", class: "n", by: (each) => each.position, cell: (each) => count(each.position) },
   { title: "of", class: "n mid", by: (each) => each.end, cell: (each) => count(each.end) },
-  { title: "Unread", class: "n", by: (each) => each.lag, cell: (each) => count(each.lag) },
+  { title: "Lag", class: "n", by: (each) => each.lag, cell: (each) => count(each.lag) },
 ];
 
 function Details({ group }: { group: Group }) {
-  const asked = useAsked<{ partitions: Progress[] }>("kafka/group", { name: group.name }, REFRESH);
+  const requested = useRequest<{ partitions: Progress[] }>("kafka/group", { name: group.name }, REFRESH);
   return (
     <>
-      <Trouble asked={asked} />
+      <ErrorNotice requested={requested} />
       <Table
-        name="How far it has read"
+        name="Committed offsets"
         columns={PROGRESS}
-        rows={asked.value?.partitions}
+        rows={requested.value?.partitions}
         id={(each) => `${each.topic} ${each.partition}`}
-        empty={<p class="dim">It has read nothing yet.</p>}
+        empty={<p class="dim">No committed offsets.</p>}
       />
       <Command text={`meridian group describe ${shell(group.name)}`} />
     </>
   );
 }
 
-/** Who reads topics together, and how far they have come. */
+/** Consumer groups and their lag. */
 export function Groups() {
-  const asked = useAsked<{ groups: Group[] }>("kafka/groups", {}, REFRESH);
+  const requested = useRequest<{ groups: Group[] }>("kafka/groups", {}, REFRESH);
   const none = (
-    <Empty title="Nobody reads together yet" command="meridian topic consume orders --group billing">
+    <Empty title="No consumer groups yet" command="meridian topic consume orders --group billing">
       Members of a group share the messages of a topic:
     </Empty>
   );
-  if (asked.error?.status === 404) return none;
+  if (requested.error?.status === 404) return none;
   return (
     <Section title="Groups">
       <Listing
         name="Groups"
-        asked={asked}
+        requested={requested}
         columns={COLUMNS}
         rows={(value) => value.groups}
         id={(group) => group.name}

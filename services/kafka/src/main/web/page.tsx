@@ -1,7 +1,7 @@
-import { useAsked } from "@console/asked";
+import { useRequest } from "@console/request";
 import type { PageOf } from "@console/pages";
-import { Problems } from "@console/pieces/answer";
-import { Command, Empty, Facts, Mark, Section, Trouble } from "@console/pieces/pieces";
+import { Problems } from "@console/pieces/summary";
+import { Command, Empty, Facts, Mark, Section, ErrorNotice } from "@console/pieces/pieces";
 import { type Column, Listing, Table } from "@console/pieces/table";
 import { place } from "@console/place";
 import { count, shell } from "@console/text";
@@ -48,10 +48,10 @@ const COLUMNS: Column<Topic>[] = [
     title: "State",
     by: (topic) => topic.underReplicated ?? 0,
     cell: (topic) =>
-      topic.underReplicated ? <span class="is-warn">{topic.underReplicated} partitions lack a copy</span> : "",
+      topic.underReplicated ? <span class="is-warn">{topic.underReplicated} under-replicated partitions</span> : "",
   },
   { title: "Partitions", class: "n", by: (topic) => topic.partitions, cell: (topic) => count(topic.partitions) },
-  { title: "Copies", class: "n mid", by: (topic) => topic.replicas, cell: (topic) => topic.replicas },
+  { title: "Replicas", class: "n mid", by: (topic) => topic.replicas, cell: (topic) => topic.replicas },
   {
     title: "Messages",
     class: "n",
@@ -63,30 +63,30 @@ const COLUMNS: Column<Topic>[] = [
 const PARTITIONS: Column<Partition>[] = [
   { title: "Partition", cell: (each) => each.partition },
   { title: "Leader", cell: (each) => each.leader ?? <span class="is-bad">none</span> },
-  { title: "Copies on", cell: (each) => each.replicas.join(", ") },
+  { title: "Replicas", cell: (each) => each.replicas.join(", ") },
   {
-    title: "Lacking",
+    title: "Out of sync",
     cell: (each) => {
       const lacking = each.replicas.filter((replica) => !each.inSync.includes(replica));
       return lacking.length > 0 && <span class="is-warn">{lacking.join(", ")}</span>;
     },
   },
-  { title: "First", class: "n mid", cell: (each) => each.begin !== undefined && count(each.begin) },
-  { title: "Next", class: "n mid", cell: (each) => each.end !== undefined && count(each.end) },
+  { title: "Start offset", class: "n mid", cell: (each) => each.begin !== undefined && count(each.begin) },
+  { title: "End offset", class: "n mid", cell: (each) => each.end !== undefined && count(each.end) },
 ];
 
 function Details({ topic }: { topic: Topic }) {
-  const asked = useAsked<TopicDetails>("kafka/topic", { name: topic.name }, REFRESH);
+  const requested = useRequest<TopicDetails>("kafka/topic", { name: topic.name }, REFRESH);
   return (
     <>
-      <Trouble asked={asked} />
+      <ErrorNotice requested={requested} />
       <Table
         name="Partitions"
         columns={PARTITIONS}
-        rows={asked.value?.partitions}
+        rows={requested.value?.partitions}
         id={(each) => String(each.partition)}
       />
-      <Facts facts={(asked.value?.settings ?? []).map(({ key, value }) => [key, <code>{value}</code>] as const)} />
+      <Facts facts={(requested.value?.settings ?? []).map(({ key, value }) => [key, <code>{value}</code>] as const)} />
       <Command text={`meridian topic consume ${shell(topic.name)} --count 10`} />
     </>
   );
@@ -102,27 +102,27 @@ function Topics() {
 }
 
 function AllTopics() {
-  const asked = useAsked<{ topics: Topic[] }>("kafka/topics", {}, REFRESH);
-  // Kafka starts with its first client, and a look at it is none.
-  if (asked.error?.status === 404) {
+  const requested = useRequest<{ topics: Topic[] }>("kafka/topics", {}, REFRESH);
+  // Kafka starts with its first client; opening this page does not start it.
+  if (requested.error?.status === 404) {
     return (
-      <Empty title="Nobody has used topics yet" command="meridian topic create orders">
-        Make the first one. Kafka's clients find it on their usual port:
+      <Empty title="Kafka is not in use yet" command="meridian topic create orders">
+        It starts when a client connects. Create the first topic:
       </Empty>
     );
   }
   return (
-    <Section title="Topics" about={asked.value && count(asked.value.topics.filter((topic) => !topic.internal).length)}>
+    <Section title="Topics" about={requested.value && count(requested.value.topics.filter((topic) => !topic.internal).length)}>
       <Listing
         name="Topics"
-        asked={asked}
+        requested={requested}
         columns={COLUMNS}
         rows={(value) => value.topics.filter((topic) => !topic.internal)}
         id={(topic) => topic.name}
         more={(topic) => <Details topic={topic} />}
         empty={
           <Empty title="No topics yet" command="meridian topic create orders">
-            Make the first one:
+            Create the first one:
           </Empty>
         }
       />
@@ -131,7 +131,7 @@ function AllTopics() {
 }
 
 export const page: PageOf = {
-  name: "topics",
+  name: "kafka",
   title: "Kafka",
   group: "Data",
   view: Topics,

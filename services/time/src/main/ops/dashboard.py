@@ -1,18 +1,18 @@
 # Read by ops/make.py, which defines the functions.
-NAME, TITLE, DESCRIPTION = "time", "Time", "What the nodes know of the time."
+NAME, TITLE, DESCRIPTION = "time", "Time", "Clock error and time sources."
 
 PANELS = [
-    row("How wrong the clocks can be"),
-    graph("Bound of the error", "s", "The node's clock is at most so wrong. Nothing is shown while that is unknown, as it is without time servers.",
+    row("Clock error"),
+    graph("Error bound", "s", "The maximum error of the node's clock. Absent while unknown, as without time servers.",
           ("meridian_time_bound_seconds{@}", "{{instance}}")),
     graph("Synchronised", "none", "1 while the time servers agree.", ("meridian_time_synchronised{@}", "{{instance}}"), top=1),
-    graph("Time servers", "none", "How many are asked, agree with each other, and cannot be right.",
-          ("meridian_time_sources{@}", "{{instance}} asked"),
+    graph("Time servers", "none", "Configured servers, truechimers and falsetickers.",
+          ("meridian_time_sources{@}", "{{instance}} configured"),
           ("meridian_time_sources_agreeing{@}", "{{instance}} agree"),
           ("meridian_time_sources_lying{@}", "{{instance}} wrong")),
-    graph("Outvoted", "none", "1 while the machine's clock is so far from those of most nodes that it is not followed.",
+    graph("Outvoted", "none", "1 while the system clock disagrees with the majority and is ignored.",
           ("meridian_time_outvoted{@}", "{{instance}}"), top=1),
-    graph("Nodes apart", "none", "Other nodes whose machines' clocks are not with those of most.", ("meridian_time_nodes_apart{@}", "{{instance}}")),
-    graph("Rate of the machines' clocks", "ppm", "How wrong each runs by itself. 50 ppm are 4 seconds a day.",
+    graph("Outlier nodes", "none", "Other nodes whose system clocks disagree with the majority.", ("meridian_time_nodes_apart{@}", "{{instance}}")),
+    graph("Clock drift", "ppm", "The frequency error of each system clock. 50 ppm is 4 seconds a day.",
           ("abs(meridian_time_rate_ppm{@})", "{{instance}}")),
 ]

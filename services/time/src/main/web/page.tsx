@@ -1,9 +1,9 @@
-import type { Node, Series, State } from "@console/answers";
-import { useAsked } from "@console/asked";
+import type { Node, Series, State } from "@console/types";
+import { useRequest } from "@console/request";
 import { cluster, now } from "@console/live";
 import type { PageOf } from "@console/pages";
-import { Answer } from "@console/pieces/answer";
-import { Command, Empty, Mark, Section, Trouble } from "@console/pieces/pieces";
+import { Summary } from "@console/pieces/summary";
+import { Command, Empty, Mark, Section, ErrorNotice } from "@console/pieces/pieces";
 import { Recorder } from "@console/pieces/recorder";
 import { type Column, Table } from "@console/pieces/table";
 import { say } from "@console/text";
@@ -30,7 +30,7 @@ interface Peer {
   agrees: boolean;
 }
 
-/** What a node says of its time. */
+/** A node's time status. */
 interface TimeDetails {
   state: string;
   reason: string;
@@ -62,10 +62,10 @@ function signed(value: Seconds): string {
 }
 
 const WORDS: Record<string, { state: State; word: string }> = {
-  chosen: { state: "well", word: "passed on" },
+  chosen: { state: "well", word: "selected" },
   agrees: { state: "well", word: "" },
-  lies: { state: "bad", word: "most others rule its time out" },
-  unusable: { state: "look", word: "does not answer" },
+  lies: { state: "bad", word: "falseticker" },
+  unusable: { state: "look", word: "unreachable" },
 };
 
 function wordsOf(source: Source): { state: State; word: string } {
@@ -93,9 +93,9 @@ const SOURCES: Column<Source>[] = [
     },
   },
   { title: "Stratum", class: "n wide", cell: (source) => source.stratum || "" },
-  { title: "Ahead by", class: "n mid", cell: (source) => signed(source.offsetSeconds) },
+  { title: "Offset", class: "n mid", cell: (source) => signed(source.offsetSeconds) },
   { title: "Round trip", class: "n mid", cell: (source) => amount(source.delaySeconds) },
-  { title: "Right within", class: "n", cell: (source) => amount(source.boundSeconds) },
+  { title: "Error bound", class: "n", cell: (source) => amount(source.boundSeconds) },
 ];
 
 const NODES: Column<Row>[] = [
@@ -111,12 +111,12 @@ const NODES: Column<Row>[] = [
     ),
   },
   {
-    title: "Right within",
+    title: "Error bound",
     class: "n",
     by: ({ time }) => time.boundSeconds ?? Number.MAX_VALUE,
     cell: ({ time }) => amount(time.boundSeconds),
   },
-  { title: "How", class: "name", cell: ({ time }) => <span class="dim">{time.reason || time.state}</span> },
+  { title: "Status", class: "name", cell: ({ time }) => <span class="dim">{time.reason || time.state}</span> },
   {
     title: "Servers",
     class: "n mid",
@@ -128,9 +128,9 @@ const NODES: Column<Row>[] = [
 
 const PEERS: Column<Peer>[] = [
   { title: "Compared with", class: "name", cell: (peer) => peer.node },
-  { title: "Ahead by", class: "n", cell: (peer) => signed(peer.offsetSeconds) },
-  { title: "Give or take", class: "n", cell: (peer) => amount(peer.boundSeconds) },
-  { title: "", cell: (peer) => !peer.agrees && <span class="is-warn">most nodes say another time</span> },
+  { title: "Offset", class: "n", cell: (peer) => signed(peer.offsetSeconds) },
+  { title: "Uncertainty", class: "n", cell: (peer) => amount(peer.boundSeconds) },
+  { title: "", cell: (peer) => !peer.agrees && <span class="is-warn">disagrees with the majority</span> },
 ];
 
 /** Without servers the nodes compare their clocks. */
@@ -144,22 +144,22 @@ function Sources({ time }: { time: TimeDetails }) {
       columns={SOURCES}
       rows={time.sources}
       id={(source) => source.server}
-      empty={<p class="dim">It asks no servers.</p>}
+      empty={<p class="dim">No time servers are configured.</p>}
     />
   );
 }
 
-/** How wrong the clock of the node that is asked may have been. */
+/** The history of the serving node's error bound. */
 function Bound({ node }: { node: string }) {
-  const history = useAsked<{ points: [at: number, offset: number, bound?: number][] }>("time/history", {}, REFRESH);
+  const history = useRequest<{ points: [at: number, offset: number, bound?: number][] }>("time/history", {}, REFRESH);
   const points = history.value?.points ?? [];
   const first = points[0];
   const last = points.at(-1);
   const known = points.some(([, , bound]) => bound !== undefined);
-  if (!first || !last || !known) return <Trouble asked={history} />;
+  if (!first || !last || !known) return <ErrorNotice requested={history} />;
   const series: Series = {
     name: "bound",
-    title: "Wrong by at most",
+    title: "Error bound",
     unit: "s",
     points: points.map(([at, , bound]) => [at * 1000, bound ?? null]),
   };
@@ -183,27 +183,27 @@ function Time() {
   const rows = rowsOf(whole.nodes);
   const here = rows.find(({ node }) => node.id === whole.seenFrom);
   const outvoted = rows.filter(({ time }) => time.outvoted).map(({ node }) => node.id);
-  const asksNobody = rows.every(({ time }) => time.sources.length === 0);
+  const noServers = rows.every(({ time }) => time.sources.length === 0);
   const bound = here?.time.boundSeconds;
   return (
     <>
       {outvoted.length > 0 ? (
-        <Answer state="bad" title={`Most nodes say another time than ${outvoted.join(" and ")}.`}>
-          Look at the machine's clock, and at the servers it asks.
-        </Answer>
+        <Summary state="bad" title={`The time on ${outvoted.join(" and ")} disagrees with the majority.`}>
+          Check the machine's clock and its time servers.
+        </Summary>
       ) : typeof bound === "number" ? (
-        <Answer title={`The time is right within ${amount(bound)}.`}>
+        <Summary title={`The time is accurate to ${amount(bound)}.`}>
           {here?.time.reason && `On ${here.node.id}: ${here.time.reason}.`}
-        </Answer>
+        </Summary>
       ) : (
-        <Answer
-          state={asksNobody ? "well" : "look"}
-          title={asksNobody ? "The nodes agree on the time." : "Nobody knows how right the time is."}
+        <Summary
+          state={noServers ? "well" : "look"}
+          title={noServers ? "The nodes agree on the time." : "The clock error is unknown."}
         >
-          {asksNobody
-            ? "They ask no servers, so nobody knows how right it is. Name some in the configuration, under time.servers."
-            : "The servers don't answer, or don't agree."}
-        </Answer>
+          {noServers
+            ? "Without time servers the clock error is unknown. Configure them in time.servers."
+            : "The time servers are unreachable or disagree."}
+        </Summary>
       )}
       <div class="grid">
         <Section title="Nodes">
@@ -212,9 +212,9 @@ function Time() {
             columns={NODES}
             rows={rows}
             id={({ node }) => node.id}
-            opened={asksNobody ? undefined : whole.seenFrom}
+            opened={noServers ? undefined : whole.seenFrom}
             more={({ time }) => <Sources time={time} />}
-            empty={<Empty title="No node says anything about its time" />}
+            empty={<Empty title="No node reports a time status" />}
           />
           <Command text="meridian time" />
         </Section>

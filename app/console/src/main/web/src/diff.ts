@@ -1,4 +1,4 @@
-/** A line as it is shown when two texts are compared. The middle part is what differs from the line it replaces or became. */
+/** A line of a diff. The middle part differs from the corresponding line. */
 export interface DiffLine {
   kind: "same" | "old" | "new" | "left out";
   before?: number;
@@ -9,7 +9,7 @@ export interface DiffLine {
 const WORK_MAX = 4_000_000;
 const CONTEXT = 3;
 
-/** For each pair of places, how many lines behind them are common to both. */
+/** The table of longest common subsequences. */
 function common(before: readonly string[], after: readonly string[]): Uint32Array {
   const width = after.length + 1;
   const lengths = new Uint32Array((before.length + 1) * width);
@@ -25,7 +25,7 @@ function common(before: readonly string[], after: readonly string[]): Uint32Arra
   return lengths;
 }
 
-/** The lines that both have, as pairs of their places. Texts that are too long count as changed altogether. */
+/** The common lines, as pairs of indexes. Texts that are too long count as entirely changed. */
 function matches(before: readonly string[], after: readonly string[]): [number, number][] {
   let start = 0;
   while (start < before.length && start < after.length && before[start] === after[start]) start++;
@@ -78,7 +78,7 @@ function changed(before: readonly string[], after: readonly string[], i: number,
   ];
 }
 
-/** The end of the last line begins no other. */
+/** A trailing newline starts no further line. */
 function linesOf(text: string): string[] {
   return text === "" ? [] : text.replace(/\n$/, "").split("\n");
 }
@@ -99,7 +99,7 @@ export function diff(before: string, after: string): DiffLine[] {
   return lines;
 }
 
-/** Leaves out what is the same far from each change. */
+/** Collapses unchanged lines far from a change. */
 export function folded(lines: readonly DiffLine[]): DiffLine[] {
   const near = new Uint8Array(lines.length);
   lines.forEach((line, index) => {
@@ -120,7 +120,7 @@ export function folded(lines: readonly DiffLine[]): DiffLine[] {
   return shown;
 }
 
-/** How many lines were written anew, and how many are gone. */
+/** The numbers of added and removed lines. */
 export function counted(lines: readonly DiffLine[]): { added: number; removed: number } {
   const of = (kind: DiffLine["kind"]): number => lines.filter((line) => line.kind === kind).length;
   return { added: of("new"), removed: of("old") };

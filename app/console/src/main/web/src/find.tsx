@@ -1,9 +1,9 @@
 import { signal } from "@preact/signals";
 import { useEffect, useRef, useState } from "preact/hooks";
-import { useAsked, useSettled } from "./asked";
+import { useRequest, useDebounced } from "./request";
 import { cluster } from "./live";
 import { pagesSeen } from "./pages";
-import type { KeyList } from "./pages/keys/answers";
+import type { KeyList } from "./pages/keys/types";
 import { link } from "./place";
 import { byName } from "./text";
 
@@ -12,7 +12,7 @@ const KEYS = 8;
 interface Found {
   name: string;
   kind: string;
-  /** What is wrong with it. */
+  /** Its problem, if any. */
   trouble?: string;
   href: string;
 }
@@ -47,7 +47,7 @@ function known(): Found[] {
   return all;
 }
 
-/** Those that begin with what was typed come first. */
+/** Prefix matches come first. */
 function matching(all: Found[], typed: string): Found[] {
   const wanted = typed.toLowerCase();
   const starts = (found: Found): number => (found.name.toLowerCase().startsWith(wanted) ? 0 : 1);
@@ -64,8 +64,8 @@ function Dialog() {
   const dialog = useRef<HTMLDialogElement>(null);
   const [typed, setTyped] = useState("");
   const [chosen, setChosen] = useState(0);
-  const prefix = useSettled(typed);
-  const keys = useAsked<KeyList>(prefix ? "keys" : undefined, { prefix, limit: KEYS });
+  const prefix = useDebounced(typed);
+  const keys = useRequest<KeyList>(prefix ? "keys" : undefined, { prefix, limit: KEYS });
   useEffect(() => dialog.current?.showModal(), []);
 
   const found: Found[] = [
@@ -122,7 +122,7 @@ function Dialog() {
         ))}
       </ul>
       <p class="note">
-        {found.length === 0 && "Nothing is called so. "}
+        {found.length === 0 && "No matches. "}
         <kbd>↑ ↓</kbd> choose, <kbd>Enter</kbd> open, <kbd>Esc</kbd> close
       </p>
     </dialog>

@@ -1,15 +1,15 @@
 import { signal } from "@preact/signals";
 import { type ComponentChildren, Fragment } from "preact";
 import { useEffect, useRef } from "preact/hooks";
-import type { State } from "./answers";
+import type { State } from "./types";
 import { find } from "./find";
 import { age, cluster, now, refusal, silent } from "./live";
 import { send, session } from "./node";
 import { type PageOf, pagesSeen } from "./pages";
-import { problemsOf } from "./pieces/answer";
+import { problemsOf } from "./pieces/summary";
 import { Day } from "./pieces/day";
 import { Choice, Mark, Notice } from "./pieces/pieces";
-import { Questions } from "./pieces/question";
+import { Confirmations } from "./pieces/confirm";
 import { link, place } from "./place";
 import { duration, say, weekClock } from "./text";
 
@@ -40,7 +40,7 @@ function Brand({ more = "" }: { more?: string }) {
   );
 }
 
-/** The worst that is known of what a page is about. */
+/** The worst severity of a page's problems. */
 function stateOf(page: PageOf): { state: State; word: string } {
   const own = page.name === "" ? [] : problemsOf(page.name);
   const worst = own.find((problem) => problem.severity === "bad") ?? own[0];
@@ -71,7 +71,7 @@ function Entry({ page }: { page: PageOf }) {
 function Rail() {
   const rail = useRef<HTMLElement>(null);
   const { page } = place.value;
-  // On small screens it is a sheet over the page that was chosen on it.
+  // On small screens the menu covers the page.
   useEffect(() => rail.current?.hidePopover(), [page]);
   const groups = Object.groupBy(pagesSeen(), (each) => each.group);
   const who = session.value;
@@ -103,7 +103,7 @@ function Rail() {
               <br />
             </>
           )}
-          {cluster.value && `Seen from ${cluster.value.seenFrom}, ${cluster.value.version}`}
+          {cluster.value && `Served by ${cluster.value.seenFrom}, ${cluster.value.version}`}
         </p>
       </footer>
     </nav>
@@ -115,14 +115,14 @@ async function leave(): Promise<void> {
   session.value = "nobody";
 }
 
-/** The cluster's time, and by how much it may be wrong at most. */
+/** The cluster's time and its error bound. */
 function Clock() {
   const known = cluster.value;
   if (!known) return null;
   const time = known.nodes.find((node) => node.id === known.seenFrom)?.components?.time?.details;
   const bound = (time as { boundSeconds?: number | null } | undefined)?.boundSeconds;
   return (
-    <a class="clock" href={link("time")} title="The cluster's time and how wrong it may be">
+    <a class="clock" href={link("time")} title="Cluster time and error bound">
       {weekClock(now.value)} UTC {typeof bound === "number" && <small class="mid">± {say(bound, "s")}</small>}
     </a>
   );
@@ -131,7 +131,7 @@ function Clock() {
 function Silence() {
   const known = cluster.value;
   if (!known && refusal.value)
-    return <Notice state="bad">{refusal.value.message} The page asks again by itself.</Notice>;
+    return <Notice state="bad">{refusal.value.message} Retrying automatically.</Notice>;
   if (!known || !silent.value) return null;
   const other = known.nodes.find((node) => node.state === "up" && node.console && node.id !== known.seenFrom);
   const elsewhere = other && (
@@ -141,7 +141,7 @@ function Silence() {
   );
   return (
     <Notice state="bad" end={elsewhere}>
-      <b>{known.seenFrom} does not answer.</b> What you see is as of {duration(Math.round(age.value / 1000) * 1000)}{" "}
+      <b>{known.seenFrom} is not responding.</b> Showing data from {duration(Math.round(age.value / 1000) * 1000)}{" "}
       ago.
     </Notice>
   );
@@ -196,7 +196,7 @@ export function Frame({ page, children }: { page: PageOf; children: ComponentChi
         <Silence />
         {children}
       </main>
-      <Questions />
+      <Confirmations />
     </>
   );
 }

@@ -1,7 +1,7 @@
 /** Latitude and longitude. */
 export type Place = readonly [number, number];
 
-/** By how the names of regions begin: continents, cities, and what clouds call them. */
+/** By prefix of the region name: continents, cities and cloud regions. */
 const KNOWN: readonly (readonly [string, Place])[] = [
   ["eu europe eu-central frankfurt germany", [50, 9]],
   ["eu-west dublin northeurope", [53, -6]],
@@ -28,7 +28,7 @@ const KNOWN: readonly (readonly [string, Place])[] = [
   ["au australia australiaeast ap-southeast-2 sydney", [-34, 151]],
 ];
 
-/** Where a region is: as the operator says, or as the longest known beginning of its name does. */
+/** A region's coordinates: as configured, or by the longest known prefix of its name. */
 export function placeOf(region: string, configured: Readonly<Record<string, Place>>): Place | undefined {
   if (Object.hasOwn(configured, region)) return configured[region];
   return KNOWN.flatMap(([names, place]) => names.split(" ").map((name) => ({ name, place })))

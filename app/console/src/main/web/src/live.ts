@@ -1,18 +1,15 @@
 import { computed, signal } from "@preact/signals";
-import type { Cluster } from "./answers";
-import { get, type Refusal } from "./node";
+import type { Cluster } from "./types";
+import { get, type RequestError } from "./node";
 
-/** Nodes say something at least every 15 seconds. */
+/** Nodes send an event at least every 15 seconds. */
 const SILENCE = 20_000;
 const RETRY_FIRST = 1000;
 const RETRY_LAST = 15_000;
 
 type Handlers = Record<string, (data: unknown) => void>;
 
-/**
- * Follows what a node tells, until the returned function is called. Nothing is asked while nobody looks at the page; a
- * stream that breaks or falls silent is opened again.
- */
+/** Subscribes to an event stream until the returned function is called. Pauses while the tab is hidden, and reconnects after an error or a timeout. */
 export function follow(path: string, handlers: Handlers, heard: (well: boolean) => void = () => {}): () => void {
   let source: EventSource | undefined;
   let timer: number | undefined;
@@ -57,40 +54,40 @@ export function follow(path: string, handlers: Handlers, heard: (well: boolean) 
   };
 }
 
-/** What the node said last about the whole. It stays when the node falls silent: old data that says its age beats none. */
+/** The latest cluster state. It is kept, with its age, when the node stops responding. */
 export const cluster = signal<Cluster | undefined>(undefined);
-/** When that was, by this browser's clock. */
-const heardAt = signal(0);
+/** When it arrived, by the browser's clock. */
+const receivedAt = signal(0);
 export const silent = signal(false);
-/** Why the node has not said anything yet. */
-export const refusal = signal<Refusal | undefined>(undefined);
+/** The error, if no state has arrived yet. */
+export const refusal = signal<RequestError | undefined>(undefined);
 /** The time by this browser's clock, once a second. */
 const ticks = signal(Date.now());
 const ahead = signal(0);
 /** The cluster's time. */
 export const now = computed(() => ticks.value + ahead.value);
-export const age = computed(() => ticks.value - heardAt.value);
+export const age = computed(() => ticks.value - receivedAt.value);
 
 function take(said: Cluster): void {
   cluster.value = said;
-  heardAt.value = Date.now();
-  ahead.value = said.at - heardAt.value;
-  ticks.value = heardAt.value;
+  receivedAt.value = Date.now();
+  ahead.value = said.at - receivedAt.value;
+  ticks.value = receivedAt.value;
 }
 
-/** Returns how to end it. */
+/** Returns a function that unsubscribes. */
 export function followCluster(): () => void {
   const clock = setInterval(() => {
     if (!document.hidden) ticks.value = Date.now();
   }, 1000);
-  // A stream can't say why it was refused, and this can.
-  const ask = (): void => void get<Cluster>("cluster").then(take, (e) => (refusal.value = e));
-  ask();
+  // An event stream does not expose the error; a plain request does.
+  const request = (): void => void get<Cluster>("cluster").then(take, (e) => (refusal.value = e));
+  request();
   const end = follow("events", { cluster: (said) => take(said as Cluster) }, (well) => {
     if (well) {
-      heardAt.value = Date.now();
+      receivedAt.value = Date.now();
     } else {
-      ask();
+      request();
     }
     silent.value = !well;
   });

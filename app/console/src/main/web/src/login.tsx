@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
-import type { Session } from "./answers";
-import { type Refusal, send, session } from "./node";
+import type { Session } from "./types";
+import { type RequestError, send, session } from "./node";
 import { focus, Notice } from "./pieces/pieces";
 
 export function Login() {
@@ -16,8 +16,8 @@ export function Login() {
     try {
       session.value = await send<Session>("POST", "session", Object.fromEntries(said));
     } catch (e) {
-      const refusal = e as Refusal;
-      setTrouble(refusal.status === 401 ? "No user of this name has this password." : refusal.message);
+      const refusal = e as RequestError;
+      setTrouble(refusal.status === 401 ? "Invalid user name or password." : refusal.message);
       setBusy(false);
     }
   }

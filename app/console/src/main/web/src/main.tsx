@@ -1,6 +1,6 @@
 import { render } from "preact";
 import { useEffect } from "preact/hooks";
-import type { Session } from "./answers";
+import type { Session } from "./types";
 import { Finder } from "./find";
 import { Frame } from "./frame";
 import { followCluster } from "./live";
@@ -28,7 +28,7 @@ function Console() {
   useEffect(() => {
     get<Session>("session").then(
       (who) => (session.value = who),
-      // Who can't be asked may come back; only a refusal means that somebody has to log in.
+      // An unreachable node may return; only a rejection requires a login.
       () => (session.value ??= { user: "", accessControl: false, root: false, may: [] }),
     );
   }, []);

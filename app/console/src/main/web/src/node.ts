@@ -1,11 +1,11 @@
 import { signal } from "@preact/signals";
-import type { Session } from "./answers";
+import type { Session } from "./types";
 import { type Query, written } from "./place";
 
-const PATIENCE = 15_000;
+const TIMEOUT = 15_000;
 
-/** Why a node did not do what it was asked for, in a sentence for people. */
-export class Refusal extends Error {
+/** A failed request, with a message for the user. */
+export class RequestError extends Error {
   constructor(
     readonly status: number,
     message: string,
@@ -14,23 +14,23 @@ export class Refusal extends Error {
   }
 }
 
-/** Nobody: log in first. Undefined: not known yet. */
+/** The current user: "nobody" if a login is required, undefined while unknown. */
 export const session = signal<Session | "nobody" | undefined>(undefined);
 
 async function answer<T>(path: string, request: RequestInit): Promise<T> {
-  const patience = AbortSignal.timeout(PATIENCE);
-  const signals = request.signal ? [request.signal, patience] : [patience];
+  const timeout = AbortSignal.timeout(TIMEOUT);
+  const signals = request.signal ? [request.signal, timeout] : [timeout];
   let response: Response;
   try {
     response = await fetch(`/api/${path}`, { ...request, signal: AbortSignal.any(signals) });
   } catch (e) {
     if (request.signal?.aborted) throw e;
-    throw new Refusal(0, patience.aborted ? "The node did not answer in time." : "The node does not answer.");
+    throw new RequestError(0, timeout.aborted ? "The request timed out." : "The node is not responding.");
   }
   const json = response.headers.get("Content-Type")?.includes("json") ? await response.json() : undefined;
   if (response.ok) return json as T;
   if (response.status === 401) session.value = "nobody";
-  throw new Refusal(response.status, json?.error ?? unsaid(response.status));
+  throw new RequestError(response.status, json?.error ?? unsaid(response.status));
 }
 
 function unsaid(status: number): string {
@@ -38,13 +38,13 @@ function unsaid(status: number): string {
     case 401:
       return "Log in first.";
     case 403:
-      return "You may not do that.";
+      return "Permission denied.";
     case 404:
-      return "This node has nothing to say about it.";
+      return "Not found on this node.";
     case 409:
-      return "Somebody changed it since.";
+      return "It was modified concurrently.";
     default:
-      return `The node refused it with ${status}.`;
+      return `The request failed with status ${status}.`;
   }
 }
 
@@ -52,7 +52,7 @@ export function get<T>(path: string, query: Query = {}, signal?: AbortSignal): P
   return answer(path + written(query), { signal: signal ?? null });
 }
 
-/** The header says that no form of another site sent it. */
+/** The header protects against cross-site request forgery. */
 export function send<T>(method: "POST" | "PUT" | "DELETE", path: string, body: object = {}): Promise<T> {
   return answer(path, {
     method,

@@ -9,23 +9,23 @@ import { Overview } from "./pages/overview";
 import { Regions } from "./pages/regions";
 
 export interface PageOf {
-  /** In the address. */
+  /** The name in the URL. */
   name: string;
   title: string;
   group: "" | "Cluster" | "Data" | "Traffic";
   view: ComponentType;
-  /** What the user has to be allowed to see any of it; see {@link may}. */
+  /** The permission that the page requires; see {@link may}. */
   needs?: string;
-  /** Parts of it that are pages of their own: `show` in the address, and the title. */
+  /** Its tabs: the URL's `show` parameter and the title. */
   tabs?: readonly (readonly [show: string, title: string])[];
 }
 
-/** Those that the user may see. */
+/** The pages that the user may see. */
 export function pagesSeen(): readonly PageOf[] {
   return pages.filter((page) => page.needs === undefined || may(page.needs));
 }
 
-/** All there are, in the order of the rail. */
+/** All pages, in navigation order. */
 export const pages: readonly PageOf[] = [
   { name: "", title: "Overview", group: "", view: Overview },
   { name: "regions", title: "Regions", group: "Cluster", view: Regions },

@@ -1,6 +1,6 @@
 import { signal } from "@preact/signals";
 
-/** Where the reader is. It stands behind the # of the address: a node serves one page, and every place can be sent to others. */
+/** The current route. It is in the URL fragment, so every view can be linked. */
 export interface Place {
   page: string;
   query: URLSearchParams;
@@ -19,7 +19,7 @@ addEventListener("hashchange", () => {
   place.value = read();
 });
 
-/** What is undefined or empty is left out. */
+/** Omits undefined and empty values. */
 export function written(query: Query): string {
   const said = Object.entries(query).filter(([, value]) => value !== undefined && value !== "");
   const text = new URLSearchParams(said.map(([name, value]) => [name, String(value)])).toString();

@@ -1,4 +1,4 @@
-/** Figures, times and commands as people read them. Times are UTC, as in the nodes' logs. */
+/** Formats numbers, times and commands. Times are UTC, as in the nodes' logs. */
 
 const WHOLE = new Intl.NumberFormat("en", { maximumFractionDigits: 0 });
 const SECOND = 1000;
@@ -8,7 +8,7 @@ export const DAY = 24 * HOUR;
 const DAYS = ["Sun", "Mon", "Tue", "Wed", "Thu", "Fri", "Sat"];
 const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "Oct", "Nov", "Dec"];
 
-/** What is measured, and in what. */
+/** The unit of a value. */
 export type Figure = [value: string, unit: string];
 
 export function count(value: number): string {
@@ -20,7 +20,7 @@ export function several(value: number, one: string, many = `${one}s`): string {
   return `${count(value)} ${value === 1 ? one : many}`;
 }
 
-/** With as many digits as say something: 0.42, 4.25, 42.5, 425, 4,250. */
+/** Three significant digits: 0.42, 4.25, 42.5, 425, 4,250. */
 function precise(value: number): string {
   const size = Math.abs(value);
   return size >= 100 ? count(value) : String(Number(value.toPrecision(size < 1 ? 2 : 3)));
@@ -46,7 +46,7 @@ function time(millis: number): Figure {
   return size < 2 * DAY ? [count(millis / HOUR), "h"] : [count(millis / DAY), "d"];
 }
 
-/** A measured value in the unit that it is best read in. */
+/** Scales a value to a readable unit. */
 export function figure(value: number, unit: string): Figure {
   switch (unit) {
     case "B":
@@ -83,7 +83,7 @@ export function weekClock(at: number): string {
   return `${DAYS[new Date(at).getUTCDay()]} ${clock(at)}`;
 }
 
-/** As much of a moment as tells it from others, seen from now: `02:37`, `Fri 16:02`, `12 Dec`, `3 Nov 2025`. */
+/** A short time relative to now: `02:37`, `Fri 16:02`, `12 Dec`, `3 Nov 2025`. */
 export function when(at: number, now: number): string {
   const then = new Date(at);
   const today = new Date(now);
@@ -94,17 +94,17 @@ export function when(at: number, now: number): string {
   return then.getUTCFullYear() === today.getUTCFullYear() ? day : `${day} ${then.getUTCFullYear()}`;
 }
 
-/** The whole of it, for who points at the short form. */
+/** The full timestamp, for tooltips. */
 export function exactly(at: number): string {
   return `${new Date(at).toISOString().replace("T", " ").replace("Z", "")} UTC`;
 }
 
-/** A revision is the time at which it was made, in milliseconds, and 16 bits that tell those of one millisecond apart. */
+/** A revision is Unix milliseconds followed by a 16-bit counter. */
 export function timeOf(revision: string): number {
   return Number(BigInt(revision) >> 16n);
 }
 
-/** A word as a shell reads it back. */
+/** Quotes a word for a shell. */
 export function shell(word: string): string {
   return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", "'\\''")}'`;
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { test } from "node:test";
-import type { Cluster, Node } from "./answers";
+import type { Cluster, Node } from "./types";
 import { regionsOf, roundTrip, without } from "./topology";
 
 function node(id: string, region: string, state: Node["state"] = "up"): Node {

@@ -1,7 +1,7 @@
-import type { Cluster, Node, RoundTrip } from "./answers";
+import type { Cluster, Node, RoundTrip } from "./types";
 import { byName } from "./text";
 
-/** What can be read out of where nodes are and who of them votes. */
+/** Fault tolerance and round trips, derived from the nodes' regions and votes. */
 
 export interface Region {
   name: string;
@@ -26,10 +26,10 @@ export function roundTrip(trips: readonly RoundTrip[], from: readonly Node[], to
   return times[Math.floor((times.length - 1) / 2)];
 }
 
-export type Fate = "goes on" | "pauses" | "stops";
+export type Effect = "goes on" | "pauses" | "stops";
 
-/** What would become of writes if these nodes ended now: a majority of all voters has to be left. */
-export function without(cluster: Cluster, gone: readonly Node[]): Fate {
+/** The effect on writes if these nodes failed now: a majority of all voters must remain. */
+export function without(cluster: Cluster, gone: readonly Node[]): Effect {
   const { voters, leader } = cluster.group;
   const ended = new Set(gone.map((node) => node.id));
   const left = cluster.nodes.filter((node) => node.state === "up" && voters.includes(node.id) && !ended.has(node.id));

@@ -2,7 +2,7 @@ package meridian.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** Whoever is logged in here may not do this, or could not log in. Nothing happened. */
+/** Permission denied, or the login failed. Nothing was applied. */
 public final class AccessException extends MeridianException {
     public AccessException(String message, @Nullable Throwable cause) {
         super(message, cause);

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import java.util.HexFormat;
 import java.util.Objects;
 
-/** Bytes that never change: names, keys and values. They are ordered as the store orders its keys, byte by byte. */
+/** An immutable byte string for names, keys and values. Ordered bytewise, like the store's keys. */
 public final class Bytes implements Comparable<Bytes> {
     private static final Bytes EMPTY = new Bytes(ByteString.EMPTY);
 
@@ -24,7 +24,7 @@ public final class Bytes implements Comparable<Bytes> {
         return new Bytes(ByteString.copyFromUtf8(text));
     }
 
-    /** No bytes at all. */
+    /** The empty byte string. */
     public static Bytes empty() {
         return EMPTY;
     }
@@ -37,27 +37,27 @@ public final class Bytes implements Comparable<Bytes> {
         return wire;
     }
 
-    /** How many there are. */
+    /** The number of bytes. */
     public int length() {
         return wire.size();
     }
 
-    /** Are there none? */
+    /** Whether the length is 0. */
     public boolean isEmpty() {
         return wire.isEmpty();
     }
 
-    /** Is this how these bytes begin? */
+    /** Whether these bytes start with the prefix. */
     public boolean startsWith(Bytes prefix) {
         return wire.startsWith(prefix.wire);
     }
 
-    /** A copy, the caller's own. */
+    /** A copy of the bytes. */
     public byte[] toByteArray() {
         return wire.toByteArray();
     }
 
-    /** The text that the bytes are in UTF-8. What is not UTF-8 becomes U+FFFD. */
+    /** Decodes the bytes as UTF-8. Invalid sequences become U+FFFD. */
     public String utf8() {
         return wire.toStringUtf8();
     }
@@ -77,7 +77,7 @@ public final class Bytes implements Comparable<Bytes> {
         return wire.hashCode();
     }
 
-    /** For people: the text, if it is UTF-8. */
+    /** For display: the text, if it is UTF-8. */
     @Override
     public String toString() {
         return wire.isValidUtf8() ? wire.toStringUtf8() : HexFormat.of().formatHex(wire.toByteArray());

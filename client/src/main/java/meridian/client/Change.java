@@ -1,14 +1,14 @@
 package meridian.client;
 
-/** Something that happened to a key. */
+/** A change of a key. */
 public sealed interface Change {
     /** The key. */
     Bytes key();
 
-    /** The revision that did it. */
+    /** The revision of the change. */
     long revision();
 
-    /** It got a value. */
+    /** The key was written. */
     record Put(KeyValue entry) implements Change {
         @Override
         public Bytes key() {
@@ -21,6 +21,6 @@ public sealed interface Change {
         }
     }
 
-    /** It was removed, or ended with its lease. */
+    /** The key was deleted, explicitly or with its lease. */
     record Delete(Bytes key, long revision) implements Change {}
 }

@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import meridian.client.internal.AcquireStrategy;
 import meridian.client.internal.Calls;
 import meridian.client.internal.Deadline;
-import meridian.client.internal.Idempotency;
-import meridian.client.internal.AcquireStrategy;
 import meridian.client.internal.Failures;
+import meridian.client.internal.Idempotency;
 import meridian.client.internal.Request;
 import meridian.client.internal.Tasks;
 
@@ -31,22 +31,22 @@ public final class Election {
     private final Calls calls;
     private final Function<Bytes, AcquireStrategy> entrance;
 
-    /** @param entrance how to stand with a value */
+    /** @param entrance creates the strategy to campaign with a value */
     Election(Bytes name, Calls calls, Function<Bytes, AcquireStrategy> entrance) {
         this.name = name;
         this.calls = calls;
         this.entrance = entrance;
     }
 
-    /** What all candidates call it. */
+    /** The election's name. */
     public Bytes name() {
         return name;
     }
 
     /**
-     * Waits until this leads. An interrupt ends the wait, and the candidature.
+     * Waits until this candidate leads. An interrupt cancels the wait and the candidacy.
      *
-     * @param value what others will hear, such as where to find the leader
+     * @param value published to observers, such as the leader's address
      */
     public Leadership campaign(Bytes value) throws InterruptedException {
         return campaign(value, Deadline.none())
@@ -58,12 +58,12 @@ public final class Election {
         return campaign(Bytes.utf8(value));
     }
 
-    /** As {@link #campaign(Bytes)}, but waits no longer than this. */
+    /** As {@link #campaign(Bytes)}, with a timeout. */
     public Optional<Leadership> campaign(Bytes value, Duration timeout) throws InterruptedException {
         return campaign(value, Deadline.in(timeout));
     }
 
-    /** As {@link #campaign(Bytes)}, without waiting here. To cancel the future ends the candidature. */
+    /** As {@link #campaign(Bytes)}, asynchronously. Canceling the future withdraws the candidacy. */
     public CompletableFuture<Leadership> campaignAsync(Bytes value) {
         return Tasks.start(
                 calls.executor(), () -> campaign(value, Deadline.none()).orElseThrow(), Leadership::close);
@@ -73,7 +73,7 @@ public final class Election {
         return entrance.apply(value).enter(null, deadline).map(it -> new Leadership(calls, name, it));
     }
 
-    /** Who leads now: its key, and what it says. */
+    /** The current leader's key and value. */
     public Optional<KeyValue> leader() {
         LeaderRequest message = LeaderRequest.newBuilder().setName(name.wire()).build();
         try {
@@ -84,7 +84,7 @@ public final class Election {
                             (LeaderResponse response) -> KeyValue.of(response.getKv())))
                     .now());
         } catch (InvalidRequestException e) {
-            if (Failures.isNobodyElected(e)) {
+            if (Failures.isNoLeader(e)) {
                 return Optional.empty();
             }
             throw e;
@@ -92,12 +92,12 @@ public final class Election {
     }
 
     /**
-     * Tells the listener who leads, from now on and one after the other, on a thread of its own: each leader, and what it
-     * proclaims. When many follow each other quickly some may be left out, but not the last.
+     * Calls the listener with each leader and each proclaimed value from now on, in order, on its own thread. Rapid
+     * changes may be skipped, but not the last one.
      */
     public Observation observe(Consumer<KeyValue> listener) {
         Observation observation = new Observation(calls, name);
-        calls.executor().execute(() -> observation.tell(listener));
+        calls.executor().execute(() -> observation.report(listener));
         return observation;
     }
 }

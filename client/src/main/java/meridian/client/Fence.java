@@ -1,10 +1,10 @@
 package meridian.client;
 
 /**
- * Says which holding this is: greater for each one under a name. Let a resource refuse smaller ones than it has seen,
- * since whoever was paused may not know that it does not hold any more.
+ * A fencing token: greater for each acquisition under a name. A resource should reject tokens smaller than one it has
+ * seen, since a paused holder may not know that it has lost the hold.
  *
- * @param number the revision that made the holder's key
+ * @param number the create revision of the holder's key
  */
 public record Fence(long number) implements Comparable<Fence> {
     @Override

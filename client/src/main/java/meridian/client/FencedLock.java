@@ -7,8 +7,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import meridian.client.internal.Deadline;
 import meridian.client.internal.AcquireStrategy;
+import meridian.client.internal.Deadline;
 import meridian.client.internal.ReentrantHold;
 import meridian.client.internal.Tasks;
 
@@ -39,29 +39,29 @@ public final class FencedLock {
         this.entrance = entrance;
     }
 
-    /** What all who want it call it. */
+    /** The lock's name. */
     public Bytes name() {
         return name;
     }
 
     /**
-     * Waits until the lock is held. An interrupt ends the wait, and leaves nothing in the queue.
+     * Waits until the lock is held. An interrupt cancels the wait, and leaves nothing in the queue.
      *
-     * @throws SessionLostException if the session ends meanwhile, or if this thread holds the lock through a session that
-     *     is lost and has not closed that hold yet
+     * @throws SessionLostException if the session ends meanwhile, or if this thread holds the lock through a lost
+     *     session and has not closed that hold yet
      */
     public LockHold lock() throws InterruptedException {
         return take(Deadline.none()).orElseThrow(() -> new IllegalStateException("a hundred years have passed"));
     }
 
-    /** Takes it if nobody has it. */
+    /** Acquires the lock if it is free. */
     public Optional<LockHold> tryLock() {
         Thread self = Thread.currentThread();
         Optional<LockHold> again = again(self);
         return again.isPresent() ? again : entrance.enterNow(self).map(it -> opened(self, it));
     }
 
-    /** As {@link #lock}, but waits no longer than this. */
+    /** As {@link #lock}, with a timeout. */
     public Optional<LockHold> tryLock(Duration timeout) throws InterruptedException {
         return take(Deadline.in(timeout));
     }
@@ -96,7 +96,7 @@ public final class FencedLock {
         });
     }
 
-    /** As {@link #lock}, without waiting here. To cancel the future ends the wait; a hold that nobody gets is closed. */
+    /** As {@link #lock}, asynchronously. Canceling the future cancels the wait; an undelivered hold is closed. */
     public CompletableFuture<LockHold> lockAsync() {
         return Tasks.start(
                 entrance.calls().executor(),
@@ -104,7 +104,7 @@ public final class FencedLock {
                 LockHold::close);
     }
 
-    /** As {@link #tryLock(Duration)}, without waiting here. To cancel the future ends the wait. */
+    /** As {@link #tryLock(Duration)}, asynchronously. Canceling the future cancels the wait. */
     public CompletableFuture<Optional<LockHold>> tryLockAsync(Duration timeout) {
         return Tasks.start(
                 entrance.calls().executor(),
@@ -113,7 +113,7 @@ public final class FencedLock {
     }
 
     /**
-     * Closes the hold that this thread took last of this object.
+     * Closes this thread's most recent hold of this object.
      *
      * @throws IllegalMonitorStateException if it has none
      * @throws SessionLostException if the lock was lost before
@@ -125,11 +125,11 @@ public final class FencedLock {
         boolean wasHeld = last.isHeld();
         last.close();
         if (!wasHeld) {
-            throw new SessionLostException("the lock " + name + " was lost before it was given back", null);
+            throw new SessionLostException("the lock " + name + " was lost before it was released", null);
         }
     }
 
-    /** Does this thread hold it, as far as this process can know? */
+    /** Whether this thread holds it, as far as this process knows. */
     public boolean isHeldByCurrentThread() {
         return lastOf(Thread.currentThread()).filter(LockHold::isHeld).isPresent();
     }

@@ -1,12 +1,12 @@
 package meridian.client;
 
 /**
- * A lock with two sides: any number may hold the read side at the same time, or one the write side. First come, first
- * served: who wants to read waits for a writer that came before, also while others read.
+ * A distributed read-write lock: any number of readers, or one writer. It is fair: a reader waits for an earlier
+ * writer, even while others read.
  *
- * <p>Both sides are {@link FencedLock}s. The thread that holds one may take it again, but not the other one. Each holding
- * has a session of its own, so it ends without those of other threads. The write side stands in the same queue as a lock
- * of the same name.
+ * <p>Both sides are {@link FencedLock}s. Each is reentrant, but a thread that holds one cannot take the other. Each
+ * hold has its own session, so it ends independently of other threads' holds. The write side shares its queue with a
+ * lock of the same name.
  */
 public final class FencedReadWriteLock {
     private final FencedLock readers;
@@ -17,17 +17,17 @@ public final class FencedReadWriteLock {
         this.writer = writer;
     }
 
-    /** What all who want it call it. */
+    /** The lock's name. */
     public Bytes name() {
         return writer.name();
     }
 
-    /** The side that many may hold. */
+    /** The shared side. */
     public FencedLock readLock() {
         return readers;
     }
 
-    /** The side that one may hold, while nobody holds the other. */
+    /** The exclusive side. */
     public FencedLock writeLock() {
         return writer;
     }

@@ -5,8 +5,8 @@ import java.util.function.Consumer;
 import meridian.client.internal.ReentrantHold;
 
 /**
- * Something that is held, until it is closed: a lock, permits of a semaphore, a leadership. It ends with its session at
- * the latest. Any thread may close it.
+ * A held lock, semaphore permits or leadership, until it is closed. It ends with its session at the latest. Any thread
+ * may close it.
  */
 public abstract sealed class Hold implements AutoCloseable permits LockHold, PermitHold, Leadership {
     private final ReentrantHold holding;
@@ -16,41 +16,41 @@ public abstract sealed class Hold implements AutoCloseable permits LockHold, Per
         this.holding = holding;
     }
 
-    /** The key that the holding consists of. It is there as long as the holding lasts. */
+    /** The hold's key. It exists as long as the hold lasts. */
     public final Bytes key() {
         return holding.ticket().key();
     }
 
-    /** The number of this holding. */
+    /** The hold's fencing token. */
     public final Fence fence() {
         return holding.ticket().fence();
     }
 
-    /** The session that it ends with. */
+    /** The hold's session. */
     public final Session session() {
         return holding.ticket().session();
     }
 
     /**
-     * Is it held, as far as this process can know? False once it was given back, and once the session's lease may have
-     * ended. True may be wrong by the time it is looked at: what must not happen without it should demand the fence, as
-     * {@link Transaction#ifHeld} does.
+     * Whether it is held, as far as this process knows. False once it was released, and once the session's lease may
+     * have expired. True may already be stale when it is used: operations that depend on the hold should check the
+     * fence, as {@link Transaction#ifHeld} does.
      */
     public final boolean isHeld() {
         return !closed.get() && holding.isHeld();
     }
 
     /**
-     * Calls the listener, on a thread of its own, when it is lost instead of given back: when its session is, or when
-     * somebody removes its key. At once if that has happened already.
+     * Calls the listener, on its own thread, when the hold is lost instead of released: when its session is lost, or
+     * its key is deleted. Immediately if that has already happened.
      */
     public final void onLost(Consumer<SessionLostException> listener) {
         holding.onLost(listener);
     }
 
     /**
-     * Gives it back. True if it was held until now, for sure. False if it was lost before, if it was closed before, or if
-     * nobody knows; in the last case it ends when its session does, and a lock's client goes on trying until then.
+     * Releases it. True if it was certainly held until now. False if it was already lost or closed, or if the outcome
+     * is unknown; in the last case it ends with its session, and a lock's client keeps retrying until then.
      */
     public final boolean release() {
         if (!closed.compareAndSet(false, true)) {
@@ -66,9 +66,9 @@ public abstract sealed class Hold implements AutoCloseable permits LockHold, Per
         release();
     }
 
-    /** Called once, before it is given back. */
+    /** Called once, before it is released. */
     void closing() {
-        // Most have nobody to tell.
+        // Most holds have nothing to notify.
     }
 
     final ReentrantHold holding() {

@@ -2,7 +2,10 @@ package meridian.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** The request makes no sense to the cluster, as it is or in the state the store is in. Nothing happened, and it would be refused again. */
+/**
+ * The request is invalid, in itself or in the store's current state. Nothing was applied, and a retry would be refused
+ * too.
+ */
 public final class InvalidRequestException extends MeridianException {
     public InvalidRequestException(String message, @Nullable Throwable cause) {
         super(message, cause);

@@ -2,7 +2,7 @@ package meridian.client;
 
 import com.google.protobuf.ByteString;
 
-/** Keys that lie next to each other. */
+/** A contiguous range of keys. */
 public final class KeyRange {
     private static final ByteString FROM_HERE_ON = ByteString.copyFrom(new byte[1]);
 
@@ -14,27 +14,27 @@ public final class KeyRange {
         this.end = end;
     }
 
-    /** This key and no other. */
+    /** A single key. */
     public static KeyRange key(Bytes key) {
         return new KeyRange(requireSome(key), ByteString.EMPTY);
     }
 
-    /** This key and no other. */
+    /** A single key. */
     public static KeyRange key(String key) {
         return key(Bytes.utf8(key));
     }
 
-    /** All keys that begin with this. */
+    /** All keys with this prefix. */
     public static KeyRange prefix(Bytes prefix) {
         return prefix.isEmpty() ? all() : new KeyRange(prefix.wire(), behind(prefix.wire()));
     }
 
-    /** All keys that begin with this. */
+    /** All keys with this prefix. */
     public static KeyRange prefix(String prefix) {
         return prefix(Bytes.utf8(prefix));
     }
 
-    /** All keys from the first on, up to the last, which is not one of them. */
+    /** All keys from the first, inclusive, to the last, exclusive. */
     public static KeyRange between(Bytes first, Bytes last) {
         if (requireSome(first).size() == 0 || first.compareTo(last) >= 0) {
             throw new IllegalArgumentException("no key lies from " + first + " to before " + last);
@@ -42,12 +42,12 @@ public final class KeyRange {
         return new KeyRange(first.wire(), last.wire());
     }
 
-    /** All keys there are. */
+    /** All keys. */
     public static KeyRange all() {
         return new KeyRange(FROM_HERE_ON, FROM_HERE_ON);
     }
 
-    /** The first key behind all that begin with the prefix; of those that are 0xFF throughout, there is none. */
+    /** The first key after all keys with the prefix; there is none for a prefix of only 0xFF bytes. */
     private static ByteString behind(ByteString prefix) {
         for (int last = prefix.size() - 1; last >= 0; last--) {
             if (prefix.byteAt(last) != (byte) 0xFF) {
@@ -70,7 +70,7 @@ public final class KeyRange {
         return start;
     }
 
-    /** As the protocol has it: none for a single key, a zero byte for no end. */
+    /** In protocol form: empty for a single key, a zero byte for no end. */
     public ByteString end() {
         return end;
     }

@@ -10,19 +10,19 @@ import io.etcd.jetcd.api.RangeResponse;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.client.internal.Calls;
+import meridian.client.internal.Converters;
 import meridian.client.internal.Deadline;
 import meridian.client.internal.Idempotency;
 import meridian.client.internal.PendingCall;
 import meridian.client.internal.Request;
 import meridian.client.internal.Staleness;
-import meridian.client.internal.Converters;
 
 /**
- * The store: keys with values. Reads see everything that was acknowledged before them, on whichever node. A write that
- * returns is on the disks of a majority.
+ * The key-value store. Reads see all previously acknowledged writes, on any node. A write that returns is on the disks
+ * of a majority.
  *
- * <p>The methods that end in {@code Async} return at once. To cancel their future ends the call; what it asked for may
- * be done all the same. All others wait, at most for the client's time limit.
+ * <p>The methods that end in {@code Async} return immediately. Canceling their future cancels the call, but the request
+ * may still be applied. All others block, at most for the client's timeout.
  */
 public final class KeyValues {
     private final Calls calls;
@@ -31,12 +31,12 @@ public final class KeyValues {
         this.calls = calls;
     }
 
-    /** The key and its value, if it is there. */
+    /** The key and its value, if it exists. */
     public Optional<KeyValue> get(String key) {
         return get(Bytes.utf8(key));
     }
 
-    /** The key and its value, if it is there. */
+    /** The key and its value, if it exists. */
     public Optional<KeyValue> get(Bytes key) {
         return reading(key).now();
     }
@@ -66,17 +66,17 @@ public final class KeyValues {
         return listing(range, options);
     }
 
-    /** Gives a key a value, and returns the revision that did. */
+    /** Writes a key, and returns the write's revision. */
     public long put(String key, String value) {
         return put(Bytes.utf8(key), Bytes.utf8(value));
     }
 
-    /** Gives a key a value, and returns the revision that did. */
+    /** Writes a key, and returns the write's revision. */
     public long put(Bytes key, Bytes value) {
         return putting(new Operation.Put(key, value, 0)).now();
     }
 
-    /** Gives a key a value that ends with the lease, and returns the revision that did. */
+    /** Writes a key attached to the lease, and returns the write's revision. */
     public long put(Bytes key, Bytes value, Lease lease) {
         return putting(new Operation.Put(key, value, lease.id())).now();
     }
@@ -96,17 +96,17 @@ public final class KeyValues {
         return putting(new Operation.Put(key, value, lease.id()));
     }
 
-    /** Removes a key. False if it was not there. */
+    /** Deletes a key. False if it did not exist. */
     public boolean delete(String key) {
         return delete(KeyRange.key(key)) > 0;
     }
 
-    /** Removes a key. False if it was not there. */
+    /** Deletes a key. False if it did not exist. */
     public boolean delete(Bytes key) {
         return delete(KeyRange.key(key)) > 0;
     }
 
-    /** Removes all keys of a range, and returns how many there were. */
+    /** Deletes all keys of a range, and returns their count. */
     public long delete(KeyRange range) {
         return deleting(range).now();
     }
@@ -163,6 +163,9 @@ public final class KeyValues {
 
     private PendingCall<DeleteRangeRequest, DeleteRangeResponse, Long> deleting(KeyRange range) {
         return calls.call(Request.of(
-                KVGrpc.getDeleteRangeMethod(), Converters.delete(range), Idempotency.WRITE, DeleteRangeResponse::getDeleted));
+                KVGrpc.getDeleteRangeMethod(),
+                Converters.delete(range),
+                Idempotency.WRITE,
+                DeleteRangeResponse::getDeleted));
     }
 }

@@ -4,12 +4,12 @@ import io.etcd.jetcd.api.ElectionGrpc;
 import io.etcd.jetcd.api.LeaderKey;
 import io.etcd.jetcd.api.ProclaimRequest;
 import meridian.client.internal.Calls;
-import meridian.client.internal.Idempotency;
 import meridian.client.internal.Failures;
+import meridian.client.internal.Idempotency;
 import meridian.client.internal.ReentrantHold;
 import meridian.client.internal.Request;
 
-/** An election that was won. When it is lost, somebody else may lead: have {@link #onLost} stop what a leader does. */
+/** A won election. When it is lost, another candidate may lead: use {@link #onLost} to stop the leader's work. */
 public final class Leadership extends Hold {
     private final Calls calls;
     private final Bytes name;
@@ -21,9 +21,9 @@ public final class Leadership extends Hold {
     }
 
     /**
-     * Says something else to those who observe the election.
+     * Publishes a new value to the election's observers.
      *
-     * @throws SessionLostException if this does not lead any more
+     * @throws SessionLostException if this is no longer the leader
      */
     public void proclaim(Bytes value) {
         if (!isHeld()) {
@@ -42,17 +42,17 @@ public final class Leadership extends Hold {
                     .now();
         } catch (InvalidRequestException e) {
             throw Failures.isLeaseGone(e)
-                    ? new SessionLostException("the election " + name + " is led by somebody else", e)
+                    ? new SessionLostException("the election " + name + " has another leader", e)
                     : e;
         }
     }
 
-    /** Says something else to those who observe the election. */
+    /** Publishes a new value to the election's observers. */
     public void proclaim(String value) {
         proclaim(Bytes.utf8(value));
     }
 
-    /** Lets the next one lead, as {@link #release}. */
+    /** Hands over to the next candidate, as {@link #release}. */
     public boolean resign() {
         return release();
     }

@@ -6,8 +6,8 @@ import meridian.client.internal.Deadline;
 import meridian.client.internal.Failures;
 
 /**
- * A time to live. Keys that are put with it end with it. Nobody renews it but its owner, by {@link #renew}; a {@link
- * Session} is a lease that the client renews by itself.
+ * A lease with a time to live. Attached keys are deleted when it expires. Only its owner renews it, with {@link
+ * #renew}; a {@link Session} is a lease that the client renews automatically.
  */
 public final class Lease implements AutoCloseable {
     private final Leases leases;
@@ -20,17 +20,17 @@ public final class Lease implements AutoCloseable {
         this.timeToLive = timeToLive;
     }
 
-    /** Its number, by which every client knows it. */
+    /** The lease ID. */
     public long id() {
         return id;
     }
 
-    /** What it was granted, which may be more than what was asked for. */
+    /** The granted TTL, which may exceed the requested one. */
     public Duration timeToLive() {
         return timeToLive;
     }
 
-    /** Gives it its full time again, which it returns. Throws {@link SessionLostException} if it has ended. */
+    /** Resets the TTL, and returns it. Throws {@link SessionLostException} if the lease has ended. */
     public Duration renew() {
         Deadline deadline = Deadline.in(leases.calls().settings().timeLimit());
         long seconds = leases.renew(id, deadline).now();
@@ -40,27 +40,27 @@ public final class Lease implements AutoCloseable {
         return Duration.ofSeconds(seconds);
     }
 
-    /** The time that is left, nothing if it has ended. */
+    /** The remaining TTL; empty if the lease has ended. */
     public Optional<Duration> remaining() {
         long seconds = leases.remaining(id).now();
         return seconds < 0 ? Optional.empty() : Optional.of(Duration.ofSeconds(seconds));
     }
 
-    /** Ends it now, and its keys with it. */
+    /** Revokes it, which deletes its keys. */
     @Override
     public void close() {
         try {
             leases.revoke(id, Deadline.in(leases.calls().settings().timeLimit()))
                     .uninterrupted();
         } catch (MeridianException e) {
-            // That it is gone already makes no difference to anybody.
+            // A lease that is already gone is not an error.
             if (!Failures.isLeaseGone(e)) {
                 throw e;
             }
         }
     }
 
-    /** In hexadecimal digits, as etcd's tools print it and as it is part of the keys in a queue. */
+    /** In hexadecimal, as etcd's tools print it and as it appears in queue keys. */
     public String name() {
         return Long.toHexString(id);
     }

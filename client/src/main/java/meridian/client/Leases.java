@@ -12,12 +12,12 @@ import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
 import java.time.Duration;
 import meridian.client.internal.Calls;
 import meridian.client.internal.Deadline;
-import meridian.client.internal.Idempotency;
 import meridian.client.internal.Failures;
+import meridian.client.internal.Idempotency;
 import meridian.client.internal.PendingCall;
 import meridian.client.internal.Request;
 
-/** Requests about leases. A lease has a number that the client chooses, so each of them may be sent twice. */
+/** Lease requests. The client chooses the lease ID, so each request is safe to retry. */
 final class Leases {
     private final Calls calls;
 
@@ -29,22 +29,22 @@ final class Leases {
         return calls;
     }
 
-    /** A new lease, whose time may have begun when this was called. */
+    /** Grants a new lease, whose TTL may have started at the time of this call. */
     Lease grant(Duration timeToLive) {
         long number = number();
         LeaseGrantRequest message = LeaseGrantRequest.newBuilder()
                 .setID(number)
                 .setTTL(seconds(timeToLive))
                 .build();
-        Request<LeaseGrantRequest, LeaseGrantResponse, Long> request =
-                Request.of(LeaseGrpc.getLeaseGrantMethod(), message, Idempotency.REPEATABLE, LeaseGrantResponse::getTTL);
+        Request<LeaseGrantRequest, LeaseGrantResponse, Long> request = Request.of(
+                LeaseGrpc.getLeaseGrantMethod(), message, Idempotency.REPEATABLE, LeaseGrantResponse::getTTL);
         try {
             return lease(number, calls.call(request).now());
         } catch (MeridianException e) {
             if (!Failures.isLeaseThere(e)) {
                 throw e;
             }
-            // An earlier attempt was answered to nobody. Who else should have chosen the number?
+            // The response to an earlier attempt was lost. No other client would have chosen this ID.
             return lease(
                     number,
                     renew(number, Deadline.in(calls.settings().timeLimit())).now());
@@ -55,7 +55,7 @@ final class Leases {
         return new Lease(this, number, Duration.ofSeconds(seconds));
     }
 
-    /** Any number but 0, by which the server would be asked to choose. */
+    /** Any number but 0, which would let the server choose. */
     private static long number() {
         return Machine.random() >>> 1 | 1;
     }
@@ -72,12 +72,16 @@ final class Leases {
         LeaseKeepAliveRequest message =
                 LeaseKeepAliveRequest.newBuilder().setID(number).build();
         return calls.call(
-                Request.of(LeaseGrpc.getLeaseKeepAliveMethod(), message, Idempotency.READ, LeaseKeepAliveResponse::getTTL)
+                Request.of(
+                                LeaseGrpc.getLeaseKeepAliveMethod(),
+                                message,
+                                Idempotency.READ,
+                                LeaseKeepAliveResponse::getTTL)
                         .unlimited(),
                 deadline);
     }
 
-    /** The time that is left in seconds, less than 0 if the lease is gone. */
+    /** The remaining TTL in seconds, negative if the lease is gone. */
     PendingCall<LeaseTimeToLiveRequest, LeaseTimeToLiveResponse, Long> remaining(long number) {
         LeaseTimeToLiveRequest message =
                 LeaseTimeToLiveRequest.newBuilder().setID(number).build();

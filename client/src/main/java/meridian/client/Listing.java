@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What was read.
+ * The result of a range read.
  *
- * @param entries in the order of their keys
- * @param more are there more than the limit allowed?
- * @param revision the store's, at which this was read: a watch from the next one on misses nothing
- * @param age how old it is at most, if it was read with {@link ReadOptions#maxAge(Duration)}
+ * @param entries in key order
+ * @param more whether the limit truncated the result
+ * @param revision the store's revision at the read: a watch from the next one misses nothing
+ * @param age its maximum staleness, if it was read with {@link ReadOptions#maxAge(Duration)}
  */
 public record Listing(List<KeyValue> entries, boolean more, long revision, Optional<Duration> age) {
     public Listing {

@@ -4,8 +4,8 @@ import java.util.function.Consumer;
 import meridian.client.internal.ReentrantHold;
 
 /**
- * A lock that is held. Each call of {@code lock()} has a hold of its own; those of one thread that took the lock again
- * have the same fence, and the lock is given back when all of them are closed.
+ * A held lock. Each call of {@code lock()} has its own hold; reentrant holds of one thread have the same fence, and the
+ * lock is released when all of them are closed.
  */
 public final class LockHold extends Hold {
     private final Consumer<LockHold> gone;

@@ -2,13 +2,13 @@ package meridian.client;
 
 import java.security.SecureRandom;
 
-/** The one class that asks the machine for the time and for randomness. */
+/** The only class that reads the system's time and randomness. */
 public final class Machine {
     private static final SecureRandom RANDOM = new SecureRandom();
 
     private Machine() {}
 
-    /** Nanoseconds of a clock that nobody sets. Only differences mean anything. */
+    /** Nanoseconds of a monotonic clock. Only differences are meaningful. */
     public static long nanos() {
         return System.nanoTime();
     }

@@ -10,21 +10,21 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import meridian.client.internal.AcquireStrategy;
 import meridian.client.internal.Calls;
 import meridian.client.internal.Campaign;
 import meridian.client.internal.Channels;
 import meridian.client.internal.Deadline;
-import meridian.client.internal.Endpoints;
-import meridian.client.internal.AcquireStrategy;
-import meridian.client.internal.ReentrantHold;
 import meridian.client.internal.DedicatedSessions;
+import meridian.client.internal.Endpoints;
+import meridian.client.internal.LocalQueueAcquire;
+import meridian.client.internal.LocalQueues;
 import meridian.client.internal.PendingCall;
 import meridian.client.internal.QueuedResource;
 import meridian.client.internal.ReadWriteAcquire;
 import meridian.client.internal.ReadWriteAcquire.Owner;
 import meridian.client.internal.ReadWriteAcquire.Side;
-import meridian.client.internal.LocalQueueAcquire;
-import meridian.client.internal.LocalQueues;
+import meridian.client.internal.ReentrantHold;
 import meridian.client.internal.WaitQueue;
 import org.jspecify.annotations.Nullable;
 
@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * whose type says whether a write happened.
  */
 public final class Meridian implements AutoCloseable {
-    /** Whose sessions cannot be ended in this time is not to be waited for. */
+    /** How long closing waits for the sessions to be revoked. */
     private static final Duration CLOSING_TIMEOUT = Duration.ofSeconds(2);
 
     private final Settings settings;
@@ -57,7 +57,10 @@ public final class Meridian implements AutoCloseable {
 
     private final Set<Session> sessions = ConcurrentHashMap.newKeySet();
 
-    /** Held while the own session is being opened: those who come meanwhile want the same one. Nobody else waits for it. */
+    /**
+     * Held while the client's own session is being opened: concurrent callers want the same one. Nothing else waits for
+     * it.
+     */
     private final ReentrantLock opening = new ReentrantLock();
 
     private volatile @Nullable Session ownSession;
@@ -78,15 +81,15 @@ public final class Meridian implements AutoCloseable {
     }
 
     /**
-     * A client with the usual settings, without TLS and without a login. Nothing is asked of the cluster yet.
+     * A client with default settings, without TLS or a login. It sends no request yet.
      *
-     * @param addresses of all nodes, or of as many as are known: {@code host:port}, with commas between them
+     * @param addresses of all nodes, or of as many as are known: comma-separated {@code host:port}
      */
     public static Meridian connect(String addresses) {
         return builder(addresses).connect();
     }
 
-    /** For what {@link #connect} leaves out. */
+    /** A builder, for settings beyond {@link #connect}. */
     public static MeridianBuilder builder(String addresses) {
         return new MeridianBuilder(Channels.addresses(addresses));
     }
@@ -96,26 +99,26 @@ public final class Meridian implements AutoCloseable {
         return keyValues;
     }
 
-    /** Follows what happens to the keys from now on: everything that is acknowledged after this returns, and before. */
+    /** Watches the keys from now on, including every change acknowledged after this returns. */
     public Watch watch(KeyRange range) {
-        // A read finds out what now is, on whichever node the watch begins.
+        // A read gets the current revision, whichever node the watch starts on.
         Listing now = keyValues.list(range, ReadOptions.DEFAULT.limited(1).withoutValues());
         return watchFrom(range, now.revision() + 1);
     }
 
-    /** Follows what happens to the key from now on. */
+    /** Watches the key from now on. */
     public Watch watch(String key) {
         return watch(KeyRange.key(key));
     }
 
-    /** Follows what happens to the keys from this revision on, which may be long ago unless it was compacted. */
+    /** Watches the keys from this revision on, which may be old unless it was compacted. */
     public Watch watchFrom(KeyRange range, long revision) {
         return new Watch(calls, range, revision);
     }
 
     /**
-     * As {@link #watch(KeyRange)}, and calls the listener on a thread of its own until the watch is closed. When it ends
-     * for another reason the listener has heard {@link WatchSignal.Compacted}, or the thread ends with an exception.
+     * As {@link #watch(KeyRange)}, and calls the listener on its own thread until the watch is closed. If it ends for
+     * another reason, the listener has received {@link WatchSignal.Compacted}, or the thread exits with an exception.
      */
     public Watch watch(KeyRange range, Consumer<WatchSignal> listener) {
         Watch watch = watch(range);
@@ -123,14 +126,14 @@ public final class Meridian implements AutoCloseable {
         return watch;
     }
 
-    /** A new lease, which nobody renews but its owner. Less than the cluster's smallest time to live is raised to that. */
+    /** Grants a new lease, which only its owner renews. A TTL below the cluster's minimum is raised to that. */
     public Lease lease(Duration timeToLive) {
         return leases.grant(timeToLive);
     }
 
     /**
-     * The client's own session, which locks and elections use unless they are given another one. It is opened when it is
-     * first needed, and anew when it was lost.
+     * The client's own session, which locks and elections use by default. It is opened on first use, and again after it
+     * was lost.
      */
     public Session session() {
         opening.lock();
@@ -146,14 +149,14 @@ public final class Meridian implements AutoCloseable {
         }
     }
 
-    /** A session of its own, which ends when it is closed, or with the client. */
+    /** Opens a separate session, which ends when it or the client is closed. */
     public Session openSession(Duration timeToLive) {
         Session session = Session.open(leases, timeToLive, executor, sessions::remove);
         sessions.add(session);
         return session;
     }
 
-    /** How many are open. */
+    /** The number of open sessions. */
     int sessions() {
         return sessions.size();
     }
@@ -173,12 +176,12 @@ public final class Meridian implements AutoCloseable {
         return new FencedLock(name, entrance(owner(session), name, new WaitQueue(calls, name), alive(session)));
     }
 
-    /** A lock that many may hold to read, or one to write. Holds have sessions of their own. */
+    /** A read-write lock. Holds have their own sessions. */
     public FencedReadWriteLock readWriteLock(String name) {
         return readWriteLock(Bytes.utf8(name));
     }
 
-    /** A lock that many may hold to read, or one to write. Holds have sessions of their own. */
+    /** A read-write lock. Holds have their own sessions. */
     public FencedReadWriteLock readWriteLock(Bytes name) {
         return new FencedReadWriteLock(side(named(name), Side.READ), side(named(name), Side.WRITE));
     }
@@ -187,52 +190,52 @@ public final class Meridian implements AutoCloseable {
         return new FencedLock(name, new ReadWriteAcquire(places, name, side, owners));
     }
 
-    /** Permits that all share. Holds have sessions of their own. */
+    /** A distributed semaphore. Holds have their own sessions. */
     public SharedSemaphore semaphore(String name) {
         return semaphore(Bytes.utf8(name));
     }
 
-    /** Permits that all share. Holds have sessions of their own. */
+    /** A distributed semaphore. Holds have their own sessions. */
     public SharedSemaphore semaphore(Bytes name) {
         return new SharedSemaphore(named(name), places);
     }
 
-    /** A count that all wait for. */
+    /** A distributed countdown latch. */
     public SharedLatch latch(String name) {
         return latch(Bytes.utf8(name));
     }
 
-    /** A count that all wait for. */
+    /** A distributed countdown latch. */
     public SharedLatch latch(Bytes name) {
         return new SharedLatch(named(name), calls);
     }
 
-    /** A barrier that opens when so many have arrived. */
+    /** A barrier that opens when this many parties have arrived. */
     public SharedBarrier barrier(String name, int parties) {
         return barrier(Bytes.utf8(name), parties);
     }
 
-    /** A barrier that opens when so many have arrived. */
+    /** A barrier that opens when this many parties have arrived. */
     public SharedBarrier barrier(Bytes name, int parties) {
         return new SharedBarrier(named(name), parties, calls, this::anotherSession);
     }
 
-    /** A number that all share. */
+    /** A distributed atomic long. */
     public SharedLong atomicLong(String name) {
         return atomicLong(Bytes.utf8(name));
     }
 
-    /** A number that all share. */
+    /** A distributed atomic long. */
     public SharedLong atomicLong(Bytes name) {
         return new SharedLong(named(name), calls);
     }
 
-    /** A value that all share. */
+    /** A distributed atomic reference. */
     public SharedReference atomicReference(String name) {
         return atomicReference(Bytes.utf8(name));
     }
 
-    /** A value that all share. */
+    /** A distributed atomic reference. */
     public SharedReference atomicReference(Bytes name) {
         return new SharedReference(named(name), calls);
     }
@@ -241,17 +244,17 @@ public final class Meridian implements AutoCloseable {
         return openSession(settings.sessionTimeToLive());
     }
 
-    /** An election in which the client stands with its own session. */
+    /** An election in which the client campaigns with its own session. */
     public Election election(String name) {
         return election(Bytes.utf8(name));
     }
 
-    /** An election in which the client stands with its own session. */
+    /** An election in which the client campaigns with its own session. */
     public Election election(Bytes name) {
         return election(name, this, this::session);
     }
 
-    /** An election in which the client stands with this session. */
+    /** An election in which the client campaigns with this session. */
     public Election election(Bytes name, Session session) {
         return election(name, owner(session), alive(session));
     }
@@ -261,10 +264,10 @@ public final class Meridian implements AutoCloseable {
         return new Election(name, calls, value -> entrance(owner, name, new Campaign(queue, value), session));
     }
 
-    /** @param owner whose session it is: a session stands in a queue once */
+    /** @param owner the session's owner: a session is in a queue only once */
     private record TurnKey(Object owner, Bytes name) {}
 
-    /** The client's own session is the client's also for those who name it. */
+    /** The client's own session has the same owner even when it is passed explicitly. */
     private Object owner(Session session) {
         return session.equals(ownSession) ? this : session;
     }
@@ -288,8 +291,8 @@ public final class Meridian implements AutoCloseable {
     }
 
     /**
-     * Ends all sessions, so that others need not wait for what was held here, and then all connections. Calls under way
-     * fail; what they asked for may be done all the same.
+     * Closes all sessions, so that other clients need not wait for their holds, and then all connections. In-flight
+     * calls fail, but may still be applied.
      */
     @Override
     public void close() {
@@ -300,7 +303,7 @@ public final class Meridian implements AutoCloseable {
 
     private void closeSessions() {
         Deadline deadline = Deadline.in(CLOSING_TIMEOUT);
-        // What cannot be ended now ends with its lease.
+        // A session that cannot be revoked now expires with its lease.
         List.copyOf(sessions).stream()
                 .map(session -> session.end(deadline))
                 .toList()

@@ -8,7 +8,7 @@ import meridian.client.internal.Channels;
 import meridian.client.internal.Credentials;
 import org.jspecify.annotations.Nullable;
 
-/** How a client is to be. Everything has a default, which is in brackets here. */
+/** Builder for a client. Every setting has a default, shown in brackets. */
 public final class MeridianBuilder {
     private final List<String> addresses;
     private String space = "";
@@ -38,12 +38,14 @@ public final class MeridianBuilder {
         this.addresses = List.copyOf(addresses);
     }
 
-    /** The client. Nothing is asked of the cluster yet. Throws {@link IllegalArgumentException} with all that is wrong. */
+    /**
+     * Builds the client, which sends no request yet. Throws {@link IllegalArgumentException} with all invalid settings.
+     */
     public Meridian connect() {
         return new Meridian(this);
     }
 
-    /** What the client calls itself towards the nodes, and its threads [meridian-client]. */
+    /** The client's name, sent to the nodes and used for its threads [meridian-client]. */
     public MeridianBuilder name(String newName) {
         name = newName;
         return this;
@@ -55,74 +57,74 @@ public final class MeridianBuilder {
         return this;
     }
 
-    /** Shows this token with each call [none]. Nobody renews it. */
+    /** Sends this token with each call [none]. It is not renewed. */
     public MeridianBuilder token(String token) {
         credentials = new Credentials.Token(token);
         return this;
     }
 
-    /** Uses TLS, with nodes whose certificates one of the authorities in this PEM file issued [no TLS]. */
+    /** Uses TLS, and trusts the CAs in this PEM file [no TLS]. */
     public MeridianBuilder trust(Path newAuthorities) {
         secure = true;
         authorities = newAuthorities.toFile();
         return this;
     }
 
-    /** Uses TLS, with nodes whose certificates this machine's authorities issued [no TLS]. */
+    /** Uses TLS, and trusts this machine's CAs [no TLS]. */
     public MeridianBuilder trustLikeThisMachine() {
         secure = true;
         authorities = null;
         return this;
     }
 
-    /** Shows the nodes this certificate, whose name is the user's; two PEM files [none]. Needs one of the above. */
+    /** Presents this client certificate, whose name is the user's; two PEM files [none]. Needs one of the above. */
     public MeridianBuilder certificate(Path newCertificate, Path newKey) {
         certificate = newCertificate.toFile();
         key = newKey.toFile();
         return this;
     }
 
-    /** How long a call may take, all its attempts together [10 s]. What waits for others has a limit of its own. */
+    /** The timeout of a call, including all attempts [10 s]. Calls that wait for other clients have their own. */
     public MeridianBuilder timeLimit(Duration limit) {
         timeLimit = limit;
         return this;
     }
 
-    /** How long a node may take for what can be asked of another one as well [2 s]. */
+    /** The timeout of one attempt that can be retried on another node [2 s]. */
     public MeridianBuilder attemptLimit(Duration limit) {
         attemptLimit = limit;
         return this;
     }
 
-    /** How long it may take to connect to a node [1 s]. */
+    /** The connect timeout [1 s]. */
     public MeridianBuilder connectLimit(Duration limit) {
         connectLimit = limit;
         return this;
     }
 
-    /** The pause before a second attempt, and the longest one before a later one [10 ms, 500 ms]. */
+    /** The initial and maximum retry backoff [10 ms, 500 ms]. */
     public MeridianBuilder retryPause(Duration min, Duration max) {
         retryPauseMin = min;
         retryPauseMax = max;
         return this;
     }
 
-    /** How long a node that failed is left alone, the first time and at the most [200 ms, 5 s]. */
+    /** The initial and maximum time for which a failed node is avoided [200 ms, 5 s]. */
     public MeridianBuilder nodeRest(Duration min, Duration max) {
         nodeRestMin = min;
         nodeRestMax = max;
         return this;
     }
 
-    /** How often the nodes are asked who leads [5 s]. They are asked at once when the leader fails. */
+    /** How often the nodes are polled for the leader [5 s]. They are polled immediately when the leader fails. */
     public MeridianBuilder leaderCheckInterval(Duration interval) {
         leaderCheckInterval = interval;
         return this;
     }
 
     /**
-     * How often a node that says nothing while it should is asked whether it is there, and how long it may take to answer
-     * that [10 s, 3 s]. Nodes refuse clients that ask more often than their {@code client.ping-interval-min}.
+     * The interval and timeout of keep-alive pings to a silent node [10 s, 3 s]. Nodes refuse clients that ping more
+     * often than their {@code client.ping-interval-min}.
      */
     public MeridianBuilder ping(Duration interval, Duration limit) {
         pingInterval = interval;
@@ -130,28 +132,28 @@ public final class MeridianBuilder {
         return this;
     }
 
-    /** How long the client's own session lives without a renewal [10 s]. */
+    /** The TTL of the client's own session [10 s]. */
     public MeridianBuilder sessionTimeToLive(Duration timeToLive) {
         sessionTimeToLive = timeToLive;
         return this;
     }
 
     /**
-     * How many calls may be under way at a time [10,000]. More fail at once. What keeps sessions alive, or gives back what is
-     * held, does not count.
+     * The maximum number of in-flight calls [10,000]. More fail immediately. Session renewals and releases do not
+     * count.
      */
     public MeridianBuilder callsMax(int max) {
         callsMax = max;
         return this;
     }
 
-    /** The largest answer that is read [16 MiB]. */
+    /** The maximum response size [16 MiB]. */
     public MeridianBuilder messageBytesMax(int max) {
         messageBytesMax = max;
         return this;
     }
 
-    /** How many messages of a watch wait for a slow reader [16]. The rest waits at the node. */
+    /** How many messages of a watch are buffered for a slow reader [16]. The rest waits at the node. */
     public MeridianBuilder watchBatchesMax(int max) {
         watchBatchesMax = max;
         return this;
@@ -188,7 +190,7 @@ public final class MeridianBuilder {
     Channels.@Nullable Tls tls() {
         if (!secure && certificate != null) {
             throw new IllegalArgumentException(
-                    "a certificate was given, but no TLS: say with trust(…) whose certificates the nodes have");
+                    "a certificate was given, but no TLS: set the trusted CAs with trust(…)");
         }
         return secure ? new Channels.Tls(authorities, certificate, key) : null;
     }

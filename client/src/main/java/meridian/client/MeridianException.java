@@ -3,14 +3,10 @@ package meridian.client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call that did not do what it should. Its type says what became of it, and so what may be done about it:
- *
- * <ul>
- *   <li>{@link NotAppliedException}: nothing happened. It may be tried again.
- *   <li>{@link OutcomeUnknownException}: nobody knows whether it happened. Read before you write again.
- *   <li>{@link InvalidRequestException}, {@link AccessException}: nothing happened, and trying again does not help.
- *   <li>{@link SessionLostException}: the session that it needs has ended, and with it all that it held.
- * </ul>
+ * A failed call. Its type gives the outcome, and so how to react: <ul> <li>{@link NotAppliedException}: nothing was
+ * applied. It may be retried. <li>{@link OutcomeUnknownException}: it may have been applied. Read before you write
+ * again. <li>{@link InvalidRequestException}, {@link AccessException}: nothing was applied, and a retry does not help.
+ * <li>{@link SessionLostException}: its session has ended, and with it all its holds. </ul>
  */
 public abstract sealed class MeridianException extends RuntimeException
         permits NotAppliedException,
@@ -22,12 +18,12 @@ public abstract sealed class MeridianException extends RuntimeException
         super(message, cause);
     }
 
-    /** May it have happened all the same? */
+    /** Whether the request may have been applied anyway. */
     public final boolean mayHaveHappened() {
         return this instanceof OutcomeUnknownException;
     }
 
-    /** The same, with the stack of whoever hears of it. Its own is that of a thread nobody knows. */
+    /** A copy with the caller's stack trace. The original's is that of an internal thread. */
     public abstract MeridianException again();
 
     public final String text() {

@@ -2,7 +2,10 @@ package meridian.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** Nothing happened, for a reason that passes: nobody could be reached, nobody leads, somebody has too much to do. Trying again later may help; the client itself has tried until its time limit. */
+/**
+ * Nothing was applied, for a transient reason: no node was reachable, there is no leader, or a node is overloaded. A
+ * later retry may help; the client has already retried until its timeout.
+ */
 public final class NotAppliedException extends MeridianException {
     public NotAppliedException(String message, @Nullable Throwable cause) {
         super(message, cause);

@@ -11,9 +11,9 @@ import meridian.client.internal.Deadline;
 import meridian.client.internal.Resumption;
 import meridian.client.internal.Tasks;
 
-/** Follows an election until it is closed. */
+/** Observes an election until it is closed. */
 public final class Observation implements AutoCloseable {
-    /** Whoever leads later came later, and says one thing after the other. */
+    /** A later leader has a later create revision, and its proclamations are ordered. */
     private static final Comparator<KeyValue> ORDER =
             Comparator.comparingLong(KeyValue::createRevision).thenComparingLong(KeyValue::modRevision);
 
@@ -26,15 +26,15 @@ public final class Observation implements AutoCloseable {
         this.stream = new Resumption<>(calls, ElectionGrpc.getObserveMethod(), () -> message);
     }
 
-    /** Another node may begin with what the one before has told last, or with less. */
-    void tell(Consumer<KeyValue> listener) {
-        AtomicReference<KeyValue> told = new AtomicReference<>(NOBODY);
-        Tasks.tellAll(
+    /** Another node may start with the last state that the previous one sent, or an older one. */
+    void report(Consumer<KeyValue> listener) {
+        AtomicReference<KeyValue> reported = new AtomicReference<>(NOBODY);
+        Tasks.notifyEach(
                 () -> stream.next(Deadline.none()),
                 response -> {
                     KeyValue leader = KeyValue.of(response.getKv());
-                    if (ORDER.compare(leader, told.get()) > 0) {
-                        told.set(leader);
+                    if (ORDER.compare(leader, reported.get()) > 0) {
+                        reported.set(leader);
                         listener.accept(leader);
                     }
                 },

@@ -1,13 +1,13 @@
 package meridian.client;
 
-/** What came of an {@link Operation}. */
+/** The result of an {@link Operation}. */
 public sealed interface OperationResult {
-    /** The key has its value. */
+    /** The key was written. */
     record Put() implements OperationResult {}
 
-    /** So many keys were removed. */
+    /** The number of deleted keys. */
     record Deleted(long count) implements OperationResult {}
 
-    /** What was read. */
+    /** The keys that were read. */
     record Got(Listing listing) implements OperationResult {}
 }

@@ -2,7 +2,10 @@ package meridian.client;
 
 import org.jspecify.annotations.Nullable;
 
-/** Nobody knows whether it happened: the request was on its way when the connection broke or the time was up. The client does not send such a request again. Read first, and then decide. */
+/**
+ * The outcome is unknown: the request was in flight when the connection broke or the call timed out. The client does
+ * not resend such a request. Read first, and then decide.
+ */
 public final class OutcomeUnknownException extends MeridianException {
     public OutcomeUnknownException(String message, @Nullable Throwable cause) {
         super(message, cause);

@@ -2,7 +2,7 @@ package meridian.client;
 
 import meridian.client.internal.ReentrantHold;
 
-/** Permits of a {@link SharedSemaphore}, which are given back all together. */
+/** Permits of a {@link SharedSemaphore}, which are released together. */
 public final class PermitHold extends Hold {
     private final int permits;
 
@@ -11,7 +11,7 @@ public final class PermitHold extends Hold {
         this.permits = permits;
     }
 
-    /** How many. */
+    /** The number of permits. */
     public int permits() {
         return permits;
     }

@@ -3,17 +3,17 @@ package meridian.client;
 import java.time.Duration;
 
 /**
- * How to read.
+ * Read options.
  *
- * @param revision of when; 0 for now
- * @param limit how many keys at most; 0 for all of them, which have to fit into a message
- * @param keysOnly leave the values out
- * @param mayBeOld let the node answer from what it knows, without asking the others: also when there is no majority, but
- *     it may have missed the latest writes
- * @param maxAge how old the answer may be; zero for no such bound
+ * @param revision the revision to read at; 0 for the current one
+ * @param limit the maximum number of keys; 0 for all, which must fit into a message
+ * @param keysOnly omit the values
+ * @param mayBeOld a serializable read of the node's local state: works without a majority, but may miss the latest
+ *     writes
+ * @param maxAge the maximum staleness; zero for no such bound
  */
 public record ReadOptions(long revision, int limit, boolean keysOnly, boolean mayBeOld, Duration maxAge) {
-    /** All keys with their values, and everything that was acknowledged before the call. */
+    /** A linearizable read of all keys with their values. */
     public static final ReadOptions DEFAULT = new ReadOptions(0, 0, false, false, Duration.ZERO);
 
     public ReadOptions {
@@ -28,7 +28,7 @@ public record ReadOptions(long revision, int limit, boolean keysOnly, boolean ma
         return new ReadOptions(newRevision, limit, keysOnly, mayBeOld, maxAge);
     }
 
-    /** So many keys at the most. */
+    /** At most this many keys. */
     public ReadOptions limited(int newLimit) {
         return new ReadOptions(revision, newLimit, keysOnly, mayBeOld, maxAge);
     }
@@ -38,14 +38,15 @@ public record ReadOptions(long revision, int limit, boolean keysOnly, boolean ma
         return new ReadOptions(revision, limit, true, mayBeOld, maxAge);
     }
 
-    /** From what the node that is asked knows. */
+    /** A possibly stale read of the contacted node's local state. */
     public ReadOptions possiblyOld() {
         return new ReadOptions(revision, limit, keysOnly, true, maxAge);
     }
 
     /**
-     * The node answers by itself if it knows that it lacks nothing older than this, and else asks the leader. Connect only to the nodes
-     * of your own region for it. {@link Listing#age} tells how old the answer is.
+     * Bounded staleness: the node responds locally if its state is known to be no older than this, and otherwise
+     * contacts the leader. Connect only to the nodes of your own region for it. {@link Listing#age} gives the
+     * response's age.
      */
     public ReadOptions maxAge(Duration bound) {
         return new ReadOptions(revision, limit, keysOnly, mayBeOld, bound);

@@ -15,15 +15,15 @@ import meridian.client.internal.LossSignal;
 import meridian.client.internal.PendingCall;
 
 /**
- * A lease that is renewed in the background, and everything that is held through it: locks, permits, leaderships, keys
- * that were put with its lease.
+ * A lease that is renewed in the background, and everything that is held through it: locks, permits, leaderships,
+ * attached keys.
  *
- * <p>It is <em>lost</em> as soon as its lease could have ended: when none of its renewals was confirmed for as long as it
- * lives, counted from when the last confirmed one was sent. From then on it stays lost, even if the lease should still be
- * there; whoever held something through it is told.
+ * <p>It is <em>lost</em> as soon as its lease could have expired: when no renewal was confirmed for a whole TTL,
+ * counted from when the last confirmed one was sent. From then on it stays lost, even if the lease still exists; all
+ * holders are notified.
  */
 public final class Session implements AutoCloseable {
-    /** Renewals are due after this part of the time to live, and given up after as much, so that two may fail. */
+    /** Renewals are due after this fraction of the TTL, and time out after as much, so that two may fail. */
     private static final int RENEWALS_PER_LIFE = 4;
 
     private final Leases leases;
@@ -47,21 +47,21 @@ public final class Session implements AutoCloseable {
         this.loss = new LossSignal(executor);
     }
 
-    /** @param ended told when it is closed or lost */
+    /** @param ended called when it is closed or lost */
     static Session open(Leases leases, Duration timeToLive, Executor executor, Consumer<Session> ended) {
-        long asked = Machine.nanos();
+        long requested = Machine.nanos();
         Lease lease = leases.grant(timeToLive);
-        Session session = new Session(leases, lease, Deadline.after(asked, lease.timeToLive()), executor, ended);
+        Session session = new Session(leases, lease, Deadline.after(requested, lease.timeToLive()), executor, ended);
         executor.execute(session::keepAlive);
         return session;
     }
 
-    /** What it consists of. Put keys with it to have them end with the session. */
+    /** Its lease. Attach keys to it to have them deleted with the session. */
     public Lease lease() {
         return lease;
     }
 
-    /** Is its lease certainly still there, by this process's clock? */
+    /** Whether its lease certainly still exists, by this process's clock. */
     public boolean isAlive() {
         lock.lock();
         try {
@@ -88,7 +88,7 @@ public final class Session implements AutoCloseable {
     }
 
     /**
-     * Calls the listener once when the session is lost, on a thread of its own; at once if it already is. Not when it is
+     * Calls the listener once when the session is lost, on its own thread; immediately if it already is. Not when it is
      * closed.
      */
     public void onLost(Consumer<SessionLostException> listener) {
@@ -99,7 +99,7 @@ public final class Session implements AutoCloseable {
         loss.forget(listener);
     }
 
-    /** A call that makes no sense without the session: it fails when the session ends. */
+    /** A call that depends on the session: it fails when the session ends. */
     public <P extends PendingCall<?, ?, ?>> P whileAlive(P call) {
         boolean alive;
         lock.lock();
@@ -114,7 +114,7 @@ public final class Session implements AutoCloseable {
         if (!alive) {
             call.fail(new SessionLostException(this + " has ended", null));
         }
-        call.whenComplete((answer, failure) -> forget(call));
+        call.whenComplete((response, failure) -> forget(call));
         return call;
     }
 
@@ -137,7 +137,7 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /** Nothing takes longer than the lease lives for sure, so that its end is told as soon as it comes. */
+    /** Caps a deadline at the lease's earliest expiry, so that the loss is reported promptly. */
     private Deadline beforeEnd(Deadline deadline) {
         lock.lock();
         try {
@@ -183,7 +183,7 @@ public final class Session implements AutoCloseable {
                 confirm(Deadline.after(sent, Duration.ofSeconds(seconds)));
             }
         } catch (MeridianException | CancellationException e) {
-            // Another one follows, until the lease could have ended.
+            // Renewal is retried until the lease could have expired.
             return;
         }
     }
@@ -191,7 +191,7 @@ public final class Session implements AutoCloseable {
     private void confirm(Deadline later) {
         lock.lock();
         try {
-            // Too late is too late: somebody may have been told already.
+            // A late renewal does not count: the loss may already have been reported.
             if (!ends.hasPassed()) {
                 ends = later;
             }
@@ -225,7 +225,7 @@ public final class Session implements AutoCloseable {
         } finally {
             lock.unlock();
         }
-        loss.tell();
+        loss.report();
         failDependents(reason);
         ended.accept(this);
     }
@@ -241,7 +241,7 @@ public final class Session implements AutoCloseable {
         failing.forEach(call -> call.fail(reason));
     }
 
-    /** Lets go of everything that is held through it, at once. */
+    /** Immediately releases everything that is held through it. */
     @Override
     public void close() {
         try {
@@ -253,7 +253,7 @@ public final class Session implements AutoCloseable {
         }
     }
 
-    /** True if its lease was there until now, for sure. */
+    /** True if its lease certainly existed until now. */
     public boolean endQuietly() {
         boolean alive = isAlive();
         try {

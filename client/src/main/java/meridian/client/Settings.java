@@ -5,10 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import meridian.client.internal.Backoff;
 
-/**
- * Every limit and pause of the client. {@link MeridianBuilder} has one method for each, of the same name, which says
- * what it is.
- */
+/** The client's limits and timeouts. {@link MeridianBuilder} documents each in its method of the same name. */
 public record Settings(
         Duration timeLimit,
         Duration attemptLimit,
@@ -25,7 +22,7 @@ public record Settings(
         int messageBytesMax,
         int watchBatchesMax,
         int lockWaitersMax) {
-    /** Of a session: less than this cannot be renewed in time. */
+    /** Of a session: a shorter one cannot be renewed in time. */
     private static final Duration TIME_TO_LIVE_MIN = Duration.ofSeconds(1);
 
     static final Settings DEFAULT = new Settings(

@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import meridian.client.internal.Calls;
 import meridian.client.internal.Deadline;
-import meridian.client.internal.Idempotency;
 import meridian.client.internal.Failures;
+import meridian.client.internal.Idempotency;
 import meridian.client.internal.Request;
 import meridian.client.internal.Tasks;
 import meridian.protocol.AwaitBarrierRequest;
@@ -15,8 +15,8 @@ import meridian.protocol.AwaitBarrierResponse;
 import meridian.protocol.CoordinationGrpc;
 
 /**
- * Lets so many parties go on together: each waits until all have arrived. Then the next round begins. All who use a name
- * have to say the same number of parties.
+ * A distributed cyclic barrier: each party waits until all have arrived. Then the next round begins. All users of a
+ * name must give the same number of parties.
  */
 public final class SharedBarrier {
     private final Bytes name;
@@ -32,35 +32,35 @@ public final class SharedBarrier {
         this.sessions = sessions;
     }
 
-    /** What all who use it call it. */
+    /** The barrier's name. */
     public Bytes name() {
         return name;
     }
 
-    /** How many have to arrive. */
+    /** The number of parties. */
     public int parties() {
         return parties;
     }
 
     /**
-     * Waits for the others, and returns how many had arrived before. An interrupt ends the wait; then this party is not
-     * counted, unless its round was full already.
+     * Waits for the other parties, and returns how many had arrived before. An interrupt cancels the wait; this party
+     * is then not counted, unless its round was already full.
      */
     public int await() throws InterruptedException {
         return await(Deadline.none()).orElseThrow(() -> new IllegalStateException("a hundred years have passed"));
     }
 
-    /** As {@link #await()}, but no longer than this. Empty if not enough came in time; this party is not counted then. */
+    /** As {@link #await()}, with a timeout. Empty on timeout; this party is then not counted. */
     public OptionalInt await(Duration timeout) throws InterruptedException {
         return await(Deadline.in(timeout));
     }
 
-    /** As {@link #await()}, without waiting here. To cancel the future ends the wait. */
+    /** As {@link #await()}, asynchronously. Canceling the future cancels the wait. */
     public CompletableFuture<Integer> awaitAsync() {
         return Tasks.start(calls.executor(), this::await, arrival -> {});
     }
 
-    /** A session that asks again stands where it stood, or hears that it has passed: so it may be sent again. */
+    /** Safe to retry: the session keeps its position, or learns that it has passed. */
     private OptionalInt await(Deadline deadline) throws InterruptedException {
         Session session = sessions.get();
         try {
@@ -72,10 +72,13 @@ public final class SharedBarrier {
                     .setPatienceMillis(timeout.toMillis())
                     .build();
             Request<AwaitBarrierRequest, AwaitBarrierResponse, OptionalInt> request = Request.of(
-                            CoordinationGrpc.getAwaitBarrierMethod(), message, Idempotency.REPEATABLE, SharedBarrier::passed)
+                            CoordinationGrpc.getAwaitBarrierMethod(),
+                            message,
+                            Idempotency.REPEATABLE,
+                            SharedBarrier::passed)
                     .waiting();
             Deadline last = Deadline.in(timeout.plus(calls.settings().timeLimit()));
-            return session.whileAlive(calls.call(request, last)).awaitAnswer();
+            return session.whileAlive(calls.call(request, last)).awaitResponse();
         } catch (InvalidRequestException e) {
             throw Failures.lostIfSo(e, session);
         } finally {

@@ -16,7 +16,7 @@ import meridian.protocol.LatchResponse;
 import meridian.protocol.SetLatchRequest;
 import meridian.protocol.SetLatchResponse;
 
-/** A count that goes down to 0, and those who wait for that. At 0 it can be set again. */
+/** A distributed countdown latch. At 0 it can be set again. */
 public final class SharedLatch {
     private final Bytes name;
     private final Calls calls;
@@ -26,12 +26,12 @@ public final class SharedLatch {
         this.calls = calls;
     }
 
-    /** What all who use it call it. */
+    /** The latch's name. */
     public Bytes name() {
         return name;
     }
 
-    /** Sets the count, if it stands at 0. False if it did not. */
+    /** Sets the count if it is 0. False otherwise. */
     public boolean trySetCount(int count) {
         SetLatchRequest message = SetLatchRequest.newBuilder()
                 .setName(name.wire())
@@ -42,7 +42,7 @@ public final class SharedLatch {
                 .now();
     }
 
-    /** One less, if it is not 0 already. Returns what is left. */
+    /** Decrements the count unless it is 0. Returns the new count. */
     public int countDown() {
         return countingDown().now();
     }
@@ -55,35 +55,35 @@ public final class SharedLatch {
     private PendingCall<CountDownLatchRequest, LatchResponse, Integer> countingDown() {
         CountDownLatchRequest message =
                 CountDownLatchRequest.newBuilder().setName(name.wire()).build();
-        return calls.call(
-                Request.of(CoordinationGrpc.getCountDownLatchMethod(), message, Idempotency.WRITE, LatchResponse::getCount));
+        return calls.call(Request.of(
+                CoordinationGrpc.getCountDownLatchMethod(), message, Idempotency.WRITE, LatchResponse::getCount));
     }
 
-    /** Where it stands. */
+    /** The current count. */
     public int count() {
         GetLatchRequest message =
                 GetLatchRequest.newBuilder().setName(name.wire()).build();
-        return calls.call(
-                        Request.of(CoordinationGrpc.getGetLatchMethod(), message, Idempotency.READ, LatchResponse::getCount))
+        return calls.call(Request.of(
+                        CoordinationGrpc.getGetLatchMethod(), message, Idempotency.READ, LatchResponse::getCount))
                 .now();
     }
 
-    /** Waits until it stands at 0. */
+    /** Waits until the count is 0. */
     public void await() throws InterruptedException {
-        awaiting(Deadline.none()).awaitAnswer();
+        awaiting(Deadline.none()).awaitResponse();
     }
 
-    /** As {@link #await()}, but no longer than this. False if it did not come to 0 in time. */
+    /** As {@link #await()}, with a timeout. False on timeout. */
     public boolean await(Duration timeout) throws InterruptedException {
-        return awaiting(Deadline.in(timeout)).awaitAnswer();
+        return awaiting(Deadline.in(timeout)).awaitResponse();
     }
 
-    /** As {@link #await()}, without waiting here. True when it stands at 0. */
+    /** As {@link #await()}, asynchronously. True when the count is 0. */
     public CompletableFuture<Boolean> awaitAsync() {
         return awaiting(Deadline.none());
     }
 
-    /** To wait changes nothing, so another node can be asked as well. */
+    /** Waiting changes nothing, so it can be retried on another node. */
     private PendingCall<AwaitLatchRequest, AwaitLatchResponse, Boolean> awaiting(Deadline deadline) {
         Duration timeout = Duration.ofNanos(Math.max(0, deadline.remainingNanos()));
         AwaitLatchRequest message = AwaitLatchRequest.newBuilder()

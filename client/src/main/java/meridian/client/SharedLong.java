@@ -11,8 +11,8 @@ import meridian.protocol.ChangeNumberResponse;
 import meridian.protocol.CoordinationGrpc;
 
 /**
- * A number that all share. At first it is 0. Each change happens at once or not at all; one that ends with {@link
- * OutcomeUnknownException} may have happened, so read before you add again.
+ * A distributed atomic long, initially 0. Each change is atomic; one that fails with {@link OutcomeUnknownException}
+ * may have been applied, so read before you add again.
  */
 public final class SharedLong {
     private final Bytes name;
@@ -28,33 +28,34 @@ public final class SharedLong {
         return name;
     }
 
-    /** What it is. */
+    /** The current value. */
     public long get() {
-        return change(it -> it, Idempotency.READ, ChangeNumberResponse::getAfter).now();
+        return change(it -> it, Idempotency.READ, ChangeNumberResponse::getAfter)
+                .now();
     }
 
-    /** Makes it this, and returns what it was. */
+    /** Sets the value, and returns the previous one. */
     public long getAndSet(long value) {
         return change(it -> it.setSet(value), Idempotency.WRITE, ChangeNumberResponse::getBefore)
                 .now();
     }
 
-    /** Makes it this. */
+    /** Sets the value. */
     public void set(long value) {
         getAndSet(value);
     }
 
-    /** Adds, and returns what it is then. */
+    /** Adds, and returns the new value. */
     public long addAndGet(long delta) {
         return adding(delta, ChangeNumberResponse::getAfter).now();
     }
 
-    /** Adds, and returns what it was. */
+    /** Adds, and returns the previous value. */
     public long getAndAdd(long delta) {
         return adding(delta, ChangeNumberResponse::getBefore).now();
     }
 
-    /** Adds 1, and returns what it is then. */
+    /** Adds 1, and returns the new value. */
     public long incrementAndGet() {
         return addAndGet(1);
     }
@@ -64,7 +65,7 @@ public final class SharedLong {
         return adding(delta, ChangeNumberResponse::getAfter);
     }
 
-    /** Makes it the second if it is the first. False if it was not. */
+    /** Sets the value if it is the expected one. False otherwise. */
     public boolean compareAndSet(long expected, long update) {
         return change(
                         it -> it.setCompareAndSet(ChangeNumberRequest.CompareAndSet.newBuilder()
@@ -76,17 +77,17 @@ public final class SharedLong {
     }
 
     private PendingCall<ChangeNumberRequest, ChangeNumberResponse, Long> adding(
-            long delta, Function<ChangeNumberResponse, Long> answer) {
-        return change(it -> it.setAdd(delta), Idempotency.WRITE, answer);
+            long delta, Function<ChangeNumberResponse, Long> response) {
+        return change(it -> it.setAdd(delta), Idempotency.WRITE, response);
     }
 
     private <T> PendingCall<ChangeNumberRequest, ChangeNumberResponse, T> change(
             Function<ChangeNumberRequest.Builder, ChangeNumberRequest.Builder> change,
             Idempotency effect,
-            Function<ChangeNumberResponse, T> answer) {
+            Function<ChangeNumberResponse, T> response) {
         ChangeNumberRequest message = change.apply(
                         ChangeNumberRequest.newBuilder().setName(name.wire()))
                 .build();
-        return calls.call(Request.of(CoordinationGrpc.getChangeNumberMethod(), message, effect, answer));
+        return calls.call(Request.of(CoordinationGrpc.getChangeNumberMethod(), message, effect, response));
     }
 }

@@ -11,7 +11,7 @@ import meridian.protocol.ChangeReferenceResponse;
 import meridian.protocol.CoordinationGrpc;
 import meridian.protocol.Value;
 
-/** A value that all share, or none, as at first. Each change happens at once or not at all. */
+/** A distributed atomic reference, initially empty. Each change is atomic. */
 public final class SharedReference {
     private static final Value NONE = Value.getDefaultInstance();
 
@@ -28,33 +28,33 @@ public final class SharedReference {
         return name;
     }
 
-    /** What it is. */
+    /** The current value. */
     public Optional<Bytes> get() {
         return change(it -> it, Idempotency.READ, response -> value(response.getAfter()))
                 .now();
     }
 
-    /** Makes it this, and returns what it was. */
+    /** Sets the value, and returns the previous one. */
     public Optional<Bytes> set(Bytes value) {
         return setting(wire(value)).now();
     }
 
-    /** Leaves none, and returns what it was. */
+    /** Clears the value, and returns the previous one. */
     public Optional<Bytes> clear() {
         return setting(NONE).now();
     }
 
-    /** Makes it this if there is none. False if there was one. */
+    /** Sets the value if there is none. False otherwise. */
     public boolean setIfAbsent(Bytes value) {
         return swapping(NONE, wire(value)).now();
     }
 
-    /** Makes it the second if it is the first. False if it was not. */
+    /** Sets the value if it is the expected one. False otherwise. */
     public boolean compareAndSet(Bytes expected, Bytes update) {
         return swapping(wire(expected), wire(update)).now();
     }
 
-    /** Leaves none if it is this. False if it was not. */
+    /** Clears the value if it is the expected one. False otherwise. */
     public boolean clearIf(Bytes expected) {
         return swapping(wire(expected), NONE).now();
     }
@@ -76,11 +76,11 @@ public final class SharedReference {
     private <T> PendingCall<ChangeReferenceRequest, ChangeReferenceResponse, T> change(
             Function<ChangeReferenceRequest.Builder, ChangeReferenceRequest.Builder> change,
             Idempotency effect,
-            Function<ChangeReferenceResponse, T> answer) {
+            Function<ChangeReferenceResponse, T> response) {
         ChangeReferenceRequest message = change.apply(
                         ChangeReferenceRequest.newBuilder().setName(name.wire()))
                 .build();
-        return calls.call(Request.of(CoordinationGrpc.getChangeReferenceMethod(), message, effect, answer));
+        return calls.call(Request.of(CoordinationGrpc.getChangeReferenceMethod(), message, effect, response));
     }
 
     private static Value wire(Bytes value) {

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.client.internal.Deadline;
-import meridian.client.internal.Idempotency;
-import meridian.client.internal.ReentrantHold;
 import meridian.client.internal.DedicatedSessions;
 import meridian.client.internal.DedicatedSessions.Won;
+import meridian.client.internal.Idempotency;
 import meridian.client.internal.PendingCall;
+import meridian.client.internal.ReentrantHold;
 import meridian.client.internal.Request;
 import meridian.client.internal.Tasks;
 import meridian.protocol.AcquireRequest;
@@ -32,7 +32,7 @@ import meridian.protocol.SetPermitsResponse;
  * <p>Each hold has a session of its own. What was got by somebody who dies comes back when that session ends.
  */
 public final class SharedSemaphore {
-    /** The number of a session's attempt. It makes one, which may be repeated by this. */
+    /** The number of a session's only attempt, which makes it safe to retry. */
     private static final int ONLY_ATTEMPT = 1;
 
     private final Bytes name;
@@ -44,24 +44,24 @@ public final class SharedSemaphore {
     }
 
     /**
-     * How many there are.
+     * The permit counts.
      *
-     * @param total 0 if nobody has said so yet
-     * @param available how many of them are free; less than 0 when more are held than there are now
+     * @param total 0 if not set yet
+     * @param available the free permits; negative if more are held than the current total
      */
     public record Permits(int total, int available) {}
 
-    /** What all who want permits call it. */
+    /** The semaphore's name. */
     public Bytes name() {
         return name;
     }
 
-    /** Says how many there are, unless somebody has said so before. True if it was so. */
+    /** Sets the number of permits unless it is already set. True if it did. */
     public boolean setPermitsIfAbsent(int permits) {
         return setting(permits, true).now();
     }
 
-    /** Says how many there are from now on. Who holds more than that goes on holding them. */
+    /** Sets the number of permits. Current holders keep theirs, even beyond that. */
     public void setPermits(int permits) {
         setting(permits, false).now();
     }
@@ -74,10 +74,13 @@ public final class SharedSemaphore {
                 .build();
         return places.calls()
                 .call(Request.of(
-                        CoordinationGrpc.getSetPermitsMethod(), message, Idempotency.WRITE, SetPermitsResponse::getSet));
+                        CoordinationGrpc.getSetPermitsMethod(),
+                        message,
+                        Idempotency.WRITE,
+                        SetPermitsResponse::getSet));
     }
 
-    /** How many there are, and how many of them are free. */
+    /** The total and available permits. */
     public Permits permits() {
         GetPermitsRequest message =
                 GetPermitsRequest.newBuilder().setName(name.wire()).build();
@@ -90,28 +93,28 @@ public final class SharedSemaphore {
                 .now();
     }
 
-    /** Waits until so many are held. An interrupt ends the wait, and leaves nothing in the queue. */
+    /** Waits until the permits are held. An interrupt cancels the wait, and leaves nothing in the queue. */
     public PermitHold acquire(int permits) throws InterruptedException {
         return acquire(permits, Deadline.none())
                 .orElseThrow(() -> new IllegalStateException("a hundred years have passed"));
     }
 
-    /** Takes so many if they are free and nobody waits. */
+    /** Acquires the permits if they are available and there are no waiters. */
     public Optional<PermitHold> tryAcquire(int permits) {
         return places.acquireNow(demand(permits)).map(this::begin);
     }
 
-    /** As {@link #acquire}, but waits no longer than this. */
+    /** As {@link #acquire}, with a timeout. */
     public Optional<PermitHold> tryAcquire(int permits, Duration timeout) throws InterruptedException {
         return acquire(permits, Deadline.in(timeout));
     }
 
-    /** As {@link #acquire}, without waiting here. To cancel the future ends the wait. */
+    /** As {@link #acquire}, asynchronously. Canceling the future cancels the wait. */
     public CompletableFuture<PermitHold> acquireAsync(int permits) {
         return Tasks.start(places.calls().executor(), () -> acquire(permits), PermitHold::close);
     }
 
-    /** Takes all that are free now. Empty if there are none. */
+    /** Acquires all available permits. Empty if there are none. */
     public Optional<PermitHold> drain() {
         return places.drain(name.wire()).map(this::begin);
     }
@@ -135,7 +138,7 @@ public final class SharedSemaphore {
     }
 
     /** Permits end with their session, and it with them. */
-    private static final class WithSession implements ReentrantHold.Ending {
+    private static final class WithSession implements ReentrantHold.Release {
         @Override
         public boolean release(ReentrantHold holding) {
             return holding.ticket().session().endQuietly();
@@ -149,7 +152,7 @@ public final class SharedSemaphore {
 
         @Override
         public void noticed(ReentrantHold holding) {
-            // There is nobody else to be told.
+            // There is nothing else to notify.
         }
     }
 }

@@ -8,10 +8,10 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import java.util.concurrent.CompletableFuture;
 import meridian.client.internal.Calls;
+import meridian.client.internal.Converters;
 import meridian.client.internal.Idempotency;
 import meridian.client.internal.PendingCall;
 import meridian.client.internal.Request;
-import meridian.client.internal.Converters;
 
 /**
  * If all of some conditions hold, do this, and otherwise that; all of it at one revision, or nothing.
@@ -30,27 +30,27 @@ public final class Transaction {
         this.calls = calls;
     }
 
-    /** Only while the lock, the permits or the leadership are held that the hold is of. This is what a fence is for. */
+    /** Only while the hold's lock, permits or leadership is still held. This checks the fence. */
     public Transaction ifHeld(Hold hold) {
         return ifCreatedAt(hold.key(), hold.fence().number());
     }
 
-    /** Only if the key is not there. */
+    /** Only if the key does not exist. */
     public Transaction ifAbsent(Bytes key) {
         return ifCreatedAt(key, 0);
     }
 
-    /** Only if the key is not there. */
+    /** Only if the key does not exist. */
     public Transaction ifAbsent(String key) {
         return ifAbsent(Bytes.utf8(key));
     }
 
-    /** Only if the key is there. */
+    /** Only if the key exists. */
     public Transaction ifPresent(Bytes key) {
         return given(compare(key, CompareTarget.CREATE, CompareResult.GREATER).setCreateRevision(0));
     }
 
-    /** Only if the key is there. */
+    /** Only if the key exists. */
     public Transaction ifPresent(String key) {
         return ifPresent(Bytes.utf8(key));
     }
@@ -65,7 +65,7 @@ public final class Transaction {
         return ifValue(Bytes.utf8(key), Bytes.utf8(value));
     }
 
-    /** Only if the key was changed last by this revision: nobody has touched it since it was read. */
+    /** Only if the key was last modified at this revision: it is unchanged since it was read. */
     public Transaction ifUnchangedSince(Bytes key, long modRevision) {
         return given(compare(key, CompareTarget.MOD, CompareResult.EQUAL).setModRevision(modRevision));
     }
@@ -75,7 +75,7 @@ public final class Transaction {
         return ifUnchangedSince(read.key(), read.modRevision());
     }
 
-    /** Only if the key was made by this revision; 0: if it is not there. */
+    /** Only if the key was created at this revision; 0: if it does not exist. */
     public Transaction ifCreatedAt(Bytes key, long createRevision) {
         return given(compare(key, CompareTarget.CREATE, CompareResult.EQUAL).setCreateRevision(createRevision));
     }
@@ -92,7 +92,7 @@ public final class Transaction {
         return this;
     }
 
-    /** What to do if all conditions hold, or if there are none. */
+    /** The operations to run if all conditions hold, or if there are none. */
     public Transaction then(Operation... operations) {
         for (Operation operation : operations) {
             request.addSuccess(Converters.of(operation));
@@ -100,7 +100,7 @@ public final class Transaction {
         return this;
     }
 
-    /** What to do if a condition does not hold. */
+    /** The operations to run if a condition does not hold. */
     public Transaction orElse(Operation... operations) {
         for (Operation operation : operations) {
             request.addFailure(Converters.of(operation));
@@ -108,12 +108,12 @@ public final class Transaction {
         return this;
     }
 
-    /** Does it. */
+    /** Executes the transaction. */
     public TransactionResult commit() {
         return committing().now();
     }
 
-    /** Does it. */
+    /** Executes the transaction asynchronously. */
     public CompletableFuture<TransactionResult> commitAsync() {
         return committing();
     }
@@ -122,7 +122,7 @@ public final class Transaction {
         return calls.call(Request.of(KVGrpc.getTxnMethod(), request.build(), effect(), TransactionResult::of));
     }
 
-    /** For what has no words above. */
+    /** For requests that the methods above cannot express. */
     public TxnRequest.Builder request() {
         return request;
     }

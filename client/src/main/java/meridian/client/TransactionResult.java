@@ -5,12 +5,12 @@ import java.util.List;
 import meridian.client.internal.Converters;
 
 /**
- * What a {@link Transaction} did.
+ * The result of a {@link Transaction}.
  *
- * @param succeeded did all conditions hold? Then what comes after {@code then} was done, else what comes after
- *     {@code orElse}
+ * @param succeeded whether all conditions held, so that the {@code then} operations ran instead of the {@code orElse}
+ *     ones
  * @param revision the store's afterwards; the transaction's own if it changed something
- * @param results one for each operation that was done, in their order
+ * @param results one for each executed operation, in order
  */
 public record TransactionResult(boolean succeeded, long revision, List<OperationResult> results) {
     public TransactionResult {

@@ -17,17 +17,17 @@ import meridian.client.internal.Resumption;
 import meridian.client.internal.Tasks;
 
 /**
- * Tells what happens to some keys, from one revision on: everything, in order, and once. When its node fails it goes on
- * at another one, behind the last revision that it told.
+ * A watch on some keys from one revision on: delivers all changes, in order, and once. When its node fails it resumes
+ * on another one, after the last delivered revision.
  *
- * <p>It is read by calling {@link #next}, by one thread at a time. A reader may be slow: the client holds back
- * {@code watchBatchesMax} messages, and the cluster finds the rest again in its history.
+ * <p>It is read by calling {@link #next}, by one thread at a time. A reader may be slow: the client buffers {@code
+ * watchBatchesMax} messages, and the cluster rereads the rest from its history.
  */
 public final class Watch implements AutoCloseable {
     private final KeyRange range;
     private final Resumption<WatchRequest, WatchResponse> stream;
 
-    /** Held by whoever reads. */
+    /** Held by the reading thread. */
     private final ReentrantLock reading = new ReentrantLock();
 
     private long next;
@@ -49,18 +49,18 @@ public final class Watch implements AutoCloseable {
                 .build();
     }
 
-    /** Waits until there is something to tell. */
+    /** Waits for the next signal. */
     public WatchSignal next() throws InterruptedException {
         return next(Deadline.none())
                 .orElseThrow(() -> new IllegalStateException("the watch on " + range + " is closed"));
     }
 
-    /** As {@link #next()}, but not for longer than this. */
+    /** As {@link #next()}, with a timeout. */
     public Optional<WatchSignal> next(Duration timeout) throws InterruptedException {
         return next(Deadline.in(timeout));
     }
 
-    /** Empty if there was nothing in time, or if the watch was closed. */
+    /** Empty on timeout, or if the watch was closed. */
     Optional<WatchSignal> next(Deadline deadline) throws InterruptedException {
         reading.lockInterruptibly();
         try {
@@ -91,7 +91,7 @@ public final class Watch implements AutoCloseable {
             return changes(response);
         }
         if (!response.getCreated()) {
-            // Nothing happened up to here, so a node that takes over need not look there again.
+            // No events up to here, so a resumed watch can start after it.
             next = Math.max(next, response.getHeader().getRevision() + 1);
         }
         return Optional.empty();
@@ -119,12 +119,12 @@ public final class Watch implements AutoCloseable {
                 : new Change.Put(entry);
     }
 
-    /** Tells it all, until the watch is closed or has ended. */
+    /** Passes all signals to the listener, until the watch is closed or has ended. */
     public void tell(Consumer<WatchSignal> listener) {
-        Tasks.tellAll(() -> next(Deadline.none()), listener, this::close);
+        Tasks.notifyEach(() -> next(Deadline.none()), listener, this::close);
     }
 
-    /** Ends it. Whoever waits in {@link #next} is told by an {@link IllegalStateException}. */
+    /** Closes it. A thread that waits in {@link #next} gets an {@link IllegalStateException}. */
     @Override
     public void close() {
         stream.close();

@@ -2,12 +2,12 @@ package meridian.client;
 
 import java.util.List;
 
-/** What a {@link Watch} tells. */
+/** A notification from a {@link Watch}. */
 public sealed interface WatchSignal {
     /**
-     * What happened, in its order: all changes of a revision together, none left out and none twice.
+     * Changes in order: all changes of a revision together, without gaps or duplicates.
      *
-     * @param revision the last one that the changes are of
+     * @param revision the revision of the last change
      */
     record Changes(List<Change> changes, long revision) implements WatchSignal {
         public Changes {
@@ -16,8 +16,8 @@ public sealed interface WatchSignal {
     }
 
     /**
-     * The store has forgotten changes that were not told yet, because it was compacted meanwhile. The watch has ended:
-     * read the keys anew, and watch from the revision after the one at which they were read.
+     * Undelivered changes have been compacted. The watch has ended: read the keys again, and watch from the revision
+     * after that read's.
      *
      * @param revision the oldest one that can still be watched
      */

@@ -1,8 +1,8 @@
 /**
- * The Java client of Meridian. {@link meridian.client.Meridian} is where to begin.
+ * The Java client of Meridian. Start with {@link meridian.client.Meridian}.
  *
- * <p>Every write ends in one of three ways: it was applied, which is when a call returns; it was not applied, and may be
- * tried again; or nobody knows. {@link meridian.client.MeridianException} says which.
+ * <p>Every write has one of three outcomes: applied, when the call returns; not applied, and safe to retry; or unknown.
+ * {@link meridian.client.MeridianException} reports which.
  */
 @NullMarked
 package meridian.client;

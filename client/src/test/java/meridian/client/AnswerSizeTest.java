@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of answers that are larger than what the client reads. */
+/** Responses that exceed the client's size limit. */
 @Tag("node")
 class AnswerSizeTest extends WithServedStore {
     private static final int BYTES_MAX = 10_000;
@@ -27,14 +27,14 @@ class AnswerSizeTest extends WithServedStore {
     }
 
     @Test
-    void a_read_is_refused_and_says_what_to_do() {
+    void an_oversized_read_is_refused_with_a_hint() {
         assertThatThrownBy(() -> narrow.kv().get("much"))
                 .isInstanceOf(InvalidRequestException.class)
                 .hasMessageContaining("messageBytesMax");
     }
 
     @Test
-    void so_is_a_watch() throws Exception {
+    void an_oversized_watch_response_is_refused() throws Exception {
         try (Watch watch = narrow.watch("much")) {
             client.kv().put("much", "y".repeat(2 * BYTES_MAX));
             assertThatThrownBy(watch::next)
@@ -44,7 +44,7 @@ class AnswerSizeTest extends WithServedStore {
     }
 
     @Test
-    void of_a_write_nobody_says_that_it_did_not_happen() {
+    void an_oversized_write_response_is_not_reported_as_not_applied() {
         Transaction both = narrow.kv().txn().then(Operation.put("k", "v"), Operation.get("much"));
         assertThatThrownBy(both::commit)
                 .isInstanceOf(OutcomeUnknownException.class)

@@ -27,8 +27,8 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way to a node, on which requests go astray when a test wants it: the client hears that its connection broke, and the
- * node gets them when the test says so, or never.
+ * A proxy to a node that delays requests on demand: the client sees a broken connection, and the node gets them when
+ * the test releases them, or never.
  */
 public final class Detour extends HandlerRegistry implements AutoCloseable {
     private final ManagedChannel node;
@@ -51,17 +51,17 @@ public final class Detour extends HandlerRegistry implements AutoCloseable {
         return "127.0.0.1:" + server.getPort();
     }
 
-    /** The next so many calls of the method go astray. */
+    /** Holds back the next calls of the method. */
     public void lose(MethodDescriptor<?, ?> method, int calls) {
         astray.put(method.getFullMethodName(), calls);
     }
 
-    /** How many calls of the method are still to go astray. */
+    /** How many calls of the method are still to be held back. */
     public int toLose(MethodDescriptor<?, ?> method) {
         return astray.getOrDefault(method.getFullMethodName(), 0);
     }
 
-    /** What went astray arrives, and is done before this returns. */
+    /** Delivers the held requests, which are applied before this returns. */
     void deliver() {
         for (Late next = late.poll(); next != null; next = late.poll()) {
             ClientCalls.blockingUnaryCall(node, next.method(), CallOptions.DEFAULT, next.request());
@@ -103,7 +103,7 @@ public final class Detour extends HandlerRegistry implements AutoCloseable {
         }
     }
 
-    /** Hands on what either side says. */
+    /** Relays messages in both directions. */
     private final class Passage extends ServerCall.Listener<ByteString> {
         private final ServerCall<ByteString, ByteString> call;
         private final ClientCall<ByteString, ByteString> onward;
@@ -138,8 +138,8 @@ public final class Detour extends HandlerRegistry implements AutoCloseable {
             }
 
             @Override
-            public void onMessage(ByteString answer) {
-                call.sendMessage(answer);
+            public void onMessage(ByteString response) {
+                call.sendMessage(response);
                 onward.request(1);
             }
 

@@ -35,7 +35,7 @@ class ElectionTest extends WithServedStore {
     }
 
     @Test
-    void who_waits_long_enough_does_not_stand_any_more() throws Exception {
+    void a_timed_out_candidate_withdraws() throws Exception {
         try (Leadership ada = client.election("chair").campaign("ada")) {
             assertThat(other.election("chair").campaign(Bytes.utf8("bob"), Duration.ofMillis(100)))
                     .isEmpty();
@@ -47,32 +47,32 @@ class ElectionTest extends WithServedStore {
     }
 
     @Test
-    void observers_hear_of_each_leader_and_of_what_it_proclaims_also_when_nodes_stop() throws Exception {
-        Queue<String> heard = new ConcurrentLinkedQueue<>();
+    void observers_see_each_leader_and_proclamation_even_when_nodes_stop() throws Exception {
+        Queue<String> received = new ConcurrentLinkedQueue<>();
         try (Observation observation =
-                other.election("chair").observe(it -> heard.add(it.value().utf8()))) {
+                other.election("chair").observe(it -> received.add(it.value().utf8()))) {
             Leadership ada = client.election("chair").campaign("ada");
-            Await.until("ada was heard", () -> heard.contains("ada"));
+            Await.until("ada was heard", () -> received.contains("ada"));
             restartAll();
             ada.proclaim("ada's second");
-            Await.until("she was heard again", () -> heard.contains("ada's second"));
+            Await.until("she was heard again", () -> received.contains("ada's second"));
             ada.resign();
             Leadership bob = client.election("chair").campaign("bob");
-            Await.until("bob was heard", () -> heard.contains("bob"));
+            Await.until("bob was heard", () -> received.contains("bob"));
             bob.close();
             assertThat(observation).isNotNull();
         }
-        assertThat(heard).containsExactly("ada", "ada's second", "bob");
+        assertThat(received).containsExactly("ada", "ada's second", "bob");
     }
 
     @Test
-    void a_leader_whose_session_ends_is_told() throws Exception {
+    void a_leader_whose_session_ends_is_notified() throws Exception {
         Session session = client.openSession(Duration.ofSeconds(2));
         Leadership ada = client.election(Bytes.utf8("chair"), session).campaign("ada");
-        Queue<SessionLostException> told = new ConcurrentLinkedQueue<>();
-        ada.onLost(told::add);
+        Queue<SessionLostException> reported = new ConcurrentLinkedQueue<>();
+        ada.onLost(reported::add);
         session.lease().close();
-        Await.until("she is told", () -> told.size() == 1);
+        Await.until("she is told", () -> reported.size() == 1);
         assertThat(ada.isHeld()).isFalse();
         assertThatThrownBy(() -> ada.proclaim("still here")).isInstanceOf(SessionLostException.class);
     }

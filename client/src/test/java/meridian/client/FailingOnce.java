@@ -23,12 +23,12 @@ import meridian.protocol.AcquireResponse;
 import meridian.protocol.CoordinationGrpc;
 import meridian.protocol.Hold;
 
-/** A server on which the first attempt to get something fails, as a connection does that breaks, and the next succeeds. */
+/** A server that fails the first acquire attempt like a broken connection, and lets the next succeed. */
 final class FailingOnce extends CoordinationGrpc.CoordinationImplBase implements AutoCloseable {
     static final long FENCE = 7;
     private static final long TTL_SECONDS = 60;
 
-    private final List<AcquireRequest> asked = new CopyOnWriteArrayList<>();
+    private final List<AcquireRequest> requested = new CopyOnWriteArrayList<>();
     private final CountDownLatch leaseAsked = new CountDownLatch(1);
     private final Server server;
     private volatile boolean grantsLeases = true;
@@ -41,7 +41,7 @@ final class FailingOnce extends CoordinationGrpc.CoordinationImplBase implements
                 .start();
     }
 
-    /** From now on who asks for a lease gets no answer. */
+    /** From now on lease grants get no response. */
     void grantNoLeases() {
         grantsLeases = false;
     }
@@ -50,9 +50,9 @@ final class FailingOnce extends CoordinationGrpc.CoordinationImplBase implements
         return "127.0.0.1:" + server.getPort();
     }
 
-    /** All that somebody wanted to get. */
-    List<AcquireRequest> asked() {
-        return List.copyOf(asked);
+    /** All acquire requests. */
+    List<AcquireRequest> requested() {
+        return List.copyOf(requested);
     }
 
     void awaitLeaseAsked() throws InterruptedException {
@@ -61,8 +61,8 @@ final class FailingOnce extends CoordinationGrpc.CoordinationImplBase implements
 
     @Override
     public void acquire(AcquireRequest request, StreamObserver<AcquireResponse> observer) {
-        asked.add(request);
-        if (asked.size() == 1) {
+        requested.add(request);
+        if (requested.size() == 1) {
             observer.onError(Status.UNAVAILABLE
                     .withDescription("Connection reset by peer")
                     .asRuntimeException());
@@ -83,7 +83,7 @@ final class FailingOnce extends CoordinationGrpc.CoordinationImplBase implements
         server.shutdownNow();
     }
 
-    /** Leases that live for ever. */
+    /** Leases that never expire. */
     private final class Leases extends LeaseGrpc.LeaseImplBase {
         @Override
         public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> observer) {
@@ -117,7 +117,7 @@ final class FailingOnce extends CoordinationGrpc.CoordinationImplBase implements
 
                 @Override
                 public void onError(Throwable failure) {
-                    // The client went away.
+                    // The client disconnected.
                 }
 
                 @Override

@@ -48,7 +48,7 @@ class FencedLockTest extends WithServedStore {
     }
 
     @Test
-    void what_demands_the_fence_is_done_only_while_the_lock_is_held() throws Exception {
+    void a_fenced_write_is_applied_only_while_the_lock_is_held() throws Exception {
         Operation work = Operation.put("report", "done");
         LockHold hold = client.lock("job").lock();
         assertThat(client.kv().txn().ifHeld(hold).then(work).commit().succeeded())
@@ -63,7 +63,7 @@ class FencedLockTest extends WithServedStore {
     }
 
     @Test
-    void the_thread_that_holds_it_may_take_it_again_and_gives_it_back_as_often() throws Exception {
+    void the_lock_is_reentrant_and_needs_as_many_releases() throws Exception {
         FencedLock lock = client.lock("job");
         LockHold outer = lock.lock();
         LockHold inner = client.lock("job").lock();
@@ -80,7 +80,7 @@ class FencedLockTest extends WithServedStore {
         assertThat(other.lock("job").tryLock()).isPresent();
     }
 
-    /** A session stands in a line once, whoever asks by it. */
+    /** A session is in a queue only once, whichever thread uses it. */
     @Test
     void the_clients_own_session_holds_it_once_however_it_is_named() throws Exception {
         FencedLock named = client.lock(Bytes.utf8("job"), client.session());
@@ -122,7 +122,7 @@ class FencedLockTest extends WithServedStore {
     }
 
     @Test
-    void who_waits_long_enough_goes_away_and_leaves_nothing() throws Exception {
+    void a_timed_out_waiter_leaves_nothing_behind() throws Exception {
         try (LockHold hold = client.lock("job").lock()) {
             assertThat(other.lock("job").tryLock(Duration.ofMillis(100))).isEmpty();
             awaitInLine(1);
@@ -134,7 +134,7 @@ class FencedLockTest extends WithServedStore {
     }
 
     @Test
-    void an_interrupted_waiter_leaves_the_line() throws Exception {
+    void an_interrupted_waiter_leaves_the_queue() throws Exception {
         try (LockHold hold = client.lock("job").lock()) {
             AtomicReference<Object> end = new AtomicReference<>();
             Thread waiter = Thread.ofVirtual().start(() -> {
@@ -154,7 +154,7 @@ class FencedLockTest extends WithServedStore {
     }
 
     @Test
-    void a_cancelled_future_leaves_the_line() throws Exception {
+    void a_cancelled_future_leaves_the_queue() throws Exception {
         try (LockHold hold = client.lock("job").lock()) {
             CompletableFuture<LockHold> waiting = other.lock("job").lockAsync();
             awaitInLine(2);
@@ -165,7 +165,7 @@ class FencedLockTest extends WithServedStore {
     }
 
     @Test
-    void one_that_gave_up_can_come_again() throws Exception {
+    void a_waiter_that_gave_up_can_try_again() throws Exception {
         FencedLock wanted = other.lock("job");
         try (LockHold hold = client.lock("job").lock()) {
             for (int i = 0; i < 5; i++) {
@@ -184,10 +184,10 @@ class FencedLockTest extends WithServedStore {
         Session session = client.openSession(Duration.ofSeconds(2));
         FencedLock lock = client.lock(Bytes.utf8("job"), session);
         LockHold hold = lock.lock();
-        Queue<SessionLostException> told = new ConcurrentLinkedQueue<>();
-        hold.onLost(told::add);
+        Queue<SessionLostException> reported = new ConcurrentLinkedQueue<>();
+        hold.onLost(reported::add);
         session.lease().close();
-        Await.until("the holder is told", () -> told.size() == 1);
+        Await.until("the holder is told", () -> reported.size() == 1);
         assertThat(hold.isHeld()).isFalse();
         assertThatThrownBy(lock::lock).isInstanceOf(SessionLostException.class);
         assertThat(hold.release()).isFalse();
@@ -197,7 +197,7 @@ class FencedLockTest extends WithServedStore {
     }
 
     @Test
-    void who_unlocks_what_was_lost_is_told() throws Exception {
+    void unlocking_a_lost_lock_throws() throws Exception {
         FencedLock lock = client.lock("job");
         LockHold hold = lock.lock();
         hold.session().lease().close();
@@ -210,36 +210,36 @@ class FencedLockTest extends WithServedStore {
     }
 
     @Test
-    void when_somebody_removes_its_key_the_lock_is_lost() throws Exception {
+    void deleting_its_key_loses_the_lock() throws Exception {
         LockHold hold = client.lock("job").lock();
-        Queue<SessionLostException> told = new ConcurrentLinkedQueue<>();
-        hold.onLost(told::add);
+        Queue<SessionLostException> reported = new ConcurrentLinkedQueue<>();
+        hold.onLost(reported::add);
         other.kv().delete(hold.key());
-        Await.until("the holder is told", () -> told.size() == 1);
-        assertThat(told.peek()).hasMessageContaining("removed");
+        Await.until("the holder is told", () -> reported.size() == 1);
+        assertThat(reported.peek()).hasMessageContaining("removed");
         assertThat(hold.isHeld()).isFalse();
         assertThat(hold.session().isAlive()).isTrue();
         assertThat(hold.release()).isFalse();
     }
 
-    /** Of what was compacted nobody can hear; that the key was there all the time is seen without. */
+    /** Compacted events cannot be watched, but the key shows that it existed throughout. */
     @Test
-    void a_compaction_hides_nothing_from_who_listens() throws Exception {
+    void a_compaction_hides_no_loss_from_a_listener() throws Exception {
         try (LockHold hold = client.lock("job").lock()) {
             long later = client.kv().put("k", "v");
             served.store().compact(later).get(60, TimeUnit.SECONDS);
-            Queue<SessionLostException> told = new ConcurrentLinkedQueue<>();
-            hold.onLost(told::add);
+            Queue<SessionLostException> reported = new ConcurrentLinkedQueue<>();
+            hold.onLost(reported::add);
             client.kv().put("k", "w");
             assertThat(hold.isHeld()).isTrue();
-            assertThat(told).isEmpty();
+            assertThat(reported).isEmpty();
             other.kv().delete(hold.key());
-            Await.until("the holder is told", () -> told.size() == 1);
+            Await.until("the holder is told", () -> reported.size() == 1);
         }
     }
 
     @Test
-    void a_waiter_whose_session_ends_is_told() throws Exception {
+    void a_waiter_whose_session_ends_is_notified() throws Exception {
         try (LockHold hold = client.lock("job").lock()) {
             Session session = other.openSession(Duration.ofSeconds(2));
             CompletableFuture<LockHold> waiting =
@@ -254,7 +254,7 @@ class FencedLockTest extends WithServedStore {
     }
 
     @Test
-    void a_waiter_goes_on_at_another_node_when_its_own_stops() throws Exception {
+    void a_waiter_fails_over_when_its_node_stops() throws Exception {
         LockHold hold = client.lock("job").lock();
         CompletableFuture<LockHold> waiting = other.lock("job").lockAsync();
         awaitInLine(2);
@@ -268,7 +268,7 @@ class FencedLockTest extends WithServedStore {
     }
 
     @Test
-    void who_gave_up_and_came_again_keeps_the_lock_whatever_arrives_late() throws Exception {
+    void a_reacquired_lock_survives_late_requests() throws Exception {
         try (Detour detour = new Detour(served.address(0));
                 Meridian far = Meridian.connect(detour.address())) {
             LockHold hold = client.lock("job").lock();
@@ -284,7 +284,7 @@ class FencedLockTest extends WithServedStore {
     }
 
     @Test
-    void who_took_it_at_once_and_gave_it_back_leaves_nothing_whatever_arrives_late() throws Exception {
+    void a_released_try_lock_leaves_nothing_despite_late_requests() throws Exception {
         try (Detour detour = new Detour(served.address(0));
                 Meridian far = Meridian.connect(detour.address())) {
             detour.lose(KVGrpc.getTxnMethod(), 1);
@@ -294,9 +294,9 @@ class FencedLockTest extends WithServedStore {
         }
     }
 
-    /** One waits in the cluster's line, one here, and the third one is too many. */
+    /** One waits in the cluster's queue, one locally, and the third exceeds the limit. */
     @Test
-    void only_so_many_threads_may_wait() throws Exception {
+    void waiting_threads_are_limited() throws Exception {
         try (Meridian narrow = served.builder().lockWaitersMax(1).connect();
                 LockHold hold = client.lock("job").lock()) {
             List<CompletableFuture<LockHold>> waiting = Stream.generate(
@@ -316,7 +316,7 @@ class FencedLockTest extends WithServedStore {
     }
 
     @Test
-    void a_name_needs_a_byte() {
+    void an_empty_name_is_refused() {
         assertThatThrownBy(() -> client.lock("")).isInstanceOf(IllegalArgumentException.class);
     }
 }

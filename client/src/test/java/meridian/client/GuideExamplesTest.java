@@ -165,11 +165,11 @@ class GuideExamplesTest extends WithServedStore {
 
     @Test
     void elections() throws Exception {
-        Queue<String> heard = new ConcurrentLinkedQueue<>();
+        Queue<String> received = new ConcurrentLinkedQueue<>();
         // [election]
         Election scheduler = client.election("scheduler");
         Observation observation =
-                scheduler.observe(leader -> heard.add(leader.value().utf8()));
+                scheduler.observe(leader -> received.add(leader.value().utf8()));
         try (Leadership leadership = scheduler.campaign("10.0.0.4:8080")) {
             leadership.onLost(reason -> System.out.println("stop leading: " + reason.getMessage()));
             leadership.proclaim("10.0.0.4:9090");

@@ -11,7 +11,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** What the guide shows is what {@link GuideExamplesTest} runs. */
+/** The guide's examples match those that {@link GuideExamplesTest} runs. */
 class GuideTest {
     private static final Path GUIDE = Path.of("..", "docs", "guides", "java-client.md");
     private static final Path EXAMPLES = Path.of("src", "test", "java", "meridian", "client", "GuideExamplesTest.java");

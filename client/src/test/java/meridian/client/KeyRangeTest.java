@@ -24,14 +24,14 @@ class KeyRangeTest {
     }
 
     @Test
-    void a_range_without_keys_is_a_mistake() {
+    void an_empty_range_is_refused() {
         assertThatThrownBy(() -> KeyRange.between(Bytes.utf8("b"), Bytes.utf8("b")))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> KeyRange.key("")).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void bytes_are_ordered_without_signs_and_print_as_text_where_they_are_some() {
+    void bytes_are_ordered_unsigned_and_print_as_text_if_valid() {
         assertThat(bytes(0x80)).isGreaterThan(bytes(0x7F)).isGreaterThan(bytes(0x7F, 1));
         assertThat(Bytes.utf8("grün"))
                 .hasToString("grün")

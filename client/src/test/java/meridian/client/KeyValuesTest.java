@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 @Tag("node")
 class KeyValuesTest extends WithServedStore {
     @Test
-    void what_was_put_is_there_until_it_is_deleted() {
+    void a_put_key_exists_until_it_is_deleted() {
         assertThat(client.kv().get("k")).isEmpty();
         long revision = client.kv().put("k", "v");
         assertThat(client.kv().get("k"))
@@ -64,7 +64,7 @@ class KeyValuesTest extends WithServedStore {
     }
 
     @Test
-    void a_transaction_does_one_thing_or_the_other() {
+    void a_transaction_runs_one_of_its_branches() {
         TransactionResult first = client.kv()
                 .txn()
                 .ifAbsent("k")
@@ -114,7 +114,7 @@ class KeyValuesTest extends WithServedStore {
     }
 
     @Test
-    void a_key_ends_with_its_lease() {
+    void a_key_is_deleted_with_its_lease() {
         try (Lease lease = client.lease(Duration.ofSeconds(60))) {
             client.kv().put(Bytes.utf8("k"), Bytes.utf8("v"), lease);
             assertThat(client.kv().get("k").orElseThrow().lease()).isEqualTo(lease.id());
@@ -125,7 +125,7 @@ class KeyValuesTest extends WithServedStore {
     }
 
     @Test
-    void a_lease_that_has_ended_says_so() {
+    void an_ended_lease_reports_it() {
         Lease lease = client.lease(Duration.ofSeconds(60));
         lease.close();
         lease.close();
@@ -137,7 +137,7 @@ class KeyValuesTest extends WithServedStore {
     }
 
     @Test
-    void futures_come_to_the_same() throws Exception {
+    void async_calls_give_the_same_results() throws Exception {
         client.kv()
                 .putAsync("k", "v")
                 .thenCompose(_ -> client.kv().getAsync("k"))
@@ -160,7 +160,7 @@ class KeyValuesTest extends WithServedStore {
     }
 
     @Test
-    void a_mistake_is_refused_and_not_repeated() {
+    void an_invalid_request_is_refused_and_not_retried() {
         Operation twice = Operation.put("k", "v");
         assertThatThrownBy(() -> client.kv().txn().then(twice, twice).commit())
                 .isInstanceOf(InvalidRequestException.class)
@@ -169,7 +169,7 @@ class KeyValuesTest extends WithServedStore {
     }
 
     @Test
-    void calls_go_on_while_one_node_after_the_other_is_stopped() {
+    void calls_continue_through_a_rolling_restart() {
         for (int node = 0; node < 3; node++) {
             served.stop(node);
             for (int i = 0; i < 20; i++) {
@@ -180,7 +180,7 @@ class KeyValuesTest extends WithServedStore {
         }
     }
 
-    /** A write may be on its way to a node at the moment it stops. */
+    /** A write may be in flight to a node at the moment it stops. */
     private void put(String key) {
         try {
             client.kv().put(key, "v");
@@ -190,7 +190,7 @@ class KeyValuesTest extends WithServedStore {
     }
 
     @Test
-    void when_all_nodes_are_gone_the_call_ends_at_its_limit_and_says_that_nothing_happened() {
+    void without_nodes_a_call_times_out_as_not_applied() {
         served.stopAll();
         try (Meridian impatient =
                 served.builder().timeLimit(Duration.ofMillis(300)).connect()) {
@@ -213,7 +213,7 @@ class KeyValuesTest extends WithServedStore {
     }
 
     @Test
-    void an_interrupted_thread_is_told_and_stays_interrupted() {
+    void an_interrupted_thread_gets_an_exception_and_stays_interrupted() {
         Thread.currentThread().interrupt();
         assertThatThrownBy(() -> client.kv().get("k")).isInstanceOf(NotAppliedException.class);
         assertThat(Thread.interrupted()).isTrue();

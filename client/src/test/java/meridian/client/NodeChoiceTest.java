@@ -8,16 +8,16 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 import meridian.client.internal.Channels;
-import meridian.client.internal.Idempotency;
 import meridian.client.internal.Endpoint;
 import meridian.client.internal.Endpoints;
+import meridian.client.internal.Idempotency;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Which node is asked for what. */
+/** Which node gets which request. */
 @Tag("node")
 @Timeout(120)
 class NodeChoiceTest {
@@ -53,9 +53,9 @@ class NodeChoiceTest {
 
     /** Which node a write went to, counted from 1. */
     private int written() {
-        List<Integer> before = asked();
+        List<Integer> before = requested();
         client.kv().put("k", "v");
-        List<Integer> after = asked();
+        List<Integer> after = requested();
         for (int i = 0; i < nodes.size(); i++) {
             if (after.get(i) > before.get(i)) {
                 return i + 1;
@@ -64,11 +64,11 @@ class NodeChoiceTest {
         throw new AssertionError("nobody was asked");
     }
 
-    private List<Integer> asked() {
-        return nodes.stream().map(ScriptedNode::asked).toList();
+    private List<Integer> requested() {
+        return nodes.stream().map(ScriptedNode::requested).toList();
     }
 
-    /** More often than chance would have it, without knowing who leads. */
+    /** More often than by chance, without knowing the leader. */
     private void awaitWritesAt(int node) {
         Await.until("writes go to " + node, () -> {
             for (int i = 0; i < 10; i++) {
@@ -88,26 +88,26 @@ class NodeChoiceTest {
     }
 
     @Test
-    void of_two_who_say_that_they_lead_the_later_one_is_believed() {
+    void of_two_leaders_the_later_term_wins() {
         nodes.get(0).says(1, 1, 7);
         nodes.get(2).says(3, 3, 8);
         awaitWritesAt(3);
     }
 
     @Test
-    void reads_take_turns() {
+    void reads_are_round_robin() {
         awaitWritesAt(2);
-        List<Integer> before = asked();
+        List<Integer> before = requested();
         for (int i = 0; i < 30; i++) {
             client.kv().get("k");
         }
         for (int i = 0; i < nodes.size(); i++) {
-            assertThat(asked().get(i) - before.get(i)).isEqualTo(10);
+            assertThat(requested().get(i) - before.get(i)).isEqualTo(10);
         }
     }
 
     @Test
-    void while_the_leader_refuses_others_are_asked() {
+    void while_the_leader_refuses_other_nodes_are_tried() {
         awaitWritesAt(2);
         for (int i = 0; i < 3; i++) {
             nodes.get(1).fail(Status.UNAVAILABLE, "etcdserver: server stopped");
@@ -116,9 +116,9 @@ class NodeChoiceTest {
         awaitWritesAt(2);
     }
 
-    /** Whoever is believed to be well again too soon does not use up all attempts. */
+    /** A node that is considered healthy again too soon does not use up all attempts. */
     @Test
-    void an_attempt_that_failed_is_followed_by_one_elsewhere() {
+    void a_failed_attempt_is_retried_on_another_node() {
         List<Endpoint> all = nodes.stream().map(NodeChoiceTest::endpoint).toList();
         try (Endpoints endpoints = new Endpoints(all);
                 Endpoints single = new Endpoints(all.subList(0, 1))) {
@@ -138,8 +138,8 @@ class NodeChoiceTest {
     }
 
     @Test
-    void one_that_failed_is_left_alone_for_a_while() {
-        // Nobody says that it follows a leader, by which it would be well again.
+    void a_failed_node_is_avoided_for_a_while() {
+        // No node reports a leader, which would mark it healthy again.
         nodesSay(0, 1);
         try (Meridian slow = Meridian.builder(
                         nodes.stream().limit(2).map(ScriptedNode::address).collect(Collectors.joining(",")))
@@ -150,8 +150,8 @@ class NodeChoiceTest {
             for (int i = 0; i < 20; i++) {
                 slow.kv().get("k");
             }
-            assertThat(nodes.getFirst().asked()).isEqualTo(1);
-            assertThat(nodes.get(1).asked()).isEqualTo(20);
+            assertThat(nodes.getFirst().requested()).isEqualTo(1);
+            assertThat(nodes.get(1).requested()).isEqualTo(20);
         }
     }
 }

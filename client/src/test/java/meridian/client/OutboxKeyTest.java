@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import java.util.Optional;
+import meridian.client.internal.Outbox;
 import org.junit.jupiter.api.Test;
 
 class OutboxKeyTest {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What is tried again, and what never is: it counts what arrives at the node. */
+/** Which requests are retried, by counting those that arrive at the node. */
 @Tag("node")
 @Timeout(120)
 class OutcomeTest {
@@ -38,18 +38,18 @@ class OutcomeTest {
     }
 
     @Test
-    void a_write_that_did_not_happen_is_tried_again() {
+    void a_write_that_was_not_applied_is_retried() {
         node.fail(Status.UNAVAILABLE, "etcdserver: no leader")
                 .fail(Status.UNAVAILABLE, "etcdserver: leader changed")
                 .fail(Status.UNAVAILABLE, "etcdserver: server stopped")
                 .fail(Status.RESOURCE_EXHAUSTED, "etcdserver: too many requests")
                 .fail(Status.UNAVAILABLE, "whatever", "not-applied");
         assertThat(client.kv().put("k", "v")).isEqualTo(7);
-        assertThat(node.asked()).isEqualTo(6);
+        assertThat(node.requested()).isEqualTo(6);
     }
 
     @Test
-    void a_write_that_nobody_knows_about_is_never_tried_again() {
+    void a_write_with_unknown_outcome_is_never_retried() {
         node.fail(Status.UNAVAILABLE, "etcdserver: request timed out");
         unknown(1);
         node.fail(Status.UNAVAILABLE, "etcdserver: request timed out, possibly due to connection lost");
@@ -64,13 +64,13 @@ class OutcomeTest {
         unknown(6);
     }
 
-    private void unknown(int asked) {
+    private void unknown(int requested) {
         assertThatThrownBy(() -> client.kv().put("k", "v"))
                 .isInstanceOfSatisfying(
                         OutcomeUnknownException.class,
                         e -> assertThat(e.mayHaveHappened()).isTrue())
                 .hasMessageContaining("may have happened or not");
-        assertThat(node.asked()).isEqualTo(asked);
+        assertThat(node.requested()).isEqualTo(requested);
     }
 
     @Test
@@ -80,17 +80,17 @@ class OutcomeTest {
     }
 
     @Test
-    void a_write_that_is_not_answered_in_time_is_unknown() {
+    void a_write_that_times_out_is_unknown() {
         node.sayNothing();
         try (Meridian impatient =
                 builder(node.address()).timeLimit(Duration.ofMillis(500)).connect()) {
             assertThatThrownBy(() -> impatient.kv().put("k", "v")).isInstanceOf(OutcomeUnknownException.class);
         }
-        assertThat(node.asked()).isEqualTo(1);
+        assertThat(node.requested()).isEqualTo(1);
     }
 
     @Test
-    void a_write_that_was_never_sent_is_tried_elsewhere() throws IOException {
+    void a_write_that_was_never_sent_is_retried_elsewhere() throws IOException {
         String nobody;
         try (ScriptedNode gone = new ScriptedNode()) {
             nobody = gone.address();
@@ -98,13 +98,13 @@ class OutcomeTest {
         try (Meridian both = builder(nobody + "," + node.address()).connect()) {
             for (int i = 1; i <= 10; i++) {
                 both.kv().put("k", "v");
-                assertThat(node.asked()).isEqualTo(i);
+                assertThat(node.requested()).isEqualTo(i);
             }
         }
     }
 
     @Test
-    void a_read_is_tried_again_whatever_happened() {
+    void a_read_is_always_retried() {
         node.fail(Status.UNAVAILABLE, "etcdserver: request timed out")
                 .fail(Status.UNKNOWN, "something")
                 .sayNothing()
@@ -115,11 +115,11 @@ class OutcomeTest {
                 .connect()) {
             assertThat(impatient.kv().get("k")).isEmpty();
         }
-        assertThat(node.asked()).isEqualTo(5);
+        assertThat(node.requested()).isEqualTo(5);
     }
 
     @Test
-    void a_read_that_is_never_answered_ends_at_the_limit_and_changed_nothing() {
+    void a_read_without_a_response_times_out_as_not_applied() {
         for (int i = 0; i < 20; i++) {
             node.sayNothing();
         }
@@ -132,21 +132,21 @@ class OutcomeTest {
     }
 
     @Test
-    void what_is_refused_is_not_tried_again() {
+    void a_refused_request_is_not_retried() {
         node.fail(Status.INVALID_ARGUMENT, "etcdserver: key is not provided");
         assertThatThrownBy(() -> client.kv().put("k", "v")).isInstanceOf(InvalidRequestException.class);
         node.fail(Status.PERMISSION_DENIED, "etcdserver: permission denied");
         assertThatThrownBy(() -> client.kv().put("k", "v")).isInstanceOf(AccessException.class);
         node.fail(Status.UNAUTHENTICATED, "etcdserver: invalid auth token");
         assertThatThrownBy(() -> client.kv().put("k", "v")).isInstanceOf(AccessException.class);
-        assertThat(node.asked()).isEqualTo(3);
+        assertThat(node.requested()).isEqualTo(3);
     }
 
     @Test
-    void to_cancel_a_call_ends_it() {
+    void cancelling_a_call_ends_it() {
         node.sayNothing();
         CompletableFuture<Long> put = client.kv().putAsync("k", "v");
-        Await.until("it arrives", () -> node.asked() == 1);
+        Await.until("it arrives", () -> node.requested() == 1);
         assertThat(put.cancel(true)).isTrue();
         assertThat(client.kv().put("k", "v")).isEqualTo(7);
     }
@@ -155,11 +155,11 @@ class OutcomeTest {
     void an_interrupted_write_that_was_sent_is_unknown() throws Exception {
         node.sayNothing();
         Writer writer = new Writer(client);
-        Await.until("it arrives", () -> node.asked() == 1);
+        Await.until("it arrives", () -> node.requested() == 1);
         assertThat(writer.interrupted()).isInstanceOf(OutcomeUnknownException.class);
     }
 
-    /** A thread that writes, and what it comes to. */
+    /** A writing thread and its outcome. */
     private static final class Writer {
         private final CompletableFuture<Object> end = new CompletableFuture<>();
         private final Thread thread;
@@ -191,25 +191,25 @@ class OutcomeTest {
     }
 
     @Test
-    void only_so_many_calls_may_be_under_way() {
+    void in_flight_calls_are_limited() {
         node.sayNothing();
         try (Meridian narrow = builder(node.address()).callsMax(1).connect()) {
             CompletableFuture<Long> first = narrow.kv().putAsync("k", "v");
-            Await.until("it arrives", () -> node.asked() == 1);
+            Await.until("it arrives", () -> node.requested() == 1);
             assertThatThrownBy(() -> narrow.kv().put("k", "v"))
                     .isInstanceOf(NotAppliedException.class)
                     .hasMessageContaining("callsMax");
             first.cancel(true);
             assertThat(narrow.kv().put("k", "v")).isEqualTo(7);
         }
-        assertThat(node.asked()).isEqualTo(2);
+        assertThat(node.requested()).isEqualTo(2);
     }
 
     @Test
-    void what_is_under_way_when_the_client_is_closed_ends() {
+    void closing_the_client_ends_in_flight_calls() {
         node.sayNothing();
         CompletableFuture<Long> put = client.kv().putAsync("k", "v");
-        Await.until("it arrives", () -> node.asked() == 1);
+        Await.until("it arrives", () -> node.requested() == 1);
         client.close();
         Await.until("it ends", put::isCompletedExceptionally);
         assertThat(put.exceptionNow()).isInstanceOf(OutcomeUnknownException.class);

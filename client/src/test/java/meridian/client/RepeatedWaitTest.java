@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** What becomes of a wait when its node fails, or its thread is interrupted. */
+/** Waits whose node fails, or whose thread is interrupted. */
 @Timeout(120)
 class RepeatedWaitTest {
     private FailingOnce node;
@@ -35,35 +35,35 @@ class RepeatedWaitTest {
     }
 
     @Test
-    void permits_are_asked_for_again_by_the_same_session_and_number() throws Exception {
+    void a_permit_request_is_retried_with_the_same_session_and_number() throws Exception {
         assertThat(client.semaphore("s").acquire(2).permits()).isEqualTo(2);
-        AcquireRequest first = node.asked().getFirst();
-        assertThat(node.asked()).containsExactly(first, first);
+        AcquireRequest first = node.requested().getFirst();
+        assertThat(node.requested()).containsExactly(first, first);
         assertThat(first.getPermits().getAttempt()).isNotZero();
     }
 
     @Test
-    void a_side_of_a_lock_is_asked_for_again_by_the_same_session() throws Exception {
+    void a_lock_side_request_is_retried_with_the_same_session() throws Exception {
         LockHold hold = client.readWriteLock("rw").readLock().lock();
         assertThat(hold.fence().number()).isEqualTo(FailingOnce.FENCE);
-        AcquireRequest first = node.asked().getFirst();
-        assertThat(node.asked()).containsExactly(first, first);
+        AcquireRequest first = node.requested().getFirst();
+        assertThat(node.requested()).containsExactly(first, first);
     }
 
     @Test
     void an_interrupt_while_a_session_is_being_opened_ends_the_wait() throws Exception {
         node.grantNoLeases();
-        CompletableFuture<LockHold> told = new CompletableFuture<>();
+        CompletableFuture<LockHold> reported = new CompletableFuture<>();
         Thread waiter = Thread.ofVirtual().start(() -> {
             try {
-                told.complete(client.lock("l").lock());
+                reported.complete(client.lock("l").lock());
             } catch (InterruptedException | RuntimeException e) {
-                told.completeExceptionally(e);
+                reported.completeExceptionally(e);
             }
         });
         node.awaitLeaseAsked();
         waiter.interrupt();
-        assertThatThrownBy(() -> told.get(60, TimeUnit.SECONDS))
+        assertThatThrownBy(() -> reported.get(60, TimeUnit.SECONDS))
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(InterruptedException.class);
     }

@@ -25,15 +25,15 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.client.internal.RetryDecision;
 
-/** A server that says to one request after the other what a test has told it, and at last that all is well. */
+/** A server that returns scripted responses in order, and success afterwards. */
 final class ScriptedNode extends KVGrpc.KVImplBase implements AutoCloseable {
     private final Queue<Line> script = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger requested = new AtomicInteger();
     private final AtomicInteger logins = new AtomicInteger();
     private final Server server;
     private volatile StatusResponse status = StatusResponse.getDefaultInstance();
 
-    /** What is said to one request. */
+    /** The response to one request. */
     private sealed interface Line {
         record Fail(Status status, String outcome) implements Line {}
 
@@ -46,12 +46,12 @@ final class ScriptedNode extends KVGrpc.KVImplBase implements AutoCloseable {
         server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
                 .addService(this)
                 .addService(new Standing())
-                .addService(new Door())
+                .addService(new ConnectionGate())
                 .build()
                 .start();
     }
 
-    /** What the node says of itself from now on. */
+    /** Sets the node's status response. */
     ScriptedNode says(long member, long leader, long term) {
         status = StatusResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder().setMemberId(member))
@@ -69,8 +69,8 @@ final class ScriptedNode extends KVGrpc.KVImplBase implements AutoCloseable {
         }
     }
 
-    /** Lets in whoever comes first, and leaves everybody after that standing. */
-    private final class Door extends AuthGrpc.AuthImplBase {
+    /** Accepts the first login, and never responds to later ones. */
+    private final class ConnectionGate extends AuthGrpc.AuthImplBase {
         @Override
         public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> observer) {
             if (logins.incrementAndGet() == 1) {
@@ -81,7 +81,7 @@ final class ScriptedNode extends KVGrpc.KVImplBase implements AutoCloseable {
         }
     }
 
-    /** How many wanted to log in. */
+    /** The number of login attempts. */
     int logins() {
         return logins.get();
     }
@@ -90,15 +90,15 @@ final class ScriptedNode extends KVGrpc.KVImplBase implements AutoCloseable {
         return "127.0.0.1:" + server.getPort();
     }
 
-    int asked() {
-        return asked.get();
+    int requested() {
+        return requested.get();
     }
 
     ScriptedNode fail(Status status, String text) {
         return fail(status, text, "");
     }
 
-    /** @param outcome what the trailer says */
+    /** @param outcome the outcome trailer */
     ScriptedNode fail(Status status, String text, String outcome) {
         script.add(new Line.Fail(status.withDescription(text), outcome));
         return this;
@@ -116,20 +116,20 @@ final class ScriptedNode extends KVGrpc.KVImplBase implements AutoCloseable {
 
     @Override
     public void put(PutRequest request, StreamObserver<PutResponse> observer) {
-        answer(observer, PutResponse.newBuilder().setHeader(header()).build());
+        respond(observer, PutResponse.newBuilder().setHeader(header()).build());
     }
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> observer) {
-        answer(observer, RangeResponse.newBuilder().setHeader(header()).build());
+        respond(observer, RangeResponse.newBuilder().setHeader(header()).build());
     }
 
     private static ResponseHeader header() {
         return ResponseHeader.newBuilder().setRevision(7).build();
     }
 
-    private <R> void answer(StreamObserver<R> observer, R good) {
-        asked.incrementAndGet();
+    private <R> void respond(StreamObserver<R> observer, R good) {
+        requested.incrementAndGet();
         switch (script.poll()) {
             case null -> {
                 observer.onNext(good);

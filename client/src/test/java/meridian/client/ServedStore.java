@@ -100,7 +100,7 @@ public final class ServedStore implements AutoCloseable {
         return builder().connect();
     }
 
-    /** Of a client that does not wait for long. */
+    /** For a client with short timeouts. */
     public MeridianBuilder builder() {
         return Meridian.builder(addresses()).nodeRest(Duration.ofMillis(10), Duration.ofMillis(200));
     }

@@ -24,7 +24,7 @@ class SessionTest extends WithServedStore {
      * finds two of three nodes gone takes a while.
      */
     @Test
-    void it_lives_as_long_as_some_node_answers() {
+    void it_lives_as_long_as_some_node_responds() {
         Duration timeToLive = Duration.ofSeconds(5);
         Session session = client.openSession(timeToLive);
         put(client, session);
@@ -59,16 +59,16 @@ class SessionTest extends WithServedStore {
     }
 
     @Test
-    void it_is_lost_once_its_lease_could_have_ended_and_everybody_is_told() {
+    void it_is_lost_once_its_lease_could_have_expired_and_all_listeners_are_notified() {
         Session session = client.openSession(SHORT);
-        Queue<String> told = new ConcurrentLinkedQueue<>();
-        session.onLost(loss -> told.add("early: " + loss.getMessage()));
+        Queue<String> reported = new ConcurrentLinkedQueue<>();
+        session.onLost(loss -> reported.add("early: " + loss.getMessage()));
         served.stopAll();
         Await.until("it is lost", () -> !session.isAlive());
-        Await.until("the listener was told", () -> !told.isEmpty());
-        session.onLost(loss -> told.add("late: " + loss.getMessage()));
-        Await.until("so was who came late", () -> told.size() == 2);
-        assertThat(told).allMatch(it -> it.contains("no renewal was confirmed"));
+        Await.until("the listener was told", () -> !reported.isEmpty());
+        session.onLost(loss -> reported.add("late: " + loss.getMessage()));
+        Await.until("so was who came late", () -> reported.size() == 2);
+        assertThat(reported).allMatch(it -> it.contains("no renewal was confirmed"));
         assertThatThrownBy(session::requireAlive).isInstanceOf(SessionLostException.class);
     }
 
@@ -84,18 +84,18 @@ class SessionTest extends WithServedStore {
     }
 
     @Test
-    void it_is_lost_when_somebody_revokes_its_lease() {
+    void it_is_lost_when_its_lease_is_revoked() {
         Session session = client.openSession(SHORT);
-        Queue<SessionLostException> told = new ConcurrentLinkedQueue<>();
-        session.onLost(told::add);
+        Queue<SessionLostException> reported = new ConcurrentLinkedQueue<>();
+        session.onLost(reported::add);
         session.lease().close();
-        Await.until("it is told", () -> !told.isEmpty());
-        assertThat(told.peek()).hasMessageContaining("gone");
+        Await.until("it is told", () -> !reported.isEmpty());
+        assertThat(reported.peek()).hasMessageContaining("gone");
         assertThat(session.isAlive()).isFalse();
     }
 
     @Test
-    void the_clients_own_session_is_one_until_it_is_lost() {
+    void the_clients_own_session_is_reused_until_it_is_lost() {
         Session first = client.session();
         assertThat(client.session()).isSameAs(first);
         first.lease().close();
@@ -104,13 +104,13 @@ class SessionTest extends WithServedStore {
         assertThat(client.session().isAlive()).isTrue();
     }
 
-    /** Where no node answers, it takes until the time limit to know that a session cannot be opened. */
+    /** If no node responds, opening a session fails only at the timeout. */
     private static Thread openingInVain(Meridian by) {
         Thread opening = Thread.ofVirtual().start(() -> {
             try {
                 by.session();
             } catch (MeridianException _) {
-                // That is what it comes to.
+                // Expected.
             }
         });
         Await.until("it waits for a node", () -> opening.getState() == Thread.State.WAITING);
@@ -118,13 +118,13 @@ class SessionTest extends WithServedStore {
     }
 
     @Test
-    void who_listens_hears_of_its_loss_also_while_another_one_is_being_opened() throws Exception {
+    void a_listener_is_notified_of_a_loss_while_another_session_is_being_opened() throws Exception {
         Meridian patient = served.builder().timeLimit(Duration.ofMinutes(2)).connect();
-        Queue<SessionLostException> told = new ConcurrentLinkedQueue<>();
-        patient.openSession(SHORT).onLost(told::add);
+        Queue<SessionLostException> reported = new ConcurrentLinkedQueue<>();
+        patient.openSession(SHORT).onLost(reported::add);
         served.stopAll();
         Thread opening = openingInVain(patient);
-        Await.until("the listener was told", () -> !told.isEmpty());
+        Await.until("the listener was told", () -> !reported.isEmpty());
         patient.close();
         opening.join();
     }
@@ -139,9 +139,9 @@ class SessionTest extends WithServedStore {
         opening.join();
     }
 
-    /** Whoever has too much to do must not lose for it what keeps others out, nor keep them out for longer. */
+    /** An overloaded client must neither lose its holds nor keep them longer. */
     @Test
-    void it_lives_on_and_gives_back_where_no_more_calls_may_be_made() throws Exception {
+    void renewals_and_releases_work_at_the_call_limit() throws Exception {
         client.latch("gate").trySetCount(1);
         try (Meridian busy =
                 served.builder().callsMax(1).sessionTimeToLive(SHORT).connect()) {

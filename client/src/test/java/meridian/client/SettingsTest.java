@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class SettingsTest {
     @Test
-    void all_that_is_wrong_is_said_at_once() {
+    void all_errors_are_reported_at_once() {
         MeridianBuilder builder = Meridian.builder("127.0.0.1:1")
                 .timeLimit(Duration.ZERO)
                 .retryPause(Duration.ofSeconds(2), Duration.ofSeconds(1))
@@ -36,14 +36,14 @@ class SettingsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a", "a:", ":1", "a:0", "a:65536", "a:b", "a:1,", "http://a"})
-    void what_is_no_address_is_refused(String list) {
+    void an_invalid_address_is_refused(String list) {
         assertThatThrownBy(() -> Meridian.connect(list))
                 .isInstanceOf(IllegalArgumentException.class)
-                .hasMessageContaining("write host:port");
+                .hasMessageContaining("use host:port");
     }
 
     @Test
-    void a_certificate_needs_tls_and_files_need_to_be_there() {
+    void a_certificate_needs_tls_and_existing_files() {
         MeridianBuilder builder = Meridian.builder("a:1").certificate(Path.of("nowhere.crt"), Path.of("nowhere.key"));
         assertThatThrownBy(builder::connect)
                 .isInstanceOf(IllegalArgumentException.class)
@@ -54,7 +54,7 @@ class SettingsTest {
     }
 
     @Test
-    void pauses_double_up_to_a_limit_and_differ() {
+    void backoff_doubles_up_to_a_limit_with_jitter() {
         Backoff backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(50));
         assertThat(backoff.pause(1, 0)).isEqualTo(Duration.ofMillis(5));
         assertThat(backoff.pause(2, 0)).isEqualTo(Duration.ofMillis(10));

@@ -56,14 +56,14 @@ class SharedThingsTest extends WithServedStore {
     }
 
     @Test
-    void who_asks_for_more_permits_than_there_are_is_refused() {
+    void a_request_for_more_permits_than_the_total_is_refused() {
         client.semaphore("s").setPermits(1);
         assertThatThrownBy(() -> client.semaphore("s").acquire(2)).isInstanceOf(InvalidRequestException.class);
         assertThatThrownBy(() -> client.semaphore("s").acquire(0)).isInstanceOf(InvalidRequestException.class);
     }
 
     @Test
-    void who_gives_up_waiting_for_permits_leaves_nothing() throws Exception {
+    void a_timed_out_permit_waiter_leaves_nothing_behind() throws Exception {
         client.semaphore("s").setPermits(1);
         try (PermitHold hold = client.semaphore("s").acquire(1)) {
             assertThat(other.semaphore("s").tryAcquire(1, Duration.ofMillis(100)))
@@ -78,7 +78,7 @@ class SharedThingsTest extends WithServedStore {
     }
 
     @Test
-    void who_waits_for_permits_gets_them_though_its_node_stops() throws Exception {
+    void a_waiter_gets_its_permits_although_its_node_stops() throws Exception {
         client.semaphore("s").setPermits(1);
         PermitHold hold = client.semaphore("s").acquire(1);
         CompletableFuture<PermitHold> waiting = other.semaphore("s").acquireAsync(1);
@@ -92,13 +92,13 @@ class SharedThingsTest extends WithServedStore {
     }
 
     @Test
-    void permits_that_are_lost_tell_their_holder_and_are_free_again() throws Exception {
+    void lost_permits_notify_their_holder_and_are_free_again() throws Exception {
         client.semaphore("s").setPermits(1);
         PermitHold hold = client.semaphore("s").acquire(1);
-        CompletableFuture<String> told = new CompletableFuture<>();
-        hold.onLost(loss -> told.complete(loss.getMessage()));
+        CompletableFuture<String> reported = new CompletableFuture<>();
+        hold.onLost(loss -> reported.complete(loss.getMessage()));
         hold.session().lease().close();
-        assertThat(get(told)).contains("lost");
+        assertThat(get(reported)).contains("lost");
         assertThat(hold.isHeld()).isFalse();
         assertThat(hold.release()).isFalse();
         other.semaphore("s").acquire(1).close();
@@ -114,7 +114,7 @@ class SharedThingsTest extends WithServedStore {
         assertThat(writing.tryLock()).isEmpty();
         CompletableFuture<LockHold> writer = writing.lockAsync();
         awaitInLine("rw", 3);
-        // Who comes behind a writer waits for it, or else readers could keep it out for ever.
+        // A reader behind a writer waits for it, or readers could starve the writer.
         assertThat(other.readWriteLock("rw").readLock().tryLock()).isEmpty();
         first.close();
         assertThat(writer).isNotDone();
@@ -187,7 +187,7 @@ class SharedThingsTest extends WithServedStore {
     }
 
     @Test
-    void a_barrier_lets_all_go_on_together_round_after_round() throws Exception {
+    void a_barrier_releases_all_parties_together_round_after_round() throws Exception {
         for (int round = 0; round < 3; round++) {
             List<CompletableFuture<Integer>> waiting = new ArrayList<>();
             for (Meridian own : List.of(client, other)) {

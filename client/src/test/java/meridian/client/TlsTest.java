@@ -70,7 +70,7 @@ class TlsTest {
     }
 
     @Test
-    void client_and_nodes_show_each_other_their_certificates() {
+    void client_and_nodes_use_mutual_tls() {
         try (Meridian client = served.builder()
                 .trust(trusted)
                 .certificate(file("client.crt"), file("client.key"))
@@ -81,7 +81,7 @@ class TlsTest {
     }
 
     @Test
-    void without_a_certificate_or_without_tls_nobody_is_let_in() {
+    void a_client_without_a_certificate_or_tls_is_refused() {
         try (Meridian client = impatient().trust(trusted).connect()) {
             assertThatThrownBy(() -> client.kv().get("k")).isInstanceOf(NotAppliedException.class);
         }
@@ -91,7 +91,7 @@ class TlsTest {
     }
 
     @Test
-    void nodes_that_nobody_vouches_for_are_told_nothing() {
+    void untrusted_nodes_are_sent_nothing() {
         try (Meridian client = impatient()
                 .trustLikeThisMachine()
                 .certificate(file("client.crt"), file("client.key"))

@@ -38,7 +38,7 @@ class WatchTest extends WithServedStore {
     }
 
     @Test
-    void it_tells_what_happens_after_it_was_made_and_nothing_else() throws Exception {
+    void it_delivers_only_changes_after_its_creation() throws Exception {
         client.kv().put("a/0", "before");
         try (Watch watch = client.watch(KeyRange.prefix("a/"))) {
             client.kv().put("a/1", "one");
@@ -50,7 +50,7 @@ class WatchTest extends WithServedStore {
     }
 
     @Test
-    void what_one_transaction_did_comes_together() throws Exception {
+    void the_changes_of_one_transaction_arrive_together() throws Exception {
         try (Watch watch = client.watch(KeyRange.prefix("a/"))) {
             client.kv()
                     .txn()
@@ -64,12 +64,12 @@ class WatchTest extends WithServedStore {
     }
 
     @Test
-    void it_goes_on_behind_the_last_change_when_its_node_stops() throws Exception {
+    void it_resumes_after_the_last_change_when_its_node_stops() throws Exception {
         try (Watch watch = client.watch("k")) {
             List<String> written = new ArrayList<>();
-            List<String> told = new ArrayList<>();
+            List<String> reported = new ArrayList<>();
             for (int i = 0; i < 60; i++) {
-                // One node after the other is away for a while; the watch is on any of them.
+                // Each node in turn is down for a while; the watch is on any of them.
                 if (i % 10 == 0) {
                     served.stop(i / 10 % 3);
                 } else if (i % 10 == 5) {
@@ -77,11 +77,11 @@ class WatchTest extends WithServedStore {
                 }
                 write("v" + i, written);
                 if (i % 7 == 6) {
-                    told.addAll(values(read(watch, written.size() - told.size())));
+                    reported.addAll(values(read(watch, written.size() - reported.size())));
                 }
             }
-            told.addAll(values(read(watch, written.size() - told.size())));
-            assertThat(told).isEqualTo(written);
+            reported.addAll(values(read(watch, written.size() - reported.size())));
+            assertThat(reported).isEqualTo(written);
         }
     }
 
@@ -101,7 +101,7 @@ class WatchTest extends WithServedStore {
     }
 
     @Test
-    void it_says_when_what_it_should_tell_is_forgotten() throws Exception {
+    void it_reports_a_compaction_of_undelivered_changes() throws Exception {
         long first = client.kv().put("k", "1");
         long last = client.kv().put("k", "2");
         served.store().compact(last).get(30, TimeUnit.SECONDS);
@@ -111,7 +111,7 @@ class WatchTest extends WithServedStore {
         }
     }
 
-    /** More than what client and connection hold back, so that the rest comes from the store's history. */
+    /** More than the client and the connection buffer, so that the rest comes from the store's history. */
     @Test
     void a_slow_reader_misses_nothing() throws Exception {
         int count = 2000;
@@ -121,25 +121,25 @@ class WatchTest extends WithServedStore {
             for (int i = 0; i < count; i++) {
                 client.kv().put("k", i + padding);
             }
-            List<String> told = values(read(watch, count));
+            List<String> reported = values(read(watch, count));
             for (int i = 0; i < count; i++) {
-                assertThat(told.get(i)).isEqualTo(i + padding);
+                assertThat(reported.get(i)).isEqualTo(i + padding);
             }
         }
     }
 
     @Test
-    void a_listener_is_told_until_the_watch_is_closed() {
-        Queue<WatchSignal> told = new ConcurrentLinkedQueue<>();
-        Watch watch = client.watch(KeyRange.key("k"), told::add);
+    void a_listener_is_called_until_the_watch_is_closed() {
+        Queue<WatchSignal> reported = new ConcurrentLinkedQueue<>();
+        Watch watch = client.watch(KeyRange.key("k"), reported::add);
         client.kv().put("k", "v");
-        Await.until("the listener was told", () -> told.size() == 1);
+        Await.until("the listener was told", () -> reported.size() == 1);
         watch.close();
         assertThatThrownBy(watch::next).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
-    void a_waiting_reader_is_told_of_the_end() throws Exception {
+    void a_waiting_reader_is_notified_of_the_close() throws Exception {
         Watch watch = client.watch("k");
         Thread closer = Thread.ofVirtual().start(() -> {
             client.kv().put("k", "v");

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Three nodes and two clients of theirs, anew for each test. */
+/** Three nodes and two clients, recreated for each test. */
 @Timeout(180)
 abstract class WithServedStore {
     @TempDir
@@ -30,7 +30,7 @@ abstract class WithServedStore {
         served.close();
     }
 
-    /** One node after the other stops and is back. */
+    /** Restarts each node in turn. */
     void restartAll() {
         for (int node = 0; node < 3; node++) {
             served.stop(node);

@@ -9,16 +9,16 @@ import meridian.command.Screen;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** Whether it matters who asks. */
+/** Commands that enable and disable access control. */
 final class AccessCommand {
     private AccessCommand() {}
 
     @Command(
             name = "on",
-            description = "Access control is on: every request needs a login.",
+            description = "Enables access control: every request needs a login.",
             footer = {
                 "",
-                "There must be a user root with the role root:",
+                "Requires a user root with the role root:",
                 "",
                 "Examples:",
                 "  meridian user add root",
@@ -39,14 +39,14 @@ final class AccessCommand {
         @Override
         public Integer call() {
             remote.with(session -> session.accounts().authEnable(AuthEnableRequest.getDefaultInstance()));
-            screen.say("Access control is on.");
+            screen.print("Access control is on.");
             return ExitCode.OK;
         }
     }
 
     @Command(
             name = "off",
-            description = "Lets everybody do everything again. Users and roles stay.",
+            description = "Disables access control. Users and roles are kept.",
             footer = {"", "Examples:", "  meridian access off --user root"})
     static final class Off implements Callable<Integer> {
         @Mixin
@@ -62,7 +62,7 @@ final class AccessCommand {
         @Override
         public Integer call() {
             remote.with(session -> session.accounts().authDisable(AuthDisableRequest.getDefaultInstance()));
-            screen.say("Access control is off: everybody may do everything.");
+            screen.print("Access control is off: all requests are allowed.");
             return ExitCode.OK;
         }
     }

@@ -17,7 +17,7 @@ final class AlarmCommand implements Callable<Integer> {
     @Mixin
     private final Remote remote;
 
-    @Option(names = "--clear", description = "Clear all of them.")
+    @Option(names = "--clear", description = "Clear all alarms.")
     private boolean clear;
 
     private final Screen screen;
@@ -34,7 +34,7 @@ final class AlarmCommand implements Callable<Integer> {
             session.maintenance()
                     .alarm(AlarmRequest.newBuilder().setAction(action).build())
                     .getAlarmsList()
-                    .forEach(alarm -> screen.say((clear ? "cleared " : "") + alarm.getAlarm() + " on member "
+                    .forEach(alarm -> screen.print((clear ? "cleared " : "") + alarm.getAlarm() + " on member "
                             + Long.toHexString(alarm.getMemberID())));
             return ExitCode.OK;
         });

@@ -42,7 +42,7 @@ final class AotTrainCommand implements Callable<Integer> {
     private static final Duration READY_MAX = Duration.ofSeconds(60);
     private static final Duration PAUSE = Duration.ofMillis(50);
 
-    /** Each is a request to the cluster: what else they need would slow these down. */
+    /** Only commands that send a request to the cluster: the classes of other commands would slow these down. */
     private static final List<String> COMMANDS = List.of("kv put hello world", "kv get hello", "member list");
 
     @Option(names = "--commands", description = "Only run commands, for the cluster in this folder.")
@@ -96,7 +96,7 @@ final class AotTrainCommand implements Callable<Integer> {
         }
     }
 
-    /** What is done while a cluster runs. */
+    /** Workload to run while the cluster is up. */
     @FunctionalInterface
     private interface Workload {
         void run() throws IOException, InterruptedException;

@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
         description = "Shows the audit logs of this machine's nodes.",
         footer = {
             "",
-            "Each node knows of what was asked of it alone; on several machines, ask on each.",
+            "Each node logs only its own requests; with several machines, run this on each.",
             "",
             "Examples:",
             "  meridian audit --since 1h",
@@ -48,22 +48,22 @@ final class AuditCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
-    @Option(names = "--user", paramLabel = "NAME", description = "Only of this user.")
+    @Option(names = "--user", paramLabel = "NAME", description = "Only entries of this user.")
     private @Nullable String user;
 
     @Option(
             names = "--since",
             paramLabel = "WHEN",
-            description = "Only what is younger: 30s, 15m, 2h, 7d, or a time such as 2026-01-31T12:00:00Z.")
+            description = "Only entries newer than this: 30s, 15m, 2h, 7d, or a time such as 2026-01-31T12:00:00Z.")
     private @Nullable String since;
 
-    @Option(names = "--refused", description = "Only what was refused.")
+    @Option(names = "--refused", description = "Only denied requests.")
     private boolean refused;
 
     @Option(
             names = "--limit",
             paramLabel = "N",
-            description = "At most so many, the newest (default: ${DEFAULT-VALUE}).",
+            description = "Maximum number of entries; the newest are shown (default: ${DEFAULT-VALUE}).",
             defaultValue = "1000")
     private int limit;
 
@@ -84,7 +84,7 @@ final class AuditCommand implements Callable<Integer> {
     public Integer call() {
         LocalCluster local = cluster.cluster(installation, disk);
         if (local.isEmpty()) {
-            throw new Failure("There is no cluster in " + local.folder() + ", and so nothing was taken down.");
+            throw new Failure("There is no cluster in " + local.folder() + ", so there is no audit log.");
         }
         Optional<Instant> begin = Optional.ofNullable(since).map(AuditCommand::parse);
         List<ObjectNode> entries = local.nodes().stream()
@@ -109,7 +109,7 @@ final class AuditCommand implements Callable<Integer> {
         }
     }
 
-    /** The newest of one node, from the oldest file on. */
+    /** The newest entries of one node; reads from the oldest file on. */
     private Stream<ObjectNode> entries(LocalNode node, Optional<Instant> begin) {
         Path data = node.config().node().data();
         return Stream.of(AuditLog.FILE, AuditLog.STRANGERS_FILE)
@@ -143,7 +143,7 @@ final class AuditCommand implements Callable<Integer> {
         return files;
     }
 
-    /** A line that was not finished when the machine stopped is none. */
+    /** Skips a line truncated by a crash. */
     private static Stream<ObjectNode> entry(String line) {
         try {
             return Json.read(line) instanceof ObjectNode entry ? Stream.of(entry) : Stream.empty();
@@ -155,9 +155,9 @@ final class AuditCommand implements Callable<Integer> {
     private boolean isWanted(JsonNode entry, Optional<Instant> begin) {
         boolean young =
                 begin.isEmpty() || !Instant.parse(entry.path("time").asText()).isBefore(begin.get());
-        boolean theirs = user == null || entry.path("user").asText().equals(user);
+        boolean remote = user == null || entry.path("user").asText().equals(user);
         boolean bad = !refused || entry.path("outcome").asText().equals("refused");
-        return young && theirs && bad;
+        return young && remote && bad;
     }
 
     private void show(List<ObjectNode> entries) {

@@ -35,18 +35,18 @@ import picocli.CommandLine.UnmatchedArgumentException;
 @Command(
         name = "meridian",
         version = "meridian " + Version.MERIDIAN,
-        description = "Runs a Meridian cluster on this machine, and talks to clusters anywhere.",
+        description = "Runs a local Meridian cluster, and manages local and remote clusters.",
         synopsisSubcommandLabel = "COMMAND",
         footerHeading = "%nExamples:%n",
         footer = {
             "  meridian up                    start three nodes",
             "  meridian kv put hello world    write a key",
             "  meridian kv get hello          read it",
-            "  meridian status                see how the nodes are",
+            "  meridian status                show the state of the nodes",
             "  meridian down                  stop them"
         })
 public final class Cli implements Runnable {
-    @Option(names = "--verbose", description = "Show the whole trace of an error.", scope = ScopeType.INHERIT)
+    @Option(names = "--verbose", description = "Show the stack trace of an error.", scope = ScopeType.INHERIT)
     private boolean verbose;
 
     @Spec
@@ -66,10 +66,10 @@ public final class Cli implements Runnable {
     @Override
     public void run() {
         throw new ParameterException(
-                Objects.requireNonNull(spec, "picocli sets it").commandLine(), "Say what to do.");
+                Objects.requireNonNull(spec, "picocli sets it").commandLine(), "Missing command.");
     }
 
-    /** The command that the arguments call, wired; with no arguments, all commands. */
+    /** Builds the command that the arguments name; with no arguments, all commands. */
     static CommandLine commandLine(
             Installation installation, Screen screen, InputStream input, Disk disk, String... arguments) {
         return commandLine(installation, screen, input, disk, Machine::variable, arguments);
@@ -99,7 +99,7 @@ public final class Cli implements Runnable {
         return root.setOut(screen.out())
                 .setErr(screen.err())
                 .setCaseInsensitiveEnumValuesAllowed(true)
-                .setParameterExceptionHandler((bad, _) -> complain(bad, screen))
+                .setParameterExceptionHandler((bad, _) -> reportError(bad, screen))
                 .setExecutionExceptionHandler((error, _, _) -> explain(error, cli.verbose, screen));
     }
 
@@ -112,14 +112,14 @@ public final class Cli implements Runnable {
         command.getSubcommands().values().forEach(Cli::addHelp);
     }
 
-    private static int complain(ParameterException bad, Screen screen) {
+    private static int reportError(ParameterException bad, Screen screen) {
         screen.remark(String.valueOf(bad.getMessage()));
         meant(bad).ifPresent(command -> screen.remark("Did you mean ./" + command + "?"));
         screen.remark("See ./" + bad.getCommandLine().getCommandSpec().qualifiedName() + " --help");
         return ExitCode.USAGE;
     }
 
-    /** The command whose name was mistyped, or that stands elsewhere: get for kv get. */
+    /** Suggests a command for a mistyped name or a missing group: get for kv get. */
     private static Optional<String> meant(ParameterException bad) {
         if (!(bad instanceof UnmatchedArgumentException unknown)
                 || unknown.getUnmatched().isEmpty()) {
@@ -131,7 +131,7 @@ public final class Cli implements Runnable {
         return Spelling.closest(word, byName.keySet()).map(byName::get);
     }
 
-    /** Those that are nearer the top go first. */
+    /** Commands closer to the root take precedence. */
     private static void collect(CommandLine command, Map<String, String> byName) {
         command.getSubcommands().values().stream()
                 .filter(below -> !below.getCommandSpec().usageMessage().hidden())
@@ -149,7 +149,7 @@ public final class Cli implements Runnable {
         if (verbose) {
             error.printStackTrace(screen.err());
         } else if (!expected) {
-            screen.remark("With --verbose there is more to read.");
+            screen.remark("Run with --verbose for details.");
         }
         screen.err().flush();
         return ExitCode.FAILED;

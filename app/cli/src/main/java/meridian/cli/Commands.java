@@ -1,7 +1,9 @@
 package meridian.cli;
 
 import java.io.InputStream;
+import java.util.EnumMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -15,6 +17,7 @@ import meridian.cli.local.StatusCommand;
 import meridian.cli.local.UpCommand;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.command.HelpTopic;
 import meridian.command.LocalNodes;
 import meridian.command.PasswordSource;
 import meridian.command.RestoreTarget;
@@ -23,10 +26,11 @@ import meridian.component.Component;
 import meridian.node.Logs;
 import meridian.spaces.command.SpaceCommand;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.UsageMessageSpec;
 
 /**
- * All commands by name, each built when it is called. To build them all takes longer than most of them run, so the others
- * are built only where the words name no command: for help, and for what was mistyped.
+ * Command registry with lazy construction. Building all commands takes longer than most of them run, so all are built
+ * only if the arguments name no command: for help and for typos.
  */
 final class Commands implements CommandContext {
     private static final List<String> VERSION = List.of("--version");
@@ -41,7 +45,7 @@ final class Commands implements CommandContext {
     private final List<String> arguments;
     private final List<String> words;
 
-    /** @param arguments what was typed; with none, all commands are built */
+    /** @param arguments the command line; if empty, all commands are built */
     Commands(
             Installation installation,
             Screen screen,
@@ -61,49 +65,69 @@ final class Commands implements CommandContext {
                 arguments.stream().filter(argument -> !argument.startsWith("-")).toList();
     }
 
-    /** Those that the arguments can mean. */
+    /** Adds the commands that the arguments can refer to. */
     void addTo(CommandLine root) {
         if (!arguments.equals(VERSION)) {
-            List<CommandEntry> entries = own();
-            if (called(0, entries).isEmpty()) {
-                entries = Stream.concat(
-                                entries.stream(),
-                                components.stream().flatMap(component -> component.commands(this).stream()))
-                        .toList();
+            Map<HelpTopic, List<CommandEntry>> topics = own();
+            if (called(0, all(topics)).isEmpty()) {
+                for (Component<?> component : components) {
+                    topics.merge(
+                            component.helpTopic(),
+                            component.commands(this),
+                            (first, second) -> Stream.concat(first.stream(), second.stream())
+                                    .toList());
+                }
+                root.getHelpSectionMap().remove(UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING);
+                root.getHelpSectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, new CommandList(topics));
             }
-            add(root, 0, entries);
+            add(root, 0, all(topics));
         }
     }
 
-    /** Those that are about the cluster, its store and this machine, and of no component. */
-    private List<CommandEntry> own() {
-        return List.of(
-                CommandEntry.of("up", () -> new UpCommand(installation, screen, disk)),
-                CommandEntry.of("status", () -> {
-                    RemoteOptions remote = remote();
-                    return new StatusCommand(remote, remote.cluster(), installation, screen, disk);
-                }),
-                CommandEntry.of("doctor", () -> new DoctorCommand(remote(), screen)),
-                CommandEntry.of("down", () -> new DownCommand(installation, screen, disk)),
-                CommandEntry.group("access", "Turns access control on and off.", this::access),
-                CommandEntry.group("user", "Manages users.", this::users),
-                CommandEntry.group("token", "Shows and changes the tokens of programs.", this::tokens),
-                CommandEntry.group("role", "Shows and changes what may be done with which keys.", this::roles),
-                CommandEntry.group("kv", "Reads and writes keys.", this::keys),
-                CommandEntry.group("member", "Shows and changes the members of the cluster.", this::members),
-                CommandEntry.group("region", "Shows the regions, and plays their loss.", this::regions),
-                CommandEntry.group("snapshot", "Saves, checks and restores snapshots of one space.", this::copies),
-                CommandEntry.group("upgrade", "Checks and finishes a rolling upgrade.", this::upgrades),
-                CommandEntry.group("cert", "Makes the certificates of a cluster.", this::certificates),
-                CommandEntry.of("audit", () -> new AuditCommand(installation, screen, disk)),
-                CommandEntry.of("compact", () -> new CompactCommand(remote(), screen)),
-                CommandEntry.of("defrag", () -> new DefragCommand(remote(), screen)),
-                CommandEntry.of("alarm", () -> new AlarmCommand(remote(), screen)),
-                CommandEntry.group("context", "Chooses the cluster that commands talk to.", this::contextCommands),
-                CommandEntry.group("config", "Checks and documents the configuration.", this::configuration),
-                CommandEntry.of("completion", () -> new CompletionCommand(screen, this::everything)),
-                CommandEntry.of("version", () -> new VersionCommand(screen)),
-                CommandEntry.of("aot-train", () -> new AotTrainCommand(installation, screen, disk)));
+    private static List<CommandEntry> all(Map<HelpTopic, List<CommandEntry>> topics) {
+        return topics.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Built-in commands, which belong to no component. */
+    private Map<HelpTopic, List<CommandEntry>> own() {
+        return new EnumMap<>(Map.of(
+                HelpTopic.CLUSTER,
+                List.of(
+                        CommandEntry.of("up", () -> new UpCommand(installation, screen, disk)),
+                        CommandEntry.of("down", () -> new DownCommand(installation, screen, disk)),
+                        CommandEntry.of("status", () -> {
+                            RemoteOptions remote = remote();
+                            return new StatusCommand(remote, remote.cluster(), installation, screen, disk);
+                        }),
+                        CommandEntry.of("doctor", () -> new DoctorCommand(remote(), screen)),
+                        CommandEntry.group("member", "Manages cluster members.", this::members),
+                        CommandEntry.group("region", "Shows regions and simulates region failures.", this::regions)),
+                HelpTopic.DATA,
+                List.of(CommandEntry.group("kv", "Reads and writes keys.", this::keys)),
+                HelpTopic.SECURITY,
+                List.of(
+                        CommandEntry.group("access", "Turns access control on and off.", this::access),
+                        CommandEntry.group("user", "Manages users.", this::users),
+                        CommandEntry.group("role", "Manages roles and their permissions.", this::roles),
+                        CommandEntry.group("token", "Manages API tokens.", this::tokens),
+                        CommandEntry.group("cert", "Creates the certificates of a cluster.", this::certificates),
+                        CommandEntry.of("audit", () -> new AuditCommand(installation, screen, disk))),
+                HelpTopic.MAINTENANCE,
+                List.of(
+                        CommandEntry.group(
+                                "snapshot", "Saves, checks and restores snapshots of one space.", this::snapshots),
+                        CommandEntry.group("upgrade", "Checks and finishes a rolling upgrade.", this::upgrades),
+                        CommandEntry.of("compact", () -> new CompactCommand(remote(), screen)),
+                        CommandEntry.of("defrag", () -> new DefragCommand(remote(), screen)),
+                        CommandEntry.of("alarm", () -> new AlarmCommand(remote(), screen))),
+                HelpTopic.SETUP,
+                List.of(
+                        CommandEntry.group(
+                                "context", "Selects the cluster that commands connect to.", this::contextCommands),
+                        CommandEntry.group("config", "Checks and documents the configuration.", this::configuration),
+                        CommandEntry.of("completion", () -> new CompletionCommand(screen, this::everything)),
+                        CommandEntry.of("version", () -> new VersionCommand(screen)),
+                        CommandEntry.of("aot-train", () -> new AotTrainCommand(installation, screen, disk)))));
     }
 
     private List<CommandEntry> access() {
@@ -163,7 +187,7 @@ final class Commands implements CommandContext {
                 CommandEntry.of("stop", () -> new RegionCommand.Stop(installation, screen, disk)));
     }
 
-    private List<CommandEntry> copies() {
+    private List<CommandEntry> snapshots() {
         return List.of(
                 CommandEntry.of("save", () -> new SnapshotSaveCommand(remote(), screen, disk)),
                 CommandEntry.of("restore", () -> new SnapshotRestoreCommand(restoreTarget(), disk)),

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "compact",
-        description = "Forgets the history before a revision.",
+        description = "Compacts the history before a revision.",
         footer = {"", "Examples:", "  meridian compact            all history up to now", "  meridian compact 4711"})
 final class CompactCommand implements Callable<Integer> {
     @Mixin
@@ -24,7 +24,7 @@ final class CompactCommand implements Callable<Integer> {
             index = "0",
             arity = "0..1",
             paramLabel = "REVISION",
-            description = "The oldest one to keep (default: the newest there is).")
+            description = "The oldest revision to keep (default: the current one).")
     private long revision;
 
     private final Screen screen;
@@ -40,7 +40,7 @@ final class CompactCommand implements Callable<Integer> {
             long target = revision > 0 ? revision : newest(session);
             session.keys()
                     .compact(CompactionRequest.newBuilder().setRevision(target).build());
-            screen.say("Compacted up to revision " + target + ".");
+            screen.print("Compacted up to revision " + target + ".");
             return ExitCode.OK;
         });
     }

@@ -15,7 +15,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "completion",
-        description = "Writes a script that makes a shell complete commands and options.",
+        description = "Prints a shell completion script.",
         footer = {
             "",
             "Examples:",
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
             "  ./meridian completion fish | source"
         })
 final class CompletionCommand implements Callable<Integer> {
-    /** The words typed so far, without options, are those of a command. */
+    /** Tests whether the words typed so far, without options, name a command. */
     private static final String FISH = """
             function __meridian_at
                 set -l words (string match -v -- '-*' (commandline -opc)[2..-1])
@@ -59,7 +59,7 @@ final class CompletionCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         CommandLine root = everything.get();
-        screen.say(
+        screen.print(
                 switch (shell) {
                     case bash -> AutoComplete.bash(root.getCommandName(), root);
                     case fish -> FISH + String.join("\n", fish(root, "").toList());

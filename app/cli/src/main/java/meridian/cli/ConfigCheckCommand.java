@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "check",
-        description = "Says everything that is wrong with a configuration file.",
+        description = "Validates a configuration file and reports all errors.",
         footer = {"", "Examples:", "  meridian config check /etc/meridian.yaml"})
 final class ConfigCheckCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "FILE", description = "The file.")
@@ -31,7 +31,7 @@ final class ConfigCheckCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         ConfigFile checked = ConfigFile.read(file.toAbsolutePath().normalize(), components, disk);
-        screen.say(checked.path() + " is fine.");
+        screen.print(checked.path() + " is valid.");
         return ExitCode.OK;
     }
 }

@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "docs",
-        description = "Writes docs/guides/configuration.md anew from the definitions in the code.",
+        description = "Regenerates docs/guides/configuration.md from the definitions in the code.",
         footer = {"", "Examples:", "  meridian config docs"})
 final class ConfigDocsCommand implements Callable<Integer> {
     private final Installation installation;
@@ -29,7 +29,7 @@ final class ConfigDocsCommand implements Callable<Integer> {
     public Integer call() {
         Path guide = installation.home().resolve("docs/guides/configuration.md");
         disk.replace(guide, ConfigGuide.markdown(installation.components()).getBytes(StandardCharsets.UTF_8));
-        screen.say("Wrote " + guide + ".");
+        screen.print("Wrote " + guide + ".");
         return ExitCode.OK;
     }
 }

@@ -9,7 +9,7 @@ import meridian.component.Component;
 import meridian.node.NodeConfig;
 import meridian.server.config.InvalidConfigException;
 
-/** A configuration file that an operator wrote; it has been checked. */
+/** A validated configuration file supplied by the operator. */
 public record ConfigFile(Path path, String yaml) {
     public static ConfigFile read(Path path, List<Component<?>> components, Disk disk) {
         if (!disk.exists(path)) {
@@ -24,7 +24,7 @@ public record ConfigFile(Path path, String yaml) {
         return new ConfigFile(path, yaml);
     }
 
-    /** Does it describe one particular node? */
+    /** Whether it describes one specific node. */
     public boolean namesNode() {
         return meridian.server.config.ConfigFile.sets(yaml, "node", "id");
     }

@@ -3,7 +3,7 @@ package meridian.cli;
 import java.nio.file.Path;
 import meridian.server.config.InvalidConfigException;
 
-/** Puts what is wrong with a configuration file on the screen: a line each, under the file's name. */
+/** Prints the errors of a configuration file, one per line, under the file name. */
 public final class ConfigProblems {
     private ConfigProblems() {}
 

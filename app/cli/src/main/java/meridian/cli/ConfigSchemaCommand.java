@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "schema",
-        description = "Shows what may stand in a node's configuration, as a JSON schema for editors.",
+        description = "Prints the JSON schema of the node configuration, for editors.",
         footer = {"", "Examples:", "  meridian config schema > meridian.schema.json"})
 final class ConfigSchemaCommand implements Callable<Integer> {
     private final List<Component<?>> components;

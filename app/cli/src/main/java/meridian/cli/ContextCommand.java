@@ -14,13 +14,13 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Clusters by name, so that commands need not be told each time where theirs is. */
+/** Manages contexts: named connection settings for clusters. */
 final class ContextCommand {
     private ContextCommand() {}
 
     @Command(
             name = "list",
-            description = "Shows the contexts; the one in use has a star.",
+            description = "Lists the contexts; a star marks the current one.",
             footer = {"", "Examples:", "  meridian context list"})
     static final class ListContexts implements Callable<Integer> {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
@@ -63,7 +63,7 @@ final class ContextCommand {
 
     @Command(
             name = "set",
-            description = "Adds or replaces a context. Passwords are not kept.",
+            description = "Adds or replaces a context. Passwords are not stored.",
             footer = {
                 "",
                 "Examples:",
@@ -77,16 +77,16 @@ final class ContextCommand {
                 names = "--endpoints",
                 required = true,
                 paramLabel = "HOST:PORT",
-                description = "Nodes of the cluster, with commas between them.")
+                description = "Comma-separated endpoints of the cluster.")
         private String endpoints = "";
 
         @Option(names = "--user", paramLabel = "NAME", description = "User name.")
         private String user = "";
 
-        @Option(names = "--cacert", paramLabel = "FILE", description = "PEM file with the authorities to trust.")
+        @Option(names = "--cacert", paramLabel = "FILE", description = "PEM file with the trusted CA certificates.")
         private String authorities = "";
 
-        @Option(names = "--cert", paramLabel = "FILE", description = "PEM file with the certificate to show.")
+        @Option(names = "--cert", paramLabel = "FILE", description = "PEM file with the client certificate.")
         private String certificate = "";
 
         @Option(names = "--key", paramLabel = "FILE", description = "PEM file with the certificate's private key.")
@@ -114,7 +114,7 @@ final class ContextCommand {
             return ExitCode.OK;
         }
 
-        /** Commands are called from other folders later. */
+        /** Later commands may run in another working directory. */
         private static String absolute(String file) {
             return file.isEmpty()
                     ? ""
@@ -124,7 +124,7 @@ final class ContextCommand {
 
     @Command(
             name = "use",
-            description = "Lets commands talk to the cluster of a context, or again to this machine's (local).",
+            description = "Switches to a context, or back to this machine's cluster (local).",
             footer = {"", "Examples:", "  meridian context use production", "  meridian context use local"})
     static final class Use implements Callable<Integer> {
         @Parameters(paramLabel = "NAME", description = "The context.")
@@ -141,7 +141,7 @@ final class ContextCommand {
         @Override
         public Integer call() {
             contexts.use(name);
-            screen.say("Commands talk to " + name + " now.");
+            screen.print("Commands talk to " + name + " now.");
             return ExitCode.OK;
         }
     }
@@ -165,7 +165,7 @@ final class ContextCommand {
         @Override
         public Integer call() {
             contexts.delete(name);
-            screen.say("Deleted " + name + ".");
+            screen.print("Deleted " + name + ".");
             return ExitCode.OK;
         }
     }

@@ -13,7 +13,7 @@ import meridian.base.Disk;
 import meridian.command.Failure;
 import meridian.command.Json;
 
-/** Clusters by name, and the one that commands talk to while they are not told of another: {@code meridian context}. */
+/** Stored contexts and the current one, which commands use by default: {@code meridian context}. */
 final class Contexts {
     /** The cluster of this machine, which needs no entry. */
     static final String LOCAL = "local";
@@ -31,9 +31,9 @@ final class Contexts {
     }
 
     /**
-     * How a cluster is reached. Passwords and tokens are not kept.
+     * Connection settings of a cluster. Passwords and tokens are not stored.
      *
-     * @param settings by the names of the options that they stand for
+     * @param settings by option name
      */
     record Context(String name, Map<String, String> settings) {
         Context {
@@ -54,7 +54,7 @@ final class Contexts {
         return folder.resolve("meridian/contexts.json").toAbsolutePath();
     }
 
-    /** The name of the one in use. */
+    /** The name of the current context. */
     String current() {
         return environment
                 .apply(VARIABLE)
@@ -62,7 +62,7 @@ final class Contexts {
                 .orElseGet(() -> disk.exists(file()) ? read().path(CURRENT).asText(LOCAL) : LOCAL);
     }
 
-    /** Nothing while commands are about this machine's cluster. */
+    /** Empty if the current context is the local cluster. */
     Optional<Context> inUse() {
         String name = current();
         return name.equals(LOCAL) ? Optional.empty() : Optional.of(find(name));
@@ -71,7 +71,7 @@ final class Contexts {
     Context find(String name) {
         return Optional.ofNullable(all().get(name))
                 .orElseThrow(() -> new Failure("There is no context " + name
-                        + ". See ./meridian context list, or make it: ./meridian context set " + name
+                        + ". See ./meridian context list, or create it: ./meridian context set " + name
                         + " --endpoints HOST:PORT"));
     }
 
@@ -97,7 +97,7 @@ final class Contexts {
 
     void set(Context context) {
         if (context.name().equals(LOCAL)) {
-            throw new Failure("The context local is this machine's cluster: take another name.");
+            throw new Failure("The context name local is reserved for this machine's cluster.");
         }
         ObjectNode root = read();
         ObjectNode settings = root.withObjectProperty(ALL).putObject(context.name());
@@ -128,11 +128,11 @@ final class Contexts {
         } catch (JsonProcessingException e) {
             throw new Failure(file + " cannot be read: " + e.getOriginalMessage(), e);
         }
-        throw new Failure(file + " is no JSON object: mend it, or delete it.");
+        throw new Failure(file + " is not a JSON object: fix or delete it.");
     }
 
     private void write(ObjectNode root) {
-        disk.makeFolders(file().resolveSibling(""));
+        disk.createFolders(file().resolveSibling(""));
         disk.replace(file(), (Json.write(root) + "\n").getBytes(StandardCharsets.UTF_8));
     }
 }

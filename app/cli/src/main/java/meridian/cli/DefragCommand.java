@@ -10,7 +10,7 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "defrag",
-        description = "Has a node give unused disk space back. Reads and writes go on meanwhile.",
+        description = "Defragments a node's store to free disk space. Reads and writes continue.",
         footer = {"", "Examples:", "  meridian defrag", "  meridian defrag --endpoints 127.0.0.1:2389"})
 final class DefragCommand implements Callable<Integer> {
     @Mixin
@@ -26,8 +26,8 @@ final class DefragCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         return remote.with(session -> {
-            session.unhurriedMaintenance().defragment(DefragmentRequest.getDefaultInstance());
-            screen.say("Defragmented " + session.channel().authority() + ".");
+            session.maintenanceWithoutDeadline().defragment(DefragmentRequest.getDefaultInstance());
+            screen.print("Defragmented " + session.channel().authority() + ".");
             return ExitCode.OK;
         });
     }

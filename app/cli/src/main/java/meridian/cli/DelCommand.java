@@ -18,7 +18,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "del",
-        description = "Deletes keys and says how many there were.",
+        description = "Deletes keys and prints their count.",
         footer = {"", "Examples:", "  meridian kv del greeting", "  meridian kv del users/ --prefix"})
 final class DelCommand implements Callable<Integer> {
     @Mixin
@@ -27,7 +27,7 @@ final class DelCommand implements Callable<Integer> {
     @Mixin
     private KeySelection selection = new KeySelection();
 
-    @Option(names = "--prev-kv", description = "Show what was deleted.")
+    @Option(names = "--prev-kv", description = "Show the deleted key-value pairs.")
     private boolean previous;
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
@@ -56,10 +56,10 @@ final class DelCommand implements Callable<Integer> {
     }
 
     private void print(DeleteRangeResponse response) {
-        screen.say(Long.toString(response.getDeleted()));
+        screen.print(Long.toString(response.getDeleted()));
         for (KeyValue pair : response.getPrevKvsList()) {
-            screen.say(pair.getKey().toStringUtf8());
-            screen.say(pair.getValue().toStringUtf8());
+            screen.print(pair.getKey().toStringUtf8());
+            screen.print(pair.getValue().toStringUtf8());
         }
     }
 

@@ -19,10 +19,10 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "doctor",
-        description = "Looks for trouble in the cluster, and says what to do first.",
+        description = "Diagnoses problems in the cluster and suggests fixes.",
         footer = {
             "",
-            "Exits with 1 if something is broken or about to be, else with 0.",
+            "Exits with 1 if something has failed or is about to, otherwise with 0.",
             "",
             "Examples:",
             "  meridian doctor",
@@ -55,7 +55,7 @@ final class DoctorCommand implements Callable<Integer> {
                                             .map(Problem::toJson)
                                             .toList())));
         } else if (problems.isEmpty()) {
-            screen.say(
+            screen.print(
                     "Nothing is wrong with quorum, disks, clocks, certificates, file limits, versions, ports and components.");
         } else {
             for (int i = 0; i < problems.size(); i++) {
@@ -70,19 +70,19 @@ final class DoctorCommand implements Callable<Integer> {
     }
 
     private void show(int number, Problem problem) {
-        screen.say(number + ". " + (isCritical(problem) ? "CRITICAL: " : "") + problem.title());
-        screen.say("   " + problem.text());
-        problem.remedy().ifPresent(remedy -> screen.say("   $ " + remedy.command() + "    # " + remedy.note()));
+        screen.print(number + ". " + (isCritical(problem) ? "CRITICAL: " : "") + problem.title());
+        screen.print("   " + problem.text());
+        problem.remedy().ifPresent(remedy -> screen.print("   $ " + remedy.command() + "    # " + remedy.note()));
     }
 
-    /** What the console shows, the worst first; then what only a client sees, and what a cluster for trials may do without. */
+    /** The console's problems, worst first; then client-side checks, and checks that a test cluster may ignore. */
     private List<Problem> examine() {
         JsonNode cluster;
         try {
             cluster = remote.with(ClusterConnection::inspect);
         } catch (Failure e) {
-            return List.of(Problem.critical("The cluster cannot be asked", String.valueOf(e.getMessage()))
-                    .with("journalctl -u meridian -n 20", "if a node does not start; the end of its log says why"));
+            return List.of(Problem.critical("The cluster cannot be queried", String.valueOf(e.getMessage()))
+                    .with("journalctl -u meridian -n 20", "if a node does not start; the end of its log shows why"));
         }
         List<JsonNode> up = cluster.path("nodes")
                 .valueStream()
@@ -106,7 +106,7 @@ final class DoctorCommand implements Callable<Integer> {
                 .filter(address -> !RemoteOptions.accepts(address))
                 .map(address -> Problem.warning(
                         id + " runs, but " + address + " cannot be reached from here",
-                        "Clients cannot fail over to it. Look at firewalls, and at client.listen."));
+                        "Clients cannot fail over to it. Check firewalls and client.listen."));
     }
 
     private static Stream<Problem> voters(JsonNode node) {

@@ -3,11 +3,11 @@ package meridian.cli;
 import java.time.Duration;
 import java.util.Optional;
 
-/** A stretch of time as people write it. */
+/** Parses human-readable durations. */
 final class DurationConverter {
     private DurationConverter() {}
 
-    /** Of such as {@code 30s}, {@code 15m}, {@code 2h} or {@code 7d}; empty if it is none. */
+    /** Parses {@code 30s}, {@code 15m}, {@code 2h} or {@code 7d}; empty if invalid. */
     static Optional<Duration> parse(String text) {
         if (!text.matches("\\d{1,9}[smhd]")) {
             return Optional.empty();

@@ -39,27 +39,25 @@ final class GetCommand implements Callable<Integer> {
     @Mixin
     private KeySelection selection = new KeySelection();
 
-    @Option(names = "--limit", paramLabel = "N", description = "At most so many keys.")
+    @Option(names = "--limit", paramLabel = "N", description = "Maximum number of keys.")
     private long limit;
 
-    @Option(names = "--rev", paramLabel = "REVISION", description = "As it was at this revision.")
+    @Option(names = "--rev", paramLabel = "REVISION", description = "Read at this revision.")
     private long revision;
 
-    @Option(names = "--keys-only", description = "Without the values.")
+    @Option(names = "--keys-only", description = "Omit the values.")
     private boolean keysOnly;
 
-    @Option(names = "--count-only", description = "Only how many there are.")
+    @Option(names = "--count-only", description = "Print only the count.")
     private boolean countOnly;
 
-    @Option(
-            names = "--serializable",
-            description = "What the node has, without asking the leader: maybe not the newest.")
+    @Option(names = "--serializable", description = "Serializable read from the node's local state; may be stale.")
     private boolean serializable;
 
     @Option(
             names = "--max-age",
             paramLabel = "TIME",
-            description = "What the node has, if that is at most so old: such as 1s, or any. Tells the age.")
+            description = "Local read with this maximum staleness, such as 1s, or any. Prints the age.")
     private @Nullable String maxAge;
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
@@ -106,12 +104,12 @@ final class GetCommand implements Callable<Integer> {
 
     private void print(RangeResponse response) {
         if (countOnly) {
-            screen.say(Long.toString(response.getCount()));
+            screen.print(Long.toString(response.getCount()));
         }
         for (KeyValue pair : response.getKvsList()) {
-            screen.say(pair.getKey().toStringUtf8());
+            screen.print(pair.getKey().toStringUtf8());
             if (!keysOnly) {
-                screen.say(pair.getValue().toStringUtf8());
+                screen.print(pair.getValue().toStringUtf8());
             }
         }
     }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** The keys a command is about. */
+/** Options that select a key or key range. */
 final class KeySelection {
     private static final ByteString NO_END = ByteString.EMPTY;
     private static final ByteString OPEN_END = ByteString.copyFrom(new byte[1]);
@@ -24,7 +24,7 @@ final class KeySelection {
     @Option(names = "--from-key", description = "All keys from KEY on.")
     private boolean fromKey;
 
-    /** Nothing is the least key; the protocol writes it as a zero byte, since an empty key is none. */
+    /** The empty key is the smallest; the protocol encodes it as a zero byte, since empty keys are invalid. */
     ByteString start() {
         return key.isEmpty() && (prefix || fromKey) ? OPEN_END : Text.bytes(key);
     }

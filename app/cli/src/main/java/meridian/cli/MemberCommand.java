@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Who belongs to a cluster. */
+/** Cluster membership commands. */
 final class MemberCommand {
     private static final Duration DRAIN_POLL = Duration.ofMillis(500);
 
@@ -82,10 +82,10 @@ final class MemberCommand {
 
     @Command(
             name = "add",
-            description = "Makes a place in the cluster for a node, which takes it when it starts.",
+            description = "Adds a member; the new node joins when it starts.",
             footer = {
                 "",
-                "The new node's configuration lists the members there are (cluster.members) and itself. It counts once it",
+                "The new node's configuration lists the existing members (cluster.members) and itself. It votes once it",
                 "has started and caught up; as a learner, once it is promoted.",
                 "",
                 "Examples:",
@@ -95,13 +95,10 @@ final class MemberCommand {
         @Mixin
         private final Remote remote;
 
-        @Parameters(
-                index = "0",
-                paramLabel = "HOST:PORT",
-                description = "Where the other nodes reach it (peer.listen).")
+        @Parameters(index = "0", paramLabel = "HOST:PORT", description = "Its peer address (peer.listen).")
         private String peer = "";
 
-        @Option(names = "--learner", description = "Without a vote until it is promoted.")
+        @Option(names = "--learner", description = "Add it as a learner, without a vote until promoted.")
         private boolean learner;
 
         private final Screen screen;
@@ -119,7 +116,7 @@ final class MemberCommand {
                                 .addPeerURLs("http://" + peer)
                                 .setIsLearner(learner)
                                 .build());
-                screen.say("Added " + peer + ". Start the node now.");
+                screen.print("Added " + peer + ". Start the node now.");
                 return ExitCode.OK;
             });
         }
@@ -127,7 +124,7 @@ final class MemberCommand {
 
     @Command(
             name = "remove",
-            description = "Takes a node out of the cluster for good.",
+            description = "Permanently removes a node from the cluster.",
             footer = {
                 "",
                 "First the node is drained: the others take over its replicas. If the command is interrupted, the drain ends",
@@ -147,7 +144,7 @@ final class MemberCommand {
                 description = "The node's id; for one that never started, HOST:PORT as it was added.")
         private String node = "";
 
-        @Option(names = "--now", description = "Does not wait until others have taken over what it holds.")
+        @Option(names = "--now", description = "Do not drain the node first.")
         private boolean now;
 
         private final Screen screen;
@@ -190,7 +187,7 @@ final class MemberCommand {
                 }
                 session.members()
                         .memberRemove(MemberRemoveRequest.newBuilder().setID(id).build());
-                screen.say("Removed " + node + ".");
+                screen.print("Removed " + node + ".");
                 return ExitCode.OK;
             });
         }
@@ -198,7 +195,7 @@ final class MemberCommand {
 
     @Command(
             name = "promote",
-            description = "Gives a learner a vote, once it has caught up.",
+            description = "Promotes a learner to a voter, once it has caught up.",
             footer = {"", "Examples:", "  meridian member promote n4"})
     static final class Promote implements Callable<Integer> {
         @Mixin
@@ -221,7 +218,7 @@ final class MemberCommand {
                 session.members()
                         .memberPromote(
                                 MemberPromoteRequest.newBuilder().setID(id).build());
-                screen.say(node + " votes now.");
+                screen.print(node + " votes now.");
                 return ExitCode.OK;
             });
         }

@@ -38,13 +38,13 @@ final class PutCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
     private String key = "";
 
-    @Parameters(index = "1", paramLabel = "VALUE", description = "The value; - takes it from standard input.")
+    @Parameters(index = "1", paramLabel = "VALUE", description = "The value; - reads it from standard input.")
     private String value = "";
 
-    @Option(names = "--lease", paramLabel = "ID", description = "The lease the key goes with, in hexadecimal digits.")
+    @Option(names = "--lease", paramLabel = "ID", description = "The lease to attach, as a hexadecimal ID.")
     private String lease = "0";
 
-    @Option(names = "--prev-kv", description = "Show what was there before.")
+    @Option(names = "--prev-kv", description = "Show the previous key-value pair.")
     private boolean previous;
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
@@ -84,10 +84,10 @@ final class PutCommand implements Callable<Integer> {
     }
 
     private void print(PutResponse response) {
-        screen.say("OK");
+        screen.print("OK");
         if (response.hasPrevKv()) {
-            screen.say(response.getPrevKv().getKey().toStringUtf8());
-            screen.say(response.getPrevKv().getValue().toStringUtf8());
+            screen.print(response.getPrevKv().getKey().toStringUtf8());
+            screen.print(response.getPrevKv().getValue().toStringUtf8());
         }
     }
 

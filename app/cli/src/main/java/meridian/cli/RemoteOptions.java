@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Where a command finds a cluster to talk to. */
+/** Connection options of client commands. */
 final class RemoteOptions implements Remote {
     private static final Duration CONNECT_MAX = Duration.ofMillis(500);
     private static final int MESSAGE_BYTES_MAX = 1 << 30;
@@ -56,24 +56,24 @@ final class RemoteOptions implements Remote {
     @Option(
             names = "--endpoints",
             paramLabel = "HOST:PORT",
-            description = "Nodes to ask, with commas between them; the first that can be reached is asked (default: "
-                    + ENDPOINTS + ", or the context in use, or the cluster that runs on this machine).")
+            description = "Comma-separated endpoints; the first reachable one is used (default: " + ENDPOINTS
+                    + ", or the current context, or the local cluster).")
     private @Nullable String endpoints;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
-            description = "How long to wait for an answer (default: ${DEFAULT-VALUE}).",
+            description = "Request timeout (default: ${DEFAULT-VALUE}).",
             defaultValue = "10")
     private int timeoutSeconds;
 
     @Option(
             names = "--cacert",
             paramLabel = "FILE",
-            description = "PEM file with the authorities to trust; turns TLS on.")
+            description = "PEM file with the trusted CA certificates; enables TLS.")
     private @Nullable Path authorities;
 
-    @Option(names = "--cert", paramLabel = "FILE", description = "PEM file with the certificate to show.")
+    @Option(names = "--cert", paramLabel = "FILE", description = "PEM file with the client certificate.")
     private @Nullable Path certificate;
 
     @Option(names = "--key", paramLabel = "FILE", description = "PEM file with the certificate's private key.")
@@ -83,7 +83,7 @@ final class RemoteOptions implements Remote {
             names = "--user",
             paramLabel = "NAME",
             description = "User name. The password comes from " + PasswordSource.OWN
-                    + " or is asked for. Without --user a token in " + PasswordSource.TOKEN + " says who.")
+                    + " or a prompt. Without --user, a token in " + PasswordSource.TOKEN + " identifies the user.")
     private @Nullable String user;
 
     @Option(
@@ -112,7 +112,7 @@ final class RemoteOptions implements Remote {
         this.contexts = contexts;
     }
 
-    /** The part of the options that names nodes of this machine. */
+    /** The options that select local nodes. */
     ClusterOptions cluster() {
         return cluster;
     }
@@ -123,7 +123,7 @@ final class RemoteOptions implements Remote {
         return Optional.ofNullable(user);
     }
 
-    /** Where no option says which cluster, the environment does, or else the context in use. */
+    /** Fills unset options from the environment, then from the current context. */
     private void complete() {
         if (endpoints == null && !cluster.isNamed()) {
             endpoints = environment
@@ -172,7 +172,7 @@ final class RemoteOptions implements Remote {
         return user == null ? passwords.token().map(session::with).orElse(session) : session.as(user, password(user));
     }
 
-    /** Asked for once, however often the command connects. */
+    /** Prompts only once, however often the command connects. */
     private synchronized String password(String name) {
         if (password == null) {
             password = passwords.own(name);
@@ -180,19 +180,19 @@ final class RemoteOptions implements Remote {
         return password;
     }
 
-    private String explain(StatusRuntimeException answer, String endpoint) {
-        String text = String.valueOf(answer.getStatus().getDescription());
-        return switch (answer.getStatus().getCode()) {
-            case DEADLINE_EXCEEDED -> endpoint + " gave no answer within " + timeoutSeconds + " s. " + OPEN;
+    private String explain(StatusRuntimeException response, String endpoint) {
+        String text = String.valueOf(response.getStatus().getDescription());
+        return switch (response.getStatus().getCode()) {
+            case DEADLINE_EXCEEDED -> endpoint + " did not respond within " + timeoutSeconds + " s. " + OPEN;
             case UNAVAILABLE ->
                 endpoint + " cannot do this now: " + text
-                        + (isNothingDone(answer.getTrailers(), text) ? "" : ". " + OPEN);
+                        + (isNothingDone(response.getTrailers(), text) ? "" : ". " + OPEN);
             case UNIMPLEMENTED -> endpoint + " cannot do this: " + text;
-            default -> text + (isLoginMissing(text) ? " (say who you are with --user NAME)" : "");
+            default -> text + (isLoginMissing(text) ? " (log in with --user NAME)" : "");
         };
     }
 
-    /** Nodes say it; etcd says it by having an answer at all, but for one. */
+    /** Meridian nodes report this in a trailer; from etcd, every error response but one implies it. */
     private static boolean isNothingDone(@Nullable Metadata trailers, String text) {
         String outcome = trailers == null ? null : trailers.get(OUTCOME);
         return outcome == null
@@ -230,8 +230,7 @@ final class RemoteOptions implements Remote {
         }
         List<Address> running = local.running().stream().map(LocalNode::client).toList();
         if (running.isEmpty()) {
-            // Whoever listens on the usual port instead is another cluster, and must not get what is meant for this
-            // one.
+            // A listener on the default port belongs to another cluster and must not receive this request.
             throw new Failure("No node runs in " + local.folder() + ". Start it: ./meridian up"
                     + cluster.asArguments(installation, disk) + ", or name another cluster with --endpoints.");
         }
@@ -265,10 +264,10 @@ final class RemoteOptions implements Remote {
 
     @Override
     public LocalNodes local() {
-        return (page, timeout) -> cluster.cluster(installation, disk).ask(page, timeout);
+        return (page, timeout) -> cluster.cluster(installation, disk).request(page, timeout);
     }
 
-    /** What the options say, or root's certificate where the cluster of this machine has made one. */
+    /** TLS from the options, or root's certificate if the local cluster has one. */
     @Override
     public Optional<ClientTls> tls() {
         complete();

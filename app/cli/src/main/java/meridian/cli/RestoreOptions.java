@@ -64,13 +64,13 @@ final class RestoreOptions implements RestoreTarget {
             created.deleteFiles();
             throw e;
         }
-        screen.say((cluster.namesNode(installation, disk)
+        screen.print((cluster.namesNode(installation, disk)
                         ? "Restored " + node().node().data() + ". When all nodes are, start their services, or"
                         : "Restored " + nodes.size() + " nodes in " + created.folder() + ". Start them")
                 + ": ./meridian up" + cluster.asArguments(installation, disk));
     }
 
-    /** Did an earlier attempt come to a sudden end? */
+    /** Whether an earlier restore was interrupted. */
     private boolean isUnfinished(LocalCluster found) {
         return found.running().isEmpty()
                 && found.nodes().stream().anyMatch(node -> Restoration.isUnfinished(node.config(), disk));

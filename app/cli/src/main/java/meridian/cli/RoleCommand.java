@@ -33,7 +33,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** What may be done with which keys, and with what else has a name. */
+/** Commands for roles: permissions on keys and other named resources. */
 final class RoleCommand {
     private RoleCommand() {}
 
@@ -98,7 +98,7 @@ final class RoleCommand {
                     .getPermList();
         }
 
-        /** None where an older node, or etcd, is asked. */
+        /** Empty if the server is an older node or etcd. */
         private static List<ResourcePermission> others(ClusterConnection session, String name) {
             try {
                 return session.access()
@@ -131,7 +131,7 @@ final class RoleCommand {
 
     @Command(
             name = "add",
-            description = "Adds a role that may do nothing yet.",
+            description = "Adds a role without permissions.",
             footer = {"", "Examples:", "  meridian role add reader --user root"})
     static final class Add implements Callable<Integer> {
         @Mixin
@@ -151,14 +151,14 @@ final class RoleCommand {
         public Integer call() {
             remote.with(session -> session.accounts()
                     .roleAdd(AuthRoleAddRequest.newBuilder().setName(role).build()));
-            screen.say("Added " + role + ".");
+            screen.print("Added " + role + ".");
             return ExitCode.OK;
         }
     }
 
     @Command(
             name = "delete",
-            description = "Deletes a role, also from the users who have it.",
+            description = "Deletes a role and revokes it from all users.",
             footer = {"", "Examples:", "  meridian role delete reader --user root"})
     static final class Delete implements Callable<Integer> {
         @Mixin
@@ -178,12 +178,12 @@ final class RoleCommand {
         public Integer call() {
             remote.with(session -> session.accounts()
                     .roleDelete(AuthRoleDeleteRequest.newBuilder().setRole(role).build()));
-            screen.say("Deleted " + role + ".");
+            screen.print("Deleted " + role + ".");
             return ExitCode.OK;
         }
     }
 
-    /** What may be done, in the words of the command line. */
+    /** Permission types as written on the command line. */
     enum Action {
         read(ResourcePermission.Action.READ),
         write(ResourcePermission.Action.WRITE),
@@ -208,16 +208,16 @@ final class RoleCommand {
                 case read -> Permission.Type.READ;
                 case write -> Permission.Type.WRITE;
                 case readwrite -> Permission.Type.READWRITE;
-                case admin -> throw new Failure("Keys are read and written: give read, write or readwrite.");
+                case admin -> throw new Failure("Keys support only read, write or readwrite.");
             };
         }
     }
 
-    /** Names of what a permission is about. */
+    /** Options that select the resources of a permission. */
     static final class Names {
         private static final String KEYS = "keys";
 
-        @Option(names = "--prefix", description = "All names that begin so.")
+        @Option(names = "--prefix", description = "Treat the name as a prefix.")
         private boolean prefix;
 
         @Option(
@@ -262,7 +262,7 @@ final class RoleCommand {
         @Parameters(index = "1", paramLabel = "ACTION", description = "read, write, readwrite or admin.")
         private Action action = Action.read;
 
-        @Parameters(index = "2", paramLabel = "NAME", description = "The key, or another name.")
+        @Parameters(index = "2", paramLabel = "NAME", description = "The key or resource name.")
         private String name = "";
 
         @Mixin
@@ -278,7 +278,8 @@ final class RoleCommand {
         @Override
         public Integer call() {
             remote.with(names.areKeys() ? this::grantKeys : this::grantOthers);
-            screen.say(role + " may " + action + " '" + name + "'" + (names.prefix ? " and what begins so." : "."));
+            screen.print(role + " may " + action + " '" + name + "'"
+                    + (names.prefix ? " and all names with this prefix." : "."));
             return ExitCode.OK;
         }
 
@@ -308,7 +309,7 @@ final class RoleCommand {
 
     @Command(
             name = "revoke",
-            description = "Takes back what was granted for just this name or prefix.",
+            description = "Revokes the permission for exactly this name or prefix.",
             footer = {"", "Examples:", "  meridian role revoke reader config/ --prefix --user root"})
     static final class Revoke implements Callable<Integer> {
         @Mixin
@@ -317,7 +318,7 @@ final class RoleCommand {
         @Parameters(index = "0", paramLabel = "ROLE", description = "The role.")
         private String role = "";
 
-        @Parameters(index = "1", paramLabel = "NAME", description = "As it was granted.")
+        @Parameters(index = "1", paramLabel = "NAME", description = "The name exactly as granted.")
         private String name = "";
 
         @Mixin
@@ -333,7 +334,7 @@ final class RoleCommand {
         @Override
         public Integer call() {
             remote.with(names.areKeys() ? this::revokeKeys : this::revokeOthers);
-            screen.say("Taken from " + role + ".");
+            screen.print("Revoked from " + role + ".");
             return ExitCode.OK;
         }
 
@@ -355,7 +356,7 @@ final class RoleCommand {
         }
     }
 
-    /** Every key begins with nothing; as a start that is one zero byte. */
+    /** The empty prefix matches all keys; as a range start it is one zero byte. */
     private static ByteString start(String key, boolean prefix) {
         return prefix && key.isEmpty() ? ByteString.copyFrom(new byte[1]) : Text.bytes(key);
     }

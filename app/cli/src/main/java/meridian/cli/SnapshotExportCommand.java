@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "export",
-        description = "Writes what is in a snapshot file as a snapshot of etcd.",
+        description = "Converts a snapshot file to an etcd snapshot.",
         footer = {
             "",
             "Keys keep their revisions and versions. etcd cannot check passwords that were set here: set them again there",
@@ -43,7 +43,7 @@ final class SnapshotExportCommand implements Callable<Integer> {
             throw new Failure("There is no file " + from + ".");
         }
         new SnapshotFile(disk, from).exportForEtcd(target.toAbsolutePath());
-        screen.say("Wrote " + target.toAbsolutePath() + " for `etcdctl snapshot restore`.");
+        screen.print("Wrote " + target.toAbsolutePath() + " for `etcdctl snapshot restore`.");
         return ExitCode.OK;
     }
 }

@@ -13,12 +13,12 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "restore",
-        description = "Makes the data folders of a new cluster from a snapshot file.",
+        description = "Restores the data folders of a new cluster from a snapshot file.",
         footer = {
             "",
             "The folder must not hold a cluster yet. Start the new cluster with `meridian up` afterwards. For nodes on",
             "several machines restore the same file on each, with the node's own configuration, before any is started.",
-            "A snapshot of etcd will do, too: keys keep their revisions and versions, users their passwords.",
+            "Also accepts an etcd snapshot: keys keep their revisions and versions, users their passwords.",
             "",
             "Examples:",
             "  meridian snapshot restore backup.db --data /tmp/restored --base-port 5000",

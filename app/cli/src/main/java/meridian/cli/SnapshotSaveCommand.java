@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "save",
-        description = "Copies the whole state of a node into a file and checks the copy.",
+        description = "Saves a snapshot of a node's state to a file and verifies it.",
         footer = {
             "",
             "Examples:",
@@ -50,8 +50,8 @@ final class SnapshotSaveCommand implements Callable<Integer> {
         Path target = file.toAbsolutePath();
         Path draft = target.resolveSibling(target.getFileName() + ".part");
         try {
-            remote.with(session ->
-                    receive(session.unhurriedMaintenance().snapshot(SnapshotRequest.getDefaultInstance()), draft));
+            remote.with(session -> receive(
+                    session.maintenanceWithoutDeadline().snapshot(SnapshotRequest.getDefaultInstance()), draft));
             SnapshotArchive.Summary summary = new SnapshotArchive(disk).check(draft);
             disk.rename(draft, target);
             disk.forceFolder(target.resolveSibling(""));
@@ -66,7 +66,7 @@ final class SnapshotSaveCommand implements Callable<Integer> {
         long received = 0;
         try (Disk.Appender appender = disk.create(draft);
                 ProgressBar progress = screen.progressBar(output)) {
-            disk.hide(draft); // It holds everything, also what logins are signed with.
+            disk.hide(draft); // The snapshot contains everything, including the token signing key.
             while (pieces.hasNext()) {
                 SnapshotResponse piece = pieces.next();
                 appender.write(piece.getBlob().toByteArray());

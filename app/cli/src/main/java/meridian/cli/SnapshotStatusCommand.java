@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "status",
-        description = "Reads a snapshot file whole, checks it and says what is in it.",
+        description = "Verifies a snapshot file and prints a summary.",
         footer = {"", "Examples:", "  meridian snapshot status backup.db"})
 final class SnapshotStatusCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "FILE", description = "The file.")
@@ -59,7 +59,7 @@ final class SnapshotStatusCommand implements Callable<Integer> {
                         .put("leases", content.leases())
                         .put("users", content.users()));
             case text ->
-                screen.say("%s: etcd's, up to revision %d, with %d changes of keys, %d leases and %d users"
+                screen.print("%s: etcd's, up to revision %d, with %d changes of keys, %d leases and %d users"
                         .formatted(archive, content.revision(), content.changes(), content.leases(), content.users()));
         }
     }

@@ -8,7 +8,7 @@ import meridian.command.OutputFormat;
 import meridian.command.Screen;
 import meridian.store.rocks.SnapshotArchive;
 
-/** What a command says about an archive. */
+/** Printable summary of a snapshot archive. */
 record SnapshotSummary(Path file, SnapshotArchive.Summary summary) {
     private static final double MEBIBYTE = 1 << 20;
 
@@ -16,7 +16,7 @@ record SnapshotSummary(Path file, SnapshotArchive.Summary summary) {
         switch (output) {
             case json -> screen.json(json());
             case text ->
-                screen.say("%s: %.1f MiB in %d files, up to log index %d of term %d, SHA-256 %s"
+                screen.print("%s: %.1f MiB in %d files, up to log index %d of term %d, SHA-256 %s"
                         .formatted(
                                 file,
                                 summary.bytes() / MEBIBYTE,

@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Tokens that programs use for long. */
+/** Commands for long-lived API tokens. */
 final class TokenCommand {
     private static final String NEVER = "never";
 
@@ -33,7 +33,7 @@ final class TokenCommand {
     @Command(
             name = "create",
             description =
-                    "Makes a token for a program and shows it, this once. Users may make their own, root anybody's.",
+                    "Creates an API token and shows it once. Users can create their own tokens, root those of any user.",
             footer = {
                 "",
                 "Examples:",
@@ -44,23 +44,16 @@ final class TokenCommand {
         @Mixin
         private final Remote remote;
 
-        @Option(
-                names = "--for",
-                paramLabel = "NAME",
-                description = "The user that the token stands for (default: yourself).")
+        @Option(names = "--for", paramLabel = "NAME", description = "The token's user (default: yourself).")
         private @Nullable String owner;
 
-        @Option(
-                names = "--name",
-                paramLabel = "TEXT",
-                description = "What the token is called in lists.",
-                defaultValue = "")
+        @Option(names = "--name", paramLabel = "TEXT", description = "The token's display name.", defaultValue = "")
         private String title = "";
 
         @Option(
                 names = "--ttl",
                 paramLabel = "TIME",
-                description = "When it ends: after 12h or 90d, or never (default: ${DEFAULT-VALUE}).",
+                description = "Time to live, such as 12h or 90d, or never (default: ${DEFAULT-VALUE}).",
                 defaultValue = "90d")
         private String timeToLive = "";
 
@@ -87,9 +80,9 @@ final class TokenCommand {
                 case json -> screen.json(TokenCommand.json(created.getToken()).put("token", created.getSecret()));
                 case text -> {
                     screen.remark("Token " + created.getToken().getId() + " of "
-                            + created.getToken().getUser() + ", good until "
-                            + end(created.getToken()) + ". Nobody can show it again:");
-                    screen.say(created.getSecret());
+                            + created.getToken().getUser() + ", valid until "
+                            + end(created.getToken()) + ". It cannot be shown again:");
+                    screen.print(created.getSecret());
                 }
             }
             return ExitCode.OK;
@@ -98,7 +91,8 @@ final class TokenCommand {
         private String owner() {
             return Optional.ofNullable(owner)
                     .or(remote::user)
-                    .orElseThrow(() -> new Failure("Whose token? Say --for NAME, or who you are with --user NAME."));
+                    .orElseThrow(() ->
+                            new Failure("No user given for the token: use --for NAME, or log in with --user NAME."));
         }
 
         private Duration span() {
@@ -108,13 +102,13 @@ final class TokenCommand {
             return DurationConverter.parse(timeToLive)
                     .filter(Duration::isPositive)
                     .orElseThrow(() ->
-                            new Failure("--ttl '" + timeToLive + "' is neither a time such as 12h or 90d nor never."));
+                            new Failure("--ttl '" + timeToLive + "' is not a duration such as 12h or 90d, or never."));
         }
     }
 
     @Command(
             name = "list",
-            description = "Shows the tokens there are, without what they consist of.",
+            description = "Lists tokens, without their secrets.",
             footer = {
                 "",
                 "Examples:",
@@ -125,7 +119,7 @@ final class TokenCommand {
         @Mixin
         private final Remote remote;
 
-        @Option(names = "--of", paramLabel = "NAME", description = "Only those of this user (default: all, for root).")
+        @Option(names = "--of", paramLabel = "NAME", description = "Only this user's tokens (default: all, for root).")
         private String owner = "";
 
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
@@ -168,13 +162,13 @@ final class TokenCommand {
 
     @Command(
             name = "revoke",
-            description = "Ends a token, on every node at once.",
+            description = "Revokes a token on all nodes immediately.",
             footer = {"", "Examples:", "  meridian token revoke 3f2a91c07d5e8b64 --user root"})
     static final class Revoke implements Callable<Integer> {
         @Mixin
         private final Remote remote;
 
-        @Parameters(paramLabel = "ID", description = "What the list calls it.")
+        @Parameters(paramLabel = "ID", description = "The token ID, as listed.")
         private String id = "";
 
         private final Screen screen;
@@ -188,7 +182,7 @@ final class TokenCommand {
         public Integer call() {
             remote.with(session -> session.access()
                     .revokeToken(RevokeTokenRequest.newBuilder().setId(id).build()));
-            screen.say("Revoked " + id + ".");
+            screen.print("Revoked " + id + ".");
             return ExitCode.OK;
         }
     }

@@ -20,12 +20,13 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "txn",
-        description = "Compares, and depending on that does one list of steps or the other, all at one revision.",
+        description =
+                "Runs a transaction: evaluates comparisons, then applies one of two lists of steps at one revision.",
         footer = {
             "",
             "A comparison is about the value, version, create or mod revision of a key: value(KEY) = TEXT, with",
             "=, !=, < or >. A step is: put KEY VALUE, get KEY, del KEY or send TOPIC [KEY] VALUE.",
-            "Quote what holds spaces.",
+            "Quote arguments that contain spaces.",
             "",
             "Examples:",
             "  meridian kv txn --if 'version(lock) = 0' --then 'put lock mine' --else 'get lock'",
@@ -35,13 +36,13 @@ final class TxnCommand implements Callable<Integer> {
     @Mixin
     private final Remote remote;
 
-    @Option(names = "--if", paramLabel = "COMPARISON", description = "What must hold; all of them.")
+    @Option(names = "--if", paramLabel = "COMPARISON", description = "Comparisons; all must be true.")
     private List<String> comparisons = List.of();
 
-    @Option(names = "--then", paramLabel = "STEP", description = "What to do if all of that holds.")
+    @Option(names = "--then", paramLabel = "STEP", description = "Steps to run if all comparisons are true.")
     private List<String> then = List.of();
 
-    @Option(names = "--else", paramLabel = "STEP", description = "What to do if not.")
+    @Option(names = "--else", paramLabel = "STEP", description = "Steps to run otherwise.")
     private List<String> otherwise = List.of();
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
@@ -70,12 +71,12 @@ final class TxnCommand implements Callable<Integer> {
     }
 
     private void print(TxnResponse response) {
-        screen.say(response.getSucceeded() ? "THEN" : "ELSE");
+        screen.print(response.getSucceeded() ? "THEN" : "ELSE");
         for (ResponseOp step : response.getResponsesList()) {
             switch (step.getResponseCase()) {
-                case RESPONSE_PUT -> screen.say("OK");
+                case RESPONSE_PUT -> screen.print("OK");
                 case RESPONSE_DELETE_RANGE ->
-                    screen.say(Long.toString(step.getResponseDeleteRange().getDeleted()));
+                    screen.print(Long.toString(step.getResponseDeleteRange().getDeleted()));
                 case RESPONSE_RANGE -> step.getResponseRange().getKvsList().forEach(this::print);
                 case RESPONSE_TXN, RESPONSE_NOT_SET -> {}
             }
@@ -83,8 +84,8 @@ final class TxnCommand implements Callable<Integer> {
     }
 
     private void print(KeyValue pair) {
-        screen.say(pair.getKey().toStringUtf8());
-        screen.say(pair.getValue().toStringUtf8());
+        screen.print(pair.getKey().toStringUtf8());
+        screen.print(pair.getValue().toStringUtf8());
     }
 
     private static ObjectNode json(TxnResponse response) {

@@ -18,7 +18,7 @@ import meridian.command.Failure;
 import meridian.command.Text;
 import meridian.store.Outbox;
 
-/** How comparisons and steps of a transaction are written on the command line. */
+/** Parser for the command-line syntax of transaction comparisons and steps. */
 final class TxnSyntax {
     private static final Pattern COMPARISON =
             Pattern.compile("\\s*(value|version|create|mod)\\s*\\((.+)\\)\\s*(=|!=|<|>)\\s*(.*?)\\s*");
@@ -97,9 +97,9 @@ final class TxnSyntax {
                             .setValue(Text.bytes(words.getLast())))
                     .build();
         }
-        throw new Failure("'" + text
-                + "' is not a step: write put KEY VALUE, get KEY, del KEY or send TOPIC [KEY] VALUE, and quote what holds"
-                + " spaces.");
+        throw new Failure(
+                "'" + text
+                        + "' is not a step: write put KEY VALUE, get KEY, del KEY or send TOPIC [KEY] VALUE, and quote arguments with spaces.");
     }
 
     private static List<String> words(String text) {

@@ -17,14 +17,14 @@ import meridian.store.state.FeatureLevel;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** What comes before and after a rolling upgrade. */
+/** Commands to run before and after a rolling upgrade. */
 final class UpgradeCommand {
     private UpgradeCommand() {}
 
-    /** It asks for nothing but the status page, which all versions have. */
+    /** Uses only the status page, which all versions have. */
     @Command(
             name = "check",
-            description = "Says whether this machine's node can be restarted with this version now.",
+            description = "Checks whether this machine's node can be restarted with this version now.",
             footer = {
                 "",
                 "Run the new version's command against the old node. It reads the configuration as the new node would.",
@@ -33,7 +33,7 @@ final class UpgradeCommand {
                 "  meridian upgrade check --config /etc/meridian/meridian.yaml"
             })
     static final class Check implements Callable<Integer> {
-        private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+        private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
 
         @Mixin
         private final LocalNodes nodes;
@@ -48,32 +48,32 @@ final class UpgradeCommand {
         @Override
         public Integer call() {
             List<String> all = new ArrayList<>();
-            nodes.ask("/status", ANSWER_MAX).forEach((id, status) -> {
-                status.map(Check::obstacles)
-                        .orElse(List.of("it does not answer"))
+            nodes.request("/status", RESPONSE_MAX).forEach((id, status) -> {
+                status.map(Check::blockers)
+                        .orElse(List.of("it does not respond"))
                         .forEach(each -> all.add(id + ": " + each));
                 status.ifPresent(
-                        known -> screen.say(id + " (" + known.path("role").asText() + "): from "
+                        known -> screen.print(id + " (" + known.path("role").asText() + "): from "
                                 + known.path("version").asText() + " at feature level "
-                                + known.path("featureLevel").asInt() + " to " + Version.MERIDIAN + ", which knows "
+                                + known.path("featureLevel").asInt() + " to " + Version.MERIDIAN + ", which supports "
                                 + FeatureLevel.NEWEST));
             });
             if (!all.isEmpty()) {
                 throw new Failure("Not now:\n  " + String.join("\n  ", all));
             }
-            screen.say("Go ahead: one node at a time, the leader last.");
+            screen.print("Go ahead: one node at a time, the leader last.");
             return ExitCode.OK;
         }
 
-        static List<String> obstacles(JsonNode status) {
+        static List<String> blockers(JsonNode status) {
             List<String> found = new ArrayList<>();
             if (status.path("featureLevel").asInt() > FeatureLevel.NEWEST) {
                 found.add("an upgrade to a newer version was finished: this one would not start");
             }
             if (status.path("leader").asText().isEmpty()) {
-                found.add("it knows no leader");
+                found.add("it has no leader");
             }
-            status.path("alarms").forEach(alarm -> found.add("there is the alarm " + alarm.asText()));
+            status.path("alarms").forEach(alarm -> found.add("it has the active alarm " + alarm.asText()));
             List<String> reached = status.path("links")
                     .valueStream()
                     .filter(link -> link.path("connected").asBoolean())
@@ -89,7 +89,7 @@ final class UpgradeCommand {
 
     @Command(
             name = "finish",
-            description = "Turns on what is new in the version that all nodes run. There is no way back.",
+            description = "Enables the new features of the version that all nodes run. Cannot be undone.",
             footer = {"", "Examples:", "  meridian upgrade finish"})
     static final class Finish implements Callable<Integer> {
         @Mixin
@@ -104,7 +104,7 @@ final class UpgradeCommand {
 
         @Override
         public Integer call() {
-            screen.say("The cluster uses feature level "
+            screen.print("The cluster uses feature level "
                     + remote.with(ClusterConnection::finishUpgrade)
                             .path("featureLevel")
                             .asInt() + ".");

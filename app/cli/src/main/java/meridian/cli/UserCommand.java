@@ -22,7 +22,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Who may log in, and with which roles. */
+/** Commands for users and their roles. */
 final class UserCommand {
     private UserCommand() {}
 
@@ -77,7 +77,7 @@ final class UserCommand {
 
     @Command(
             name = "add",
-            description = "Adds a user. The password is asked for, or taken from " + PasswordSource.NEW + ".",
+            description = "Adds a user. The password is prompted for, or read from " + PasswordSource.NEW + ".",
             footer = {"", "Examples:", "  meridian user add anna --user root"})
     static final class Add implements Callable<Integer> {
         @Mixin
@@ -102,14 +102,14 @@ final class UserCommand {
                     .setPassword(passwords.fresh(name))
                     .build();
             remote.with(session -> session.accounts().userAdd(request));
-            screen.say("Added " + name + ".");
+            screen.print("Added " + name + ".");
             return ExitCode.OK;
         }
     }
 
     @Command(
             name = "password",
-            description = "Sets a user's password; existing logins of the user end.",
+            description = "Sets a user's password and invalidates the user's logins.",
             footer = {"", "Examples:", "  meridian user password anna --user root"})
     static final class Password implements Callable<Integer> {
         @Mixin
@@ -134,7 +134,7 @@ final class UserCommand {
                     .setPassword(passwords.fresh(name))
                     .build();
             remote.with(session -> session.accounts().userChangePassword(request));
-            screen.say(name + " has a new password.");
+            screen.print(name + " has a new password.");
             return ExitCode.OK;
         }
     }
@@ -161,14 +161,14 @@ final class UserCommand {
         public Integer call() {
             remote.with(session -> session.accounts()
                     .userDelete(AuthUserDeleteRequest.newBuilder().setName(name).build()));
-            screen.say("Deleted " + name + ".");
+            screen.print("Deleted " + name + ".");
             return ExitCode.OK;
         }
     }
 
     @Command(
             name = "grant",
-            description = "Gives a user a role.",
+            description = "Grants a role to a user.",
             footer = {"", "Examples:", "  meridian user grant anna reader --user root"})
     static final class Grant implements Callable<Integer> {
         @Mixin
@@ -177,7 +177,7 @@ final class UserCommand {
         @Parameters(index = "0", paramLabel = "NAME", description = "The user.")
         private String name = "";
 
-        @Parameters(index = "1", paramLabel = "ROLE", description = "The role; `root` may do everything.")
+        @Parameters(index = "1", paramLabel = "ROLE", description = "The role; `root` has all permissions.")
         private String role = "";
 
         private final Screen screen;
@@ -194,14 +194,14 @@ final class UserCommand {
                             .setUser(name)
                             .setRole(role)
                             .build()));
-            screen.say(name + " has the role " + role + ".");
+            screen.print(name + " has the role " + role + ".");
             return ExitCode.OK;
         }
     }
 
     @Command(
             name = "revoke",
-            description = "Takes a role from a user.",
+            description = "Revokes a role from a user.",
             footer = {"", "Examples:", "  meridian user revoke anna reader --user root"})
     static final class Revoke implements Callable<Integer> {
         @Mixin
@@ -227,7 +227,7 @@ final class UserCommand {
                             .setName(name)
                             .setRole(role)
                             .build()));
-            screen.say(name + " has the role " + role + " no more.");
+            screen.print(name + " has the role " + role + " no more.");
             return ExitCode.OK;
         }
     }

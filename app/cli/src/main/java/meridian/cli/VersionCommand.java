@@ -4,7 +4,6 @@ import java.util.concurrent.Callable;
 import meridian.base.Version;
 import meridian.command.ExitCode;
 import meridian.command.Screen;
-import meridian.etcd.EtcdServer;
 import picocli.CommandLine.Command;
 
 @Command(
@@ -20,7 +19,7 @@ final class VersionCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        screen.say("meridian " + Version.MERIDIAN + " (speaks the API of etcd " + EtcdServer.ETCD_VERSION + "), Java "
+        screen.print("meridian " + Version.MERIDIAN + " (speaks the API of etcd " + Version.ETCD_API + "), Java "
                 + Runtime.version());
         return ExitCode.OK;
     }

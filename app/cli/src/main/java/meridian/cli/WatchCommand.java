@@ -23,13 +23,13 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "watch",
-        description = "Follows the changes of keys until it is stopped.",
+        description = "Watches keys for changes until interrupted.",
         footer = {
             "",
             "Examples:",
             "  meridian kv watch greeting",
             "  meridian kv watch users/ --prefix --prev-kv",
-            "  meridian kv watch users/ --prefix --events 1      ends after one change"
+            "  meridian kv watch users/ --prefix --events 1      exit after one change"
         })
 final class WatchCommand implements Callable<Integer> {
     @Mixin
@@ -38,13 +38,13 @@ final class WatchCommand implements Callable<Integer> {
     @Mixin
     private KeySelection selection = new KeySelection();
 
-    @Option(names = "--rev", paramLabel = "REVISION", description = "From this revision on (default: from now on).")
+    @Option(names = "--rev", paramLabel = "REVISION", description = "Start revision (default: now).")
     private long revision;
 
-    @Option(names = "--prev-kv", description = "Show what was there before each change.")
+    @Option(names = "--prev-kv", description = "Show the previous key-value pair of each change.")
     private boolean previous;
 
-    @Option(names = "--events", paramLabel = "N", description = "End after so many changes.")
+    @Option(names = "--events", paramLabel = "N", description = "Exit after this many events.")
     private long eventsMax = Long.MAX_VALUE;
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text, or json: one object per line.")
@@ -80,15 +80,15 @@ final class WatchCommand implements Callable<Integer> {
 
     private void show(Event event) {
         switch (output) {
-            case json -> screen.say(json(event).toString());
+            case json -> screen.print(json(event).toString());
             case text -> {
-                screen.say(event.getType().name());
+                screen.print(event.getType().name());
                 if (event.hasPrevKv()) {
-                    screen.say(event.getPrevKv().getKey().toStringUtf8());
-                    screen.say(event.getPrevKv().getValue().toStringUtf8());
+                    screen.print(event.getPrevKv().getKey().toStringUtf8());
+                    screen.print(event.getPrevKv().getValue().toStringUtf8());
                 }
-                screen.say(event.getKv().getKey().toStringUtf8());
-                screen.say(event.getKv().getValue().toStringUtf8());
+                screen.print(event.getKv().getKey().toStringUtf8());
+                screen.print(event.getKv().getValue().toStringUtf8());
             }
         }
     }
@@ -103,7 +103,7 @@ final class WatchCommand implements Callable<Integer> {
         return json;
     }
 
-    /** Shows what comes until there was enough, or the stream ends. */
+    /** Prints events until the limit is reached or the stream closes. */
     private final class Follower implements StreamObserver<WatchResponse> {
         private final CompletableFuture<Integer> end = new CompletableFuture<>();
         private long seen;
@@ -127,8 +127,9 @@ final class WatchCommand implements Callable<Integer> {
 
         private String reason(WatchResponse response) {
             return response.getCompactRevision() > 0
-                    ? "The history before revision " + response.getCompactRevision() + " is gone: start there."
-                    : "The node ended the watch: " + response.getCancelReason();
+                    ? "The history before revision " + response.getCompactRevision()
+                            + " has been compacted: start there."
+                    : "The node canceled the watch: " + response.getCancelReason();
         }
 
         @Override

@@ -1,8 +1,7 @@
 /**
- * The {@code meridian} command: runs a cluster on this machine and talks to clusters anywhere.
+ * The {@code meridian} command: runs a local cluster and manages local and remote ones.
  *
- * <p>It is a client: it speaks gRPC to nodes as any etcd client does, and of the rooms below it uses only what it needs
- * to start nodes and to read their archives.
+ * <p>It is a gRPC client like any etcd client, and uses lower modules only to start nodes and read their archives.
  */
 @NullMarked
 package meridian.cli;

@@ -38,7 +38,7 @@ class TxnSyntaxTest {
     }
 
     @Test
-    void what_is_neither_is_refused_with_how_to_write_it() {
+    void invalid_syntax_is_rejected_with_a_usage_hint() {
         assertThatThrownBy(() -> TxnSyntax.comparison("a = b"))
                 .isInstanceOf(Failure.class)
                 .hasMessageContaining("value(KEY)");

@@ -7,15 +7,15 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import meridian.component.AdminAuth;
 import meridian.component.ConsolePage;
+import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.NodeReport;
 import meridian.component.Operations;
-import meridian.component.AdminAuth;
-import meridian.component.HttpException;
 import meridian.component.RunningComponent;
-import meridian.console.cluster.ClusterPage;
 import meridian.console.cluster.ClusterMonitor;
+import meridian.console.cluster.ClusterPage;
 import meridian.console.cluster.NodeDetails;
 import meridian.console.cluster.NodeQueries;
 import meridian.console.data.AccessPage;
@@ -25,10 +25,10 @@ import meridian.console.data.KeysPage;
 import meridian.console.data.SettingsPage;
 import meridian.console.history.History;
 import meridian.console.history.HistoryPage;
-import meridian.server.AdminResponse;
 import meridian.server.AdminHandler;
+import meridian.server.AdminResponse;
 
-/** The console of one node while it runs. */
+/** The running console of one node. */
 final class Console implements RunningComponent {
     private final History history;
     private final ClusterMonitor watch;
@@ -42,7 +42,7 @@ final class Console implements RunningComponent {
 
     static Console start(ConsoleConfig config, NodeContext node) {
         Path folder = node.folder().resolve("console");
-        node.ports().disk().makeFolders(folder);
+        node.ports().disk().createFolders(folder);
         NodeReport report = node.use(NodeReport.class);
         History history = History.start(
                 folder,
@@ -64,26 +64,29 @@ final class Console implements RunningComponent {
                 node.cluster(),
                 Map.of(
                         "facts",
-                        _ -> facts.tell(),
+                        _ -> facts.publish(),
                         HistoryPage.ABOUT,
-                        charts::tell,
+                        charts::report,
                         AuditPage.ABOUT,
-                        audit::tell,
+                        audit::report,
                         SettingsPage.ABOUT,
-                        _ -> settings.tell(),
+                        _ -> settings.publish(),
                         AccessPage.ABOUT,
-                        _ -> access.tell(),
+                        _ -> access.publish(),
                         SessionPage.LOGOUT,
                         session::revoke));
-        ClusterMonitor watch = ClusterMonitor.start(node.clusterName(), node.cluster(), folder, questions, node.ports());
-        node.operations().handle(Operations.INSPECT, _ -> ClusterPage.inspection(watch.afresh(), declared));
+        ClusterMonitor watch =
+                ClusterMonitor.start(node.clusterName(), node.cluster(), folder, questions, node.ports());
+        node.operations().handle(Operations.INSPECT, _ -> ClusterPage.inspection(watch.refresh(), declared));
         Map<String, AdminHandler> pages = new HashMap<>();
         addSite(pages);
         addSession(pages, session, guard, questions);
         EventsPage events = new EventsPage(watch, guard, declared);
-        pages.put("GET /api/cluster", guard.forUsers(_ -> AdminResponse.json(AdminResponse.OK, cluster(watch, declared))));
+        pages.put(
+                "GET /api/cluster",
+                guard.forUsers(_ -> AdminResponse.json(AdminResponse.OK, cluster(watch, declared))));
         pages.put("GET /api/places", guard.forUsers(_ -> places(config)));
-        pages.put("GET /api/events", guard.forUsers(events::answer));
+        pages.put("GET /api/events", guard.forUsers(events::respond));
         pages.put("GET /api/history/names", guard.forUsers(_ -> charts.names()));
         pages.put("GET /api/history", guard.forUsers(question -> charts.show(question, questions)));
         pages.put("GET /api/audit", guard.forRoot(question -> audit.show(question, questions)));
@@ -106,7 +109,7 @@ final class Console implements RunningComponent {
         StaticAssets site = new StaticAssets(Console.class.getClassLoader());
         pages.put("GET /", AdminHandler.of(StaticAssets::redirect));
         pages.put("GET /console", AdminHandler.of(StaticAssets::redirect));
-        pages.put("GET /console/*", site::answer);
+        pages.put("GET /console/*", site::respond);
     }
 
     private static void addSession(

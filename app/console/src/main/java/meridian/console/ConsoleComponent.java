@@ -4,6 +4,7 @@ import java.util.List;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
+import meridian.command.HelpTopic;
 import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.component.Operations;
@@ -11,7 +12,7 @@ import meridian.component.RunningComponent;
 import meridian.console.command.UiCommand;
 import meridian.server.config.Fields;
 
-/** A web page about the whole cluster, on the operators' port of each node. */
+/** Web console for the whole cluster, served on each node's admin port. */
 public final class ConsoleComponent implements Component<ConsoleConfig> {
     @Override
     public String name() {
@@ -35,7 +36,7 @@ public final class ConsoleComponent implements Component<ConsoleConfig> {
         }
         node.operations().handle(Operations.INSPECT, _ -> {
             throw new Failure(
-                    "Nodes tell of each other only with console.enabled. Ask each: meridian status --config FILE");
+                    "The cluster-wide status requires console.enabled. Query each node: meridian status --config FILE");
         });
         return () -> {};
     }
@@ -43,5 +44,10 @@ public final class ConsoleComponent implements Component<ConsoleConfig> {
     @Override
     public List<CommandEntry> commands(CommandContext context) {
         return List.of(CommandEntry.of("ui", () -> new UiCommand(context.localNodes(), context.screen())));
+    }
+
+    @Override
+    public HelpTopic helpTopic() {
+        return HelpTopic.CLUSTER;
     }
 }

@@ -9,10 +9,10 @@ import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /**
- * The section {@code console}.
+ * The {@code console} section.
  *
- * @param historyStep how often figures are noted
- * @param places where regions are on the map, by their names
+ * @param historyStep the metric sampling interval
+ * @param places map coordinates by region name
  */
 public record ConsoleConfig(boolean enabled, Duration historyStep, Map<String, Place> places) {
     public static final ConsoleConfig DEFAULT = Description.defaults(ConsoleConfig::read);
@@ -28,13 +28,11 @@ public record ConsoleConfig(boolean enabled, Duration historyStep, Map<String, P
                         "history-step",
                         Kinds.PERIOD,
                         "10s",
-                        "How often the node notes the figures behind the console's charts, in a file of one MiB. It"
-                                + " keeps 2,160 of these steps, coarser ones eight times as long, and the coarsest 28"
-                                + " times: with 10s that is 6 hours, 2 days and 7 days."),
+                        "Sampling interval of the metrics in the console's charts, stored in a 1 MiB file. The node keeps 2,160 such steps, coarser ones 8 times as long, and the coarsest 28 times as long: with 10s that is 6 hours, 2 days and 7 days."),
                 fields.namedValues(
                         "places",
                         Kind.of("latitude and longitude such as 50.1, 8.7", "50.1, 8.7", Place::parse),
-                        "Where regions are on the map. Names such as `eu`, `us-west-2` or `tokyo` are known without it."));
+                        "Map coordinates of regions. Names such as `eu`, `us-west-2` or `tokyo` are built in."));
     }
 
     /** In degrees north and east. */
@@ -44,7 +42,7 @@ public record ConsoleConfig(boolean enabled, Duration historyStep, Map<String, P
                     .mapToDouble(Double::parseDouble)
                     .toArray();
             if (both.length != 2 || !(Math.abs(both[0]) <= 90 && Math.abs(both[1]) <= 180)) {
-                throw new IllegalArgumentException(text + " is not on the earth");
+                throw new IllegalArgumentException(text + " is not a valid coordinate");
             }
             return new Place(both[0], both[1]);
         }

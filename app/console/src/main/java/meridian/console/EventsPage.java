@@ -2,41 +2,43 @@ package meridian.console;
 
 import java.time.Duration;
 import java.util.Map;
-import meridian.component.ConsolePage;
 import meridian.component.AdminAuth;
+import meridian.component.ConsolePage;
 import meridian.component.HttpException;
+import meridian.console.cluster.ClusterMonitor;
 import meridian.console.cluster.ClusterPage;
 import meridian.console.cluster.ClusterView;
-import meridian.console.cluster.ClusterMonitor;
-import meridian.server.AdminResponse;
 import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
 import meridian.server.HttpStream;
 import meridian.store.NotPermitted;
 
-/** Tells a page how the cluster is, as long as the page is there and its user may know. */
+/** Streams the cluster status to a page while it is open and its user is authorized. */
 record EventsPage(ClusterMonitor watch, AdminAuth guard, Map<String, ConsolePage> pages) {
     private static final Duration TICK = Duration.ofSeconds(15);
 
-    AdminResponse answer(AdminRequest question) {
+    AdminResponse respond(AdminRequest question) {
         return AdminResponse.events(reader -> {
             try {
-                tell(reader, question);
+                report(reader, question);
             } catch (NotPermitted | HttpException _) {
-                // Who has logged out, or may no more, asks again and is told why not.
+                // After a logout or a lost permission, the page reconnects and gets the error.
             }
         });
     }
 
-    private void tell(HttpStream.Reader reader, AdminRequest question) throws InterruptedException {
-        ClusterView told = watch.now();
-        reader.send(ServerEvent.of("cluster", ClusterPage.of(told, pages)));
+    private void report(HttpStream.Reader reader, AdminRequest question) throws InterruptedException {
+        ClusterView reported = watch.now();
+        reader.send(ServerEvent.of("cluster", ClusterPage.of(reported, pages)));
         while (true) {
-            ClusterView next = watch.after(told.at(), TICK);
-            // It counts as a use of the login, which so lasts for as long as somebody looks at the page.
+            ClusterView next = watch.after(reported.at(), TICK);
+            // Counts as session activity, so the login stays valid while the page is open.
             guard.requireLogin(guard.identify(question));
             reader.send(
-                    next.at() == told.at() ? ServerEvent.TICK : ServerEvent.of("cluster", ClusterPage.of(next, pages)));
-            told = next;
+                    next.at() == reported.at()
+                            ? ServerEvent.TICK
+                            : ServerEvent.of("cluster", ClusterPage.of(next, pages)));
+            reported = next;
         }
     }
 }

@@ -7,8 +7,8 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import meridian.component.HttpException;
-import meridian.server.AdminResponse;
 import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
 
 /** JSON trees, as pages and nodes send them. */
 public final class Json {
@@ -24,12 +24,12 @@ public final class Json {
         return JsonNodeFactory.instance.arrayNode();
     }
 
-    /** What was sent with a question. */
+    /** Parses the request body. */
     public static JsonNode read(AdminRequest question) {
         try {
             return read(question.body().array());
         } catch (IOException _) {
-            throw new HttpException(AdminResponse.BAD_REQUEST, "What was sent is not JSON.");
+            throw new HttpException(AdminResponse.BAD_REQUEST, "The request body is not JSON.");
         }
     }
 

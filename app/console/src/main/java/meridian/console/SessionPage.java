@@ -16,23 +16,23 @@ import meridian.access.AuditTrail;
 import meridian.access.Caller;
 import meridian.access.Permission;
 import meridian.component.AccessControl;
-import meridian.component.ConsolePage;
-import meridian.component.NodeContext;
 import meridian.component.AdminAuth;
+import meridian.component.ConsolePage;
 import meridian.component.HttpException;
+import meridian.component.NodeContext;
 import meridian.console.cluster.NodeQueries;
-import meridian.server.AdminResponse;
 import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
 import meridian.store.Accounts;
 import meridian.store.Reply;
 import meridian.store.Store;
 
 /**
- * Logs people in and out. The browser keeps the token that the store gives for a password, which every node knows, in a cookie
- * that no script can read and that it sends to nobody's pages but ours.
+ * Login and logout. The browser keeps the store's auth token, which is valid on every node, in an HttpOnly, SameSite
+ * cookie.
  */
 final class SessionPage {
-    /** Its name among the requests between nodes. */
+    /** Topic of the node-to-node logout request. */
     static final String LOGOUT = "logout";
 
     private static final String ROOT = "root";
@@ -54,18 +54,18 @@ final class SessionPage {
 
     AdminResponse show(AdminRequest question) {
         Caller caller = guard.identify(question);
-        if (guard.asksWho() && Caller.nameOf(caller).isEmpty()) {
-            // Each visitor begins like that, which is no refusal for the audit log.
+        if (guard.requiresLogin() && Caller.nameOf(caller).isEmpty()) {
+            // Every visit starts unauthenticated, so this is not audited as a denial.
             return AdminResponse.json(AdminResponse.UNAUTHORIZED, Json.object().put("error", "Log in first."));
         }
         guard.requireLogin(caller);
-        return describe(caller, guard.asksWho());
+        return describe(caller, guard.requiresLogin());
     }
 
     AdminResponse logIn(AdminRequest question) {
         JsonNode login = Json.read(question);
         String user = login.path("user").asText();
-        if (!guard.asksWho()) {
+        if (!guard.requiresLogin()) {
             return show(question);
         }
         try {
@@ -73,11 +73,12 @@ final class SessionPage {
                             store.accounts().login(user, login.path("password").asText(), question.from()))
                     .value();
             audit.record(entry(user, question, AuditEntry.Outcome.ALLOWED, ""));
-            Caller caller = HttpException.unless(store.accounts().identify(token)).value();
+            Caller caller =
+                    HttpException.unless(store.accounts().identify(token)).value();
             return describe(caller, true).with("set-cookie", cookie(question, token, ""));
         } catch (HttpException e) {
             audit.record(entry(user, question, AuditEntry.Outcome.REFUSED, String.valueOf(e.getMessage())));
-            // Not a login that has ended, of which the guard would tell the audit log once more.
+            // Not reported as an expired login, which the guard would audit a second time.
             return AdminResponse.json(e.status(), Json.object().put("error", e.getMessage()));
         }
     }
@@ -91,17 +92,18 @@ final class SessionPage {
         return Json.object().put("revoked", access.logOut(request.path("token").asText()));
     }
 
-    /** Tokens are not in the replicated state, so every node is told. */
+    /** Tokens are not in the replicated state, so the logout is sent to every node. */
     AdminResponse logOut(AdminRequest question, NodeQueries nodes) {
         Optional<String> token = question.token().filter(access::logOut);
         if (token.isPresent()) {
             try {
-                nodes.ask(LOGOUT, Json.object().put("token", token.get()), LOGOUT_TIMEOUT);
+                nodes.request(LOGOUT, Json.object().put("token", token.get()), LOGOUT_TIMEOUT);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
         }
-        return AdminResponse.json(AdminResponse.OK, Json.object()).with("set-cookie", cookie(question, "", "; Max-Age=0"));
+        return AdminResponse.json(AdminResponse.OK, Json.object())
+                .with("set-cookie", cookie(question, "", "; Max-Age=0"));
     }
 
     private static String cookie(AdminRequest question, String token, String more) {
@@ -109,10 +111,10 @@ final class SessionPage {
                 + (question.secure() ? "; Secure" : "") + more;
     }
 
-    private AdminResponse describe(Caller caller, boolean asksWho) {
+    private AdminResponse describe(Caller caller, boolean requiresLogin) {
         String user = Caller.nameOf(caller);
         Set<String> kinds = new HashSet<>();
-        boolean root = !asksWho || collect(user, kinds);
+        boolean root = !requiresLogin || collect(user, kinds);
         Set<String> may = new TreeSet<>(root ? Set.of("access", "audit", "config") : Set.of());
         if (root || kinds.contains(Permission.KEYS)) {
             may.add("keys");
@@ -122,8 +124,8 @@ final class SessionPage {
                         root || page.visibleWith().isEmpty() || !Collections.disjoint(page.visibleWith(), kinds))
                 .forEach(page -> may.add(page.name()));
         ObjectNode json = Json.object()
-                .put("user", asksWho ? user : "")
-                .put("accessControl", asksWho)
+                .put("user", requiresLogin ? user : "")
+                .put("accessControl", requiresLogin)
                 .put("root", root);
         ArrayNode pages = JsonNodeFactory.instance.arrayNode();
         may.forEach(pages::add);

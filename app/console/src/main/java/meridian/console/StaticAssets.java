@@ -11,20 +11,20 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32;
 import java.util.zip.GZIPOutputStream;
 import meridian.base.Bytes;
-import meridian.server.AdminResponse;
 import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
 
-/** The pages themselves, as the build has put them on the class path. */
+/** The console's static files, served from the class path. */
 final class StaticAssets {
     static final String ROOT = "/console/";
 
     private static final String FOLDER = "META-INF/console/";
     private static final String INDEX = "index.html";
 
-    /** All files lie in one folder, so a name that leads elsewhere is none. */
+    /** All files are in one folder, so a name with a path is invalid. */
     private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-]+\\.[a-z0-9]+");
 
-    /** With what it holds in its name, a file never changes. */
+    /** A file with a content hash in its name is immutable. */
     private static final Pattern HASHED = Pattern.compile(".*-[A-Z0-9]{8}\\.[a-z0-9]+");
 
     private static final Map<String, String> TYPES = Map.of(
@@ -34,7 +34,7 @@ final class StaticAssets {
             "svg", "image/svg+xml",
             "txt", "text/plain; charset=utf-8");
 
-    /** Nothing from elsewhere, nothing written into the page itself, and no page around it. */
+    /** No external resources, no inline code, no framing. */
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
             + " connect-src 'self'; form-action 'none'; base-uri 'none'; frame-ancestors 'none'";
 
@@ -45,7 +45,7 @@ final class StaticAssets {
         this.resources = resources;
     }
 
-    /** A file as it is sent, both ways. */
+    /** A file in plain and compressed form. */
     private record Packed(Bytes plain, Bytes zipped, String tag) {
         static Packed of(byte[] content) {
             ByteArrayOutputStream zipped = new ByteArrayOutputStream();
@@ -64,14 +64,15 @@ final class StaticAssets {
     }
 
     static AdminResponse redirect() {
-        return AdminResponse.text(AdminResponse.FOUND, "The console is at " + ROOT).with("location", ROOT);
+        return AdminResponse.text(AdminResponse.FOUND, "The console is at " + ROOT)
+                .with("location", ROOT);
     }
 
-    AdminResponse answer(AdminRequest question) {
+    AdminResponse respond(AdminRequest question) {
         String name = question.path().substring(ROOT.length());
         String file = name.isEmpty() ? INDEX : name;
         return find(file)
-                .map(found -> answer(question, file, found))
+                .map(found -> respond(question, file, found))
                 .orElseGet(() -> AdminResponse.text(
                         AdminResponse.NOT_FOUND,
                         file.equals(INDEX)
@@ -80,12 +81,12 @@ final class StaticAssets {
                                 : "There is no such page."));
     }
 
-    private static AdminResponse answer(AdminRequest question, String file, Packed found) {
+    private static AdminResponse respond(AdminRequest question, String file, Packed found) {
         String type = TYPES.getOrDefault(file.substring(file.lastIndexOf('.') + 1), "application/octet-stream");
         boolean isKnown =
                 question.header("if-none-match").filter(found.tag::equals).isPresent();
         boolean isZipped = question.header("accept-encoding").orElse("").contains("gzip");
-        AdminResponse answer = new AdminResponse(
+        AdminResponse response = new AdminResponse(
                         isKnown ? AdminResponse.NOT_MODIFIED : AdminResponse.OK,
                         type,
                         isKnown ? Bytes.EMPTY : isZipped ? found.zipped : found.plain)
@@ -94,7 +95,7 @@ final class StaticAssets {
                 .with("cache-control", HASHED.matcher(file).matches() ? "max-age=31536000, immutable" : "no-cache")
                 .with("content-security-policy", POLICY)
                 .with("referrer-policy", "no-referrer");
-        return isZipped && !isKnown ? answer.with("content-encoding", "gzip") : answer;
+        return isZipped && !isKnown ? response.with("content-encoding", "gzip") : response;
     }
 
     private Optional<Packed> find(String file) {

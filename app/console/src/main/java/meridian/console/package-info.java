@@ -1,4 +1,4 @@
-/** A web page on each node that shows the cluster and changes it: what answers the pages, which are in {@code src/main/web}. */
+/** Back end of the web console on each node; the front end is in {@code src/main/web}. */
 @NullMarked
 package meridian.console;
 

@@ -1,12 +1,12 @@
-import { useAsked } from "../asked";
+import { useRequest } from "../request";
 import { now } from "../live";
-import { Answer } from "../pieces/answer";
-import { Empty, Mark, Section, Trouble } from "../pieces/pieces";
+import { Summary } from "../pieces/summary";
+import { Empty, Mark, Section, ErrorNotice } from "../pieces/pieces";
 import { type Column, Listing, Table } from "../pieces/table";
 import { DAY, exactly, several, when } from "../text";
 
 const REFRESH = 15_000;
-/** Certificates are replaced in time when somebody begins to look so many days before. */
+/** A certificate gets a warning this many days before it expires. */
 const SOON = 30;
 const AT_ONCE = 7;
 
@@ -18,7 +18,7 @@ interface User {
 interface Permission {
   kind: string;
   action: string;
-  /** The whole of it in words. */
+  /** The full description. */
   text: string;
 }
 
@@ -63,7 +63,7 @@ const USERS: Column<User>[] = [
 const ROLES: Column<Role>[] = [
   { title: "Role", class: "name", by: (role) => role.name, cell: (role) => role.name },
   {
-    title: "May",
+    title: "Permissions",
     class: "name",
     cell: (role) =>
       role.name === "root" ? "everything" : role.permissions.map(({ text }) => <p key={text}>{text}</p>),
@@ -72,14 +72,14 @@ const ROLES: Column<Role>[] = [
 
 const TOKENS: Column<Token>[] = [
   { title: "Token", class: "name", by: (token) => token.name, cell: (token) => token.name || token.id },
-  { title: "Acts as", class: "name", by: (token) => token.user, cell: (token) => token.user },
+  { title: "User", class: "name", by: (token) => token.user, cell: (token) => token.user },
   {
-    title: "Ends",
+    title: "Expires",
     class: "n",
     by: (token) => token.ends ?? Number.MAX_VALUE,
     cell: (token) => <Moment at={token.ends} />,
   },
-  { title: "To end it", class: "wide", cell: (token) => <code>meridian token revoke {token.id}</code> },
+  { title: "Revoke", class: "wide", cell: (token) => <code>meridian token revoke {token.id}</code> },
 ];
 
 const CERTIFICATES: Column<Certificate>[] = [
@@ -96,7 +96,7 @@ const CERTIFICATES: Column<Certificate>[] = [
   },
   { title: "File", class: "name mid", cell: ({ file }) => <code>{file}</code> },
   {
-    title: "Ends in",
+    title: "Expires in",
     class: "n",
     by: ({ daysLeft }) => daysLeft,
     cell: ({ daysLeft, ends }) => (
@@ -111,30 +111,30 @@ const CERTIFICATES: Column<Certificate>[] = [
 ];
 
 export function Access() {
-  const asked = useAsked<Access>("access", {}, REFRESH);
-  const { value } = asked;
-  if (!value) return <Trouble asked={asked} />;
+  const requested = useRequest<Access>("access", {}, REFRESH);
+  const { value } = requested;
+  if (!value) return <ErrorNotice requested={requested} />;
   return (
     <>
       {value.enabled ? (
-        <Answer title="Everybody has to say who they are.">
+        <Summary title="Access control is on.">
           {several(value.users.length, "user")}, {several(value.roles.length, "role")} and{" "}
-          {several(value.tokens.length, "token")} of programs.
-        </Answer>
+          {several(value.tokens.length, "token")} for programs.
+        </Summary>
       ) : (
-        <Answer
+        <Summary
           state="look"
-          title="Whoever reaches a port may do everything."
+          title="Any client that can connect has full access."
           command="meridian user add root && meridian user grant root root && meridian access on"
         >
           Access control is off. To add the first user and turn it on:
-        </Answer>
+        </Summary>
       )}
       <div class="grid">
         <Section class="w5" title="Users">
           <Listing
             name="Users"
-            asked={asked}
+            requested={requested}
             columns={USERS}
             rows={(all) => all.users}
             id={(user) => user.name}
@@ -150,13 +150,13 @@ export function Access() {
             empty={<Empty title="No roles yet" command="meridian role add reader" />}
           />
         </Section>
-        <Section title="Tokens of programs">
+        <Section title="API tokens">
           <Table
             name="Tokens"
             columns={TOKENS}
             rows={value.tokens}
             id={(token) => token.id}
-            empty={<Empty title="No program has a token" command="meridian token create --user anna --name ci" />}
+            empty={<Empty title="No API tokens" command="meridian token create --user anna --name ci" />}
           />
         </Section>
         <Section title="Certificates">
@@ -165,7 +165,7 @@ export function Access() {
             columns={CERTIFICATES}
             rows={value.certificates}
             id={(each) => `${each.node} ${each.file}`}
-            empty={<Empty title="The nodes talk without TLS" command="meridian cert init" />}
+            empty={<Empty title="The nodes do not use TLS" command="meridian cert init" />}
           />
         </Section>
       </div>

@@ -1,6 +1,6 @@
 import { useState } from "preact/hooks";
-import type { Page } from "../answers";
-import { usePages, useSettled } from "../asked";
+import type { Page } from "../types";
+import { usePages, useDebounced } from "../request";
 import { now } from "../live";
 import { Choice, Command, Empty, Mark, Section } from "../pieces/pieces";
 import { type Column, Listing, Pager } from "../pieces/table";
@@ -36,20 +36,20 @@ const TONES = { allowed: "dim", refused: "is-bad", failed: "is-warn" };
 
 const COLUMNS: Column<Entry>[] = [
   {
-    title: "Who",
+    title: "User",
     class: "name",
     cell: (entry) => (
       <>
         <Mark state={MARKS[entry.outcome]} word={entry.outcome} />
-        {entry.user || <span class="dim">nobody</span>}
+        {entry.user || <span class="dim">anonymous</span>}
       </>
     ),
   },
-  { title: "When", cell: (entry) => <time title={exactly(entry.at)}>{when(entry.at, now.value)}</time> },
-  { title: "Did", cell: (entry) => entry.action },
+  { title: "Time", cell: (entry) => <time title={exactly(entry.at)}>{when(entry.at, now.value)}</time> },
+  { title: "Action", cell: (entry) => entry.action },
   { title: "To", class: "name", cell: (entry) => <code>{entry.on}</code> },
   {
-    title: "Came to",
+    title: "Outcome",
     class: "name mid",
     cell: (entry) => <span class={TONES[entry.outcome]}>{entry.reason || entry.outcome}</span>,
   },
@@ -57,13 +57,13 @@ const COLUMNS: Column<Entry>[] = [
   { title: "Node", class: "wide dim", cell: (entry) => entry.node },
 ];
 
-/** Who did what, and who was not let. */
+/** The audit log. */
 export function Audit() {
   const [user, setUser] = useState(place.value.query.get("user") ?? "");
   const [outcome, setOutcome] = useState<(typeof OUTCOMES)[number][0]>("");
-  const pages = usePages<Trail>("audit", { user: useSettled(user), outcome }, REFRESH);
+  const pages = usePages<Trail>("audit", { user: useDebounced(user), outcome }, REFRESH);
   return (
-    <Section title="Who did what">
+    <Section title="Audit log">
       <div class="bar">
         <input
           class="field"
@@ -73,17 +73,17 @@ export function Audit() {
           value={user}
           onInput={(event) => setUser(event.currentTarget.value)}
         />
-        <Choice name="What came of it" options={OUTCOMES} chosen={outcome} choose={setOutcome} />
+        <Choice name="Outcome" options={OUTCOMES} chosen={outcome} choose={setOutcome} />
       </div>
       <Listing
         name="Audit trail"
-        asked={pages}
+        requested={pages}
         columns={COLUMNS}
         rows={(value) => value.entries}
         id={(entry) => `${entry.at} ${entry.node} ${entry.user} ${entry.action} ${entry.on}`}
         empty={
-          <Empty title="Nothing of the kind was noted">
-            Logins, refusals and changes of users are, and more if the section audit of the configuration says so.
+          <Empty title="No matching entries">
+            Logins, denied requests and changes to users are recorded. The audit section of the configuration enables more.
           </Empty>
         }
       />

@@ -1,7 +1,7 @@
 import { useState } from "preact/hooks";
-import { useAsked } from "../asked";
-import { Answer } from "../pieces/answer";
-import { Choice, Facts, Mark, Section, Trouble } from "../pieces/pieces";
+import { useRequest } from "../request";
+import { Summary } from "../pieces/summary";
+import { Choice, Facts, Mark, Section, ErrorNotice } from "../pieces/pieces";
 import { type Column, Table } from "../pieces/table";
 import { several } from "../text";
 
@@ -16,11 +16,11 @@ interface Setting {
 
 interface Config {
   nodes: { id: string; entries: Setting[] }[];
-  /** Keys of which the nodes have different values. */
+  /** Settings whose values differ between nodes. */
   differences: string[];
 }
 
-/** A key with what it is on each node. */
+/** A setting with its value on each node. */
 interface Row {
   key: string;
   settings: { node: string; setting: Setting }[];
@@ -83,7 +83,7 @@ const COLUMNS: Column<Row>[] = [
   },
 ];
 
-/** Its meaning stands in the guide, too, where names are between backticks. */
+/** The description is Markdown, as in the guide: names are in backticks. */
 function Meaning({ text }: { text: string }) {
   return <p>{text.split("`").map((part, index) => (index % 2 === 1 ? <code key={index}>{part}</code> : part))}</p>;
 }
@@ -111,13 +111,13 @@ function Details({ row }: { row: Row }) {
   );
 }
 
-/** What the nodes go by, and who said so. */
+/** The effective settings and their sources. */
 export function Configuration() {
-  const asked = useAsked<Config>("config");
+  const requested = useRequest<Config>("config");
   const [show, setShow] = useState<Show>("set");
   const [typed, setTyped] = useState("");
-  if (!asked.value) return <Trouble asked={asked} />;
-  const rows = rowsOf(asked.value);
+  if (!requested.value) return <ErrorNotice requested={requested} />;
+  const rows = rowsOf(requested.value);
   const wanted = typed.toLowerCase();
   const shown = rows.filter(
     (row) =>
@@ -127,12 +127,12 @@ export function Configuration() {
   const differing = rows.filter((row) => row.differs).length;
   return (
     <>
-      <Answer
-        title={`${several(rows.filter(isSet).length, "setting")} of ${rows.length} ${rows.filter(isSet).length === 1 ? "is" : "are"} your own.`}
+      <Summary
+        title={`${several(rows.filter(isSet).length, "setting")} of ${rows.length} ${rows.filter(isSet).length === 1 ? "is" : "are"} changed.`}
       >
         The others have their defaults. Secrets are never shown.
-      </Answer>
-      <Section title="In force">
+      </Summary>
+      <Section title="Effective settings">
         <div class="bar">
           <input
             class="field"
@@ -145,7 +145,7 @@ export function Configuration() {
           <Choice
             name="Which settings"
             options={[
-              ["set", "Your own"],
+              ["set", "Changed"],
               ["differs", `Nodes differ ${differing}`],
               ["all", `All ${rows.length}`],
             ]}
@@ -159,7 +159,7 @@ export function Configuration() {
           rows={shown}
           id={(row) => row.key}
           more={(row) => <Details row={row} />}
-          empty={<p class="empty">No setting is like that.</p>}
+          empty={<p class="empty">No matching settings.</p>}
         />
       </Section>
     </>

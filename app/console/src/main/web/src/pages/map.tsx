@@ -1,10 +1,10 @@
-import type { Cluster } from "../answers";
-import { useAsked } from "../asked";
+import type { Cluster } from "../types";
+import { useRequest } from "../request";
 import { type Place, placeOf } from "../geography";
 import { Mark, Section } from "../pieces/pieces";
 import { type Region, roundTrip } from "../topology";
 
-/** More lines than between so many would hide each other; the matrix has them all. */
+/** With more regions the lines would overlap; the matrix shows all round trips. */
 const LINKED_MAX = 5;
 
 /** In percent of the map, which shows the same part of the earth as land.svg. */
@@ -22,14 +22,14 @@ function Link({ from, to, millis }: { from: Pin; to: Pin; millis: number | undef
     <g class={millis === undefined ? "broken" : undefined}>
       <line x1={`${from.x}%`} y1={`${from.y}%`} x2={`${to.x}%`} y2={`${to.y}%`} />
       <text x={`${(from.x + to.x) / 2}%`} y={`${(from.y + to.y) / 2}%`}>
-        {millis === undefined ? "no answer" : `${Math.round(millis)} ms`}
+        {millis === undefined ? "no response" : `${Math.round(millis)} ms`}
       </text>
     </g>
   );
 }
 
 export function RegionMap({ whole, regions }: { whole: Cluster; regions: readonly Region[] }) {
-  const configured = useAsked<Record<string, Place>>("places").value ?? {};
+  const configured = useRequest<Record<string, Place>>("places").value ?? {};
   const pins = regions.flatMap((region) => {
     const place = placeOf(region.name, configured);
     return place ? [pin(region, place)] : [];
@@ -60,7 +60,7 @@ export function RegionMap({ whole, regions }: { whole: Cluster; regions: readonl
       </div>
       {missing.length > 0 && (
         <p class="note">
-          Not on the map: {missing.join(", ")}. Say where with <code>console.places</code>.
+          Not on the map: {missing.join(", ")}. Set their coordinates in <code>console.places</code>.
         </p>
       )}
     </Section>

@@ -1,9 +1,9 @@
 import { useState } from "preact/hooks";
-import type { Cluster, Component, History, Node } from "../answers";
-import { useAsked } from "../asked";
+import type { Cluster, Component, History, Node } from "../types";
+import { useRequest } from "../request";
 import { cluster, now } from "../live";
-import { Answer } from "../pieces/answer";
-import { Choice, Empty, Mark, Section, Trouble } from "../pieces/pieces";
+import { Summary } from "../pieces/summary";
+import { Choice, Empty, Mark, Section, ErrorNotice } from "../pieces/pieces";
 import { Recorder } from "../pieces/recorder";
 import { link, place } from "../place";
 import { DAY, duration, say, when } from "../text";
@@ -26,9 +26,9 @@ export function Overview() {
   if (!whole) return null;
   return (
     <>
-      <Answer state={whole.answer.state} title={whole.answer.title}>
+      <Summary state={whole.answer.state} title={whole.answer.title}>
         {whole.answer.text}
-      </Answer>
+      </Summary>
       <div class="grid">
         <Nodes whole={whole} />
         <Lately whole={whole} />
@@ -38,7 +38,7 @@ export function Overview() {
   );
 }
 
-/** How a node is, in words only where it is not simply well. */
+/** A node's state, with text only if it is unhealthy. */
 function NodeState({ node }: { node: Node }) {
   if (node.state === "up")
     return <span>{node.role === "leader" ? "leads" : node.role === "learner" ? "learns" : ""}</span>;
@@ -46,7 +46,7 @@ function NodeState({ node }: { node: Node }) {
   return node.state === "down" ? (
     <span class="is-bad">down{since}</span>
   ) : (
-    <span class="is-warn">not heard of{since}</span>
+    <span class="is-warn">unreachable{since}</span>
   );
 }
 
@@ -63,7 +63,7 @@ function NodeLine({ node }: { node: Node }) {
   );
 }
 
-/** Few nodes of one region are stations themselves, or there would be one. */
+/** A small single-region cluster is drawn node by node. */
 function stationsOf(nodes: readonly Node[]): Region[] {
   const regions = regionsOf(nodes);
   const all = regions[0]?.nodes ?? [];
@@ -77,7 +77,7 @@ function Nodes({ whole }: { whole: Cluster }) {
     <Section
       title="Nodes"
       about={`${up} of ${whole.nodes.length} up`}
-      end={<a href={link("regions")}>Round trips and what can be lost</a>}
+      end={<a href={link("regions")}>Round trips and fault tolerance</a>}
     >
       <ol class="line across">
         {stations.map((station, index) => {
@@ -100,20 +100,20 @@ function Nodes({ whole }: { whole: Cluster }) {
   );
 }
 
-/** Opened from a mark on the day, it shows the span in which that moment lies. */
+/** When opened from the timeline, shows the range that contains that event. */
 function spanOf(moment: number, at: number): Span {
   const fitting = (Object.keys(SPANS) as Span[]).find((span) => at - moment < SPANS[span] * 0.95);
   return moment === 0 ? "3 h" : (fitting ?? "7 d");
 }
 
 function Lately({ whole }: { whole: Cluster }) {
-  const asked = Number(place.value.query.get("at") ?? 0);
+  const requested = Number(place.value.query.get("at") ?? 0);
   const [chosen, setChosen] = useState<Span>();
-  const span = chosen ?? spanOf(asked, whole.at);
-  // In steps, or each second would be another question.
+  const span = chosen ?? spanOf(requested, whole.at);
+  // Rounded, so that the request does not change every second.
   const to = Math.ceil(now.value / REFRESH) * REFRESH;
   const from = to - SPANS[span];
-  const history = useAsked<History>("history", { from, to, points: 300 });
+  const history = useRequest<History>("history", { from, to, points: 300 });
   return (
     <Section
       class="w8"
@@ -128,9 +128,9 @@ function Lately({ whole }: { whole: Cluster }) {
         />
       }
     >
-      <Trouble asked={history} />
-      {history.slow && !history.value && <p class="dim">Asking the nodes…</p>}
-      {history.value?.series.length === 0 && <Empty title="Nothing was noted yet" />}
+      <ErrorNotice requested={history} />
+      {history.slow && !history.value && <p class="dim">Loading…</p>}
+      {history.value?.series.length === 0 && <Empty title="No samples yet" />}
       {history.value && history.value.series.length > 0 && (
         <Recorder series={history.value.series} events={whole.events} from={from} to={to} now={now.value} />
       )}
@@ -143,7 +143,7 @@ function Components({ components }: { components: readonly Component[] }) {
     <Section class="w4" title="Components">
       <div class="scroll">
         <table>
-          <caption class="vh">Components and how they are</caption>
+          <caption class="vh">Component health</caption>
           <tbody>
             {components.map((each) => (
               <tr key={each.name}>

@@ -1,12 +1,12 @@
-import type { Cluster, Node } from "../answers";
-import { useAsked } from "../asked";
+import type { Cluster, Node } from "../types";
+import { useRequest } from "../request";
 import { cluster, now } from "../live";
-import { Answer } from "../pieces/answer";
+import { Summary } from "../pieces/summary";
 import { Command, Facts, Mark, Section } from "../pieces/pieces";
 import { type Column, Table } from "../pieces/table";
 import { place } from "../place";
 import { bytes, count, duration, exactly, several, when } from "../text";
-import { type Fate, type Region, regionsOf, without } from "../topology";
+import { type Effect, type Region, regionsOf, without } from "../topology";
 import { RegionMap } from "./map";
 import { RoundTrips } from "./roundtrips";
 import { PaxosSpace, type Space, Spaces } from "./spaces";
@@ -15,10 +15,10 @@ const REFRESH = 3000;
 
 export function Regions() {
   const whole = cluster.value;
-  const spaces = useAsked<{ spaces: Space[] }>("spaces/survey", {}, REFRESH).value?.spaces ?? [];
+  const spaces = useRequest<{ spaces: Space[] }>("spaces/survey", {}, REFRESH).value?.spaces ?? [];
   if (!whole) return null;
   const regions = regionsOf(whole.nodes);
-  // Of one region it is more telling what each of its nodes is worth.
+  // In a single region, show the effect of each node's loss.
   const units = regions.length > 1 ? regions : whole.nodes.map((node) => ({ name: node.id, nodes: [node] }));
   const what = regions.length > 1 ? "region" : "node";
   return (
@@ -29,7 +29,7 @@ export function Regions() {
         {spaces.length > 1 && <Spaces spaces={spaces} />}
         {spaces.map((space) => space.kind === "paxos" && <PaxosSpace key={space.name} space={space} />)}
         <RoundTrips whole={whole} regions={regions} />
-        <IfGone whole={whole} units={units} what={what} />
+        <FailureEffects whole={whole} units={units} what={what} />
         <Nodes whole={whole} />
       </div>
     </>
@@ -43,47 +43,47 @@ interface LossProps {
 }
 
 function Loss({ whole, units, what, spaces }: LossProps & { spaces: Space[] }) {
-  if (spaces.length > 1) return <Promises spaces={spaces} />;
+  if (spaces.length > 1) return <SurvivalGoals spaces={spaces} />;
   if (without(whole, []) === "stops") {
     return (
-      <Answer state="bad" title="Nothing can be written now.">
+      <Summary state="bad" title="Writes are unavailable.">
         {whole.group.canLose}
-      </Answer>
+      </Summary>
     );
   }
   const fatal = units.filter((unit) => unit.nodes.some(isUp) && without(whole, unit.nodes) === "stops");
   const names = fatal.map((unit) => unit.name);
   const title =
     fatal.length === 0
-      ? `Any one ${what} may be lost.`
+      ? `The cluster tolerates the loss of any one ${what}.`
       : fatal.length > 2
         ? `Losing any of ${fatal.length} ${what}s now would stop writes.`
         : `Losing ${names.join(" or ")} now would stop writes.`;
   return (
-    <Answer state={fatal.length === 0 ? "well" : "look"} title={title}>
+    <Summary state={fatal.length === 0 ? "well" : "look"} title={title}>
       {whole.group.canLose}
-    </Answer>
+    </Summary>
   );
 }
 
-function Promises({ spaces }: { spaces: Space[] }) {
+function SurvivalGoals({ spaces }: { spaces: Space[] }) {
   const names = (some: Space[]): string => some.map((space) => space.name).join(", ");
   const stopped = spaces.filter((space) => space.spareVoters < 0);
   const weak = spaces.filter((space) => !space.keepsPromise);
   if (stopped.length > 0) {
     return (
-      <Answer state="bad" title={`Nothing can be written to ${names(stopped)} from here.`}>
+      <Summary state="bad" title={`Writes to ${names(stopped)} are unavailable from this node.`}>
         Writes need more than half of a space's voters.
-      </Answer>
+      </Summary>
     );
   }
   return (
-    <Answer
+    <Summary
       state={weak.length > 0 ? "look" : "well"}
-      title={weak.length > 0 ? `Another loss could stop ${names(weak)}.` : "Each space would survive what it was made to."}
+      title={weak.length > 0 ? `Another loss could stop ${names(weak)}.` : "Every space meets its survival goal."}
     >
-      Only voters count that answer and have caught up.
-    </Answer>
+      Only voters that respond and have caught up are counted.
+    </Summary>
   );
 }
 
@@ -91,13 +91,13 @@ function isUp(node: Node): boolean {
   return node.state === "up";
 }
 
-const FATES: Record<Fate, { text: string; tone?: string }> = {
-  "goes on": { text: "writes go on", tone: "dim" },
-  pauses: { text: "writes pause until another node leads" },
+const EFFECTS: Record<Effect, { text: string; tone?: string }> = {
+  "goes on": { text: "writes continue", tone: "dim" },
+  pauses: { text: "writes pause for an election" },
   stops: { text: "writes stop", tone: "is-bad" },
 };
 
-function IfGone({ whole, units, what }: LossProps) {
+function FailureEffects({ whole, units, what }: LossProps) {
   const columns: Column<Region>[] = [
     { title: what === "region" ? "Region" : "Node", class: "name", cell: (unit) => unit.name },
     {
@@ -106,27 +106,27 @@ function IfGone({ whole, units, what }: LossProps) {
       cell: (unit) => unit.nodes.filter((node) => whole.group.voters.includes(node.id)).length,
     },
     {
-      title: "Then",
+      title: "Effect",
       cell: (unit) => {
         const fate = without(whole, unit.nodes);
         return (
-          <span class={FATES[fate].tone}>
+          <span class={EFFECTS[fate].tone}>
             {fate === "stops" && <Mark state="bad" />}
-            {FATES[fate].text}
+            {EFFECTS[fate].text}
           </span>
         );
       },
     },
   ];
   return (
-    <Section class="w5" title={`If a ${what} went now`}>
-      <Table name="What would be if it went" columns={columns} rows={units} id={(unit) => unit.name} />
+    <Section class="w5" title={`If a ${what} fails now`}>
+      <Table name="Effect of a failure" columns={columns} rows={units} id={(unit) => unit.name} />
       <p class="note">{several(whole.group.voters.length, "node")} vote in the default space. Writes need more than half of them.</p>
     </Section>
   );
 }
 
-/** A share, and whether it is so great that somebody should look. */
+/** A percentage, highlighted above its limit. */
 function Share({ of, part, limit }: { of: number; part: number; limit: number }) {
   const share = part / of;
   return <span class={share > limit ? "is-warn" : undefined}>{Math.round(share * 100)} %</span>;
@@ -152,7 +152,7 @@ const NODES: Column<Node>[] = [
       if (isUp(node)) return <span class={node.role === "leader" ? undefined : "dim"}>{node.role}</span>;
       const since = node.since ? ` since ${when(node.since, now.value)}` : "";
       if (node.state === "down") return <span class="is-bad">down{since}</span>;
-      return <span class="is-warn">not heard of{since}</span>;
+      return <span class="is-warn">unreachable{since}</span>;
     },
   },
   {
@@ -220,7 +220,7 @@ function Details({ node, whole }: { node: Node; whole: Cluster }) {
         )}
         {!isUp(node) && (
           <>
-            <p class="dim">If it never comes back, take it out of the cluster:</p>
+            <p class="dim">If it is lost permanently, remove it from the cluster:</p>
             <Command text={`meridian member remove ${node.id}`} />
           </>
         )}
@@ -230,16 +230,16 @@ function Details({ node, whole }: { node: Node; whole: Cluster }) {
 }
 
 function Nodes({ whole }: { whole: Cluster }) {
-  const asked = place.value.query.get("node") ?? undefined;
+  const requested = place.value.query.get("node") ?? undefined;
   return (
     <Section title="Nodes" about={`${whole.nodes.filter(isUp).length} of ${whole.nodes.length} up`}>
       <Table
-        key={asked}
+        key={requested}
         name="Nodes"
         columns={NODES}
         rows={regionsOf(whole.nodes).flatMap((region) => region.nodes)}
         id={(node) => node.id}
-        opened={asked}
+        opened={requested}
         more={(node) => <Details node={node} whole={whole} />}
       />
       <Command text="meridian status" />

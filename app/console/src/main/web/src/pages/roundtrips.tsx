@@ -1,9 +1,9 @@
 import { useState } from "preact/hooks";
-import type { Cluster, Node } from "../answers";
+import type { Cluster, Node } from "../types";
 import { Mark, Section } from "../pieces/pieces";
 import { type Region, roundTrip } from "../topology";
 
-/** So few nodes are shown one by one. */
+/** Up to this many nodes are shown individually. */
 const FEW = 6;
 const DEPTHS = [10, 80, 120, 160];
 
@@ -13,7 +13,7 @@ interface Place {
   nodes: Node[];
 }
 
-/** The farther, the deeper. */
+/** Longer round trips are darker. */
 function depth(millis: number): number {
   const deeper = DEPTHS.findIndex((limit) => millis < limit);
   return deeper < 0 ? DEPTHS.length : deeper;
@@ -36,7 +36,7 @@ function Head({ place, scope }: { place: Place; scope: "row" | "col" }) {
   );
 }
 
-/** How long a message takes there and back, between regions or between their nodes. */
+/** Round-trip times between regions or nodes. */
 export function RoundTrips({ whole, regions }: { whole: Cluster; regions: readonly Region[] }) {
   const [unfolded, setUnfolded] = useState(whole.nodes.length <= FEW ? regions.map((region) => region.name) : []);
   const places: Place[] = regions.flatMap((region) =>
@@ -81,7 +81,7 @@ export function RoundTrips({ whole, regions }: { whole: Cluster; regions: readon
         </table>
       </div>
       <p class="note">
-        Rows ask, columns answer. {regions.length > 1 && "A region stands for the median of its nodes."}
+        Rows are senders, columns are receivers. {regions.length > 1 && "A region shows the median of its nodes."}
       </p>
     </Section>
   );

@@ -43,11 +43,11 @@ const COLUMNS: Column<Space>[] = [
     ),
   },
   { title: "Home", class: "mid", cell: (space) => space.home },
-  { title: "Made to survive", class: "wide", cell: (space) => <span class="dim">{space.survive}</span> },
+  { title: "Survival goal", class: "wide", cell: (space) => <span class="dim">{space.survive}</span> },
   { title: "Leader", cell: (space) => (space.leader ? `${space.leader} in ${space.leaderRegion}` : NO_LEADER[space.kind]) },
   { title: "Voters", class: "mid", cell: (space) => space.voters },
   {
-    title: "Can lose now",
+    title: "Tolerates loss of",
     cell: (space) => <span class={space.keepsPromise ? undefined : "is-warn"}>{space.canLose}</span>,
   },
 ];
@@ -65,7 +65,7 @@ const PROPOSERS: Column<Replica>[] = [
   },
   { title: "Role", class: "mid", cell: (each) => (each.voter ? "acceptor" : "proposer") },
   { title: "Writes", class: "n", cell: (each) => count(each.proposals) },
-  { title: "Round trips each", class: "n", cell: (each) => each.proposals > 0 && (each.rounds / each.proposals).toFixed(2) },
+  { title: "Round trips per write", class: "n", cell: (each) => each.proposals > 0 && (each.rounds / each.proposals).toFixed(2) },
   { title: "Conflicts", class: "n mid", cell: (each) => count(each.conflicts) },
   { title: "Failed", class: "n mid", cell: (each) => count(each.failures) },
 ];

@@ -1,4 +1,4 @@
-import type { Happening } from "../answers";
+import type { ClusterEvent } from "../types";
 import { link } from "../place";
 import { clock, DAY, when } from "../text";
 
@@ -6,14 +6,14 @@ const QUARTER = DAY / 96;
 const SHAPES = { bad: "M0-7L7 0 0 7-7 0z", look: "M0-6L6 5H-6z", none: "M0-4a4 4 0 1 0 .1 0z" };
 const TONES = { bad: "bad", look: "warn mid", none: "mid" };
 
-function worse(one: Happening, other: Happening): Happening {
+function worse(one: ClusterEvent, other: ClusterEvent): ClusterEvent {
   const weight = { bad: 2, look: 1, none: 0 };
   return weight[one.severity ?? "none"] >= weight[other.severity ?? "none"] ? one : other;
 }
 
-/** What happened close to each other is one mark, or a bad minute would be a heap. */
-function heaps(events: readonly Happening[]): { worst: Happening; all: Happening[] }[] {
-  const heaps: { worst: Happening; all: Happening[] }[] = [];
+/** Events that are close in time share one mark. */
+function heaps(events: readonly ClusterEvent[]): { worst: ClusterEvent; all: ClusterEvent[] }[] {
+  const heaps: { worst: ClusterEvent; all: ClusterEvent[] }[] = [];
   for (const event of events.toSorted((one, other) => one.at - other.at)) {
     const last = heaps.at(-1);
     if (last && event.at - (last.all[0]?.at ?? 0) < QUARTER) {
@@ -26,8 +26,8 @@ function heaps(events: readonly Happening[]): { worst: Happening; all: Happening
   return heaps;
 }
 
-/** The last 24 hours with what happened, on top of every page. */
-export function Day({ now, events }: { now: number; events: readonly Happening[] }) {
+/** The timeline of the last 24 hours, at the top of every page. */
+export function Day({ now, events }: { now: number; events: readonly ClusterEvent[] }) {
   const from = now - DAY;
   const first = Math.ceil(from / QUARTER) * QUARTER;
   const quarters = Array.from({ length: 96 }, (_, index) => first + index * QUARTER);

@@ -1,12 +1,12 @@
 import { type ComponentChildren, Fragment } from "preact";
 import { useId, useState } from "preact/hooks";
-import type { State } from "../answers";
-import type { Asked } from "../asked";
+import type { State } from "../types";
+import type { Requested } from "../request";
 import { clock, duration } from "../text";
 
 const SHAPES: Record<State, string> = { well: "", look: " warn", bad: " bad", unused: " idle" };
 
-/** A shape beside each colour, and a word for who sees neither. */
+/** A state as colour, shape and text, for accessibility. */
 export function Mark({ state, word }: { state: State; word?: string }) {
   return <span class={`mark${SHAPES[state]}`}>{word && <span class="vh">{word}</span>}</span>;
 }
@@ -33,14 +33,14 @@ export function Section({ title, about, end, class: more = "", children }: Secti
   );
 }
 
-/** Where the page may not use the clipboard, as over plain HTTP, the browser copies what is selected. */
+/** Without the clipboard API, as over plain HTTP, copies the selection. */
 async function copy(text: string, from: Element | null): Promise<void> {
   if (navigator.clipboard) return navigator.clipboard.writeText(text);
   if (from) getSelection()?.selectAllChildren(from);
   document.execCommand("copy");
 }
 
-/** The command that does the same. */
+/** The equivalent command. */
 export function Command({ text }: { text: string }) {
   const [copied, setCopied] = useState(false);
   async function press(event: MouseEvent): Promise<void> {
@@ -58,7 +58,7 @@ export function Command({ text }: { text: string }) {
   );
 }
 
-/** For `ref`: what appears is typed into at once. The attribute `autofocus` is only heeded when a page loads. */
+/** For `ref`: focuses the element. The attribute `autofocus` works only on page load. */
 export function focus(element: HTMLElement | null): void {
   element?.focus();
 }
@@ -73,22 +73,22 @@ export function Notice(props: { state: "look" | "bad"; children: ComponentChildr
   );
 }
 
-/** Says when what is shown may be old, and why. */
-export function Trouble({ asked }: { asked: Asked<unknown> }) {
-  if (!asked.error) return null;
+/** Shows the age and the error when the data is stale. */
+export function ErrorNotice({ requested }: { requested: Requested<unknown> }) {
+  if (!requested.error) return null;
   const again = (
-    <button type="button" class="btn" onClick={asked.again}>
-      Ask again
+    <button type="button" class="btn" onClick={requested.again}>
+      Retry
     </button>
   );
   return (
     <>
       <Notice state="bad" end={again}>
-        {asked.error.message}
+        {requested.error.message}
       </Notice>
-      {asked.value !== undefined && (
+      {requested.value !== undefined && (
         <p class="note is-warn">
-          As of {clock(asked.at)}, {duration(Math.round((Date.now() - asked.at) / 1000) * 1000)} ago
+          As of {clock(requested.at)}, {duration(Math.round((Date.now() - requested.at) / 1000) * 1000)} ago
         </p>
       )}
     </>
@@ -112,7 +112,7 @@ interface ChoiceProps<T extends string> {
   choose: (value: T) => void;
 }
 
-/** One of a few. */
+/** A segmented control. */
 export function Choice<T extends string>({ name, options, chosen, choose }: ChoiceProps<T>) {
   const group = useId();
   return (

@@ -1,13 +1,13 @@
 import { useState } from "preact/hooks";
-import type { Happening, Series } from "../answers";
+import type { ClusterEvent, Series } from "../types";
 import { clock, DAY, figure, say, when } from "../text";
 
 const WIDTH = 900;
 const HEIGHT = 48;
-/** How much of the width a letter takes, in percent, where there is little room for the lines. */
+/** The width of a character in percent, on narrow charts. */
 const LETTER = 1.25;
 
-/** More lines than these would hide the charts. */
+/** The maximum number of event lines. */
 const MOMENTS_MAX = 8;
 
 interface Span {
@@ -17,11 +17,11 @@ interface Span {
 
 interface RecorderProps extends Span {
   series: readonly Series[];
-  events: readonly Happening[];
+  events: readonly ClusterEvent[];
   now: number;
 }
 
-/** Lines on one time axis, what is usual behind them, and what happened through all of them. */
+/** Charts on one time axis, with baselines and events. */
 export function Recorder({ series, events, from, to, now }: RecorderProps) {
   const [pointed, setPointed] = useState<number>();
 
@@ -53,7 +53,7 @@ function valueAt(series: Series, at: number | undefined): number | null | undefi
 
 function usually(series: Series): string {
   if (!series.usualNow) return "";
-  // Two digits: what is usual is not exact.
+  // Two digits, because the baseline is approximate.
   const [low, high] = [series.usualNow.low, series.usualNow.high].map((value) => Number(value.toPrecision(2))) as [
     number,
     number,
@@ -106,7 +106,7 @@ function Line({ series, from, to, title }: Span & { series: Series; title: strin
   let line = "";
   for (const [at, value] of series.points) {
     if (value === null) {
-      pen = "M"; // The line has a gap where nothing was known.
+      pen = "M"; // Missing samples leave a gap.
     } else {
       line += pen + place(at, value);
       pen = "L";
@@ -130,10 +130,10 @@ interface Moment {
   said: boolean;
 }
 
-/** Words only where they don't cover each other; those of the worst and the latest come first. */
-function momentsOf(events: readonly Happening[], percent: (at: number) => number): Moment[] {
+/** Labels that do not overlap, preferring the most severe and the latest. */
+function momentsOf(events: readonly ClusterEvent[], percent: (at: number) => number): Moment[] {
   const taken: [begin: number, end: number][] = [];
-  const weight = (event: Happening): number => (event.severity === "bad" ? 2 : event.severity === "look" ? 1 : 0);
+  const weight = (event: ClusterEvent): number => (event.severity === "bad" ? 2 : event.severity === "look" ? 1 : 0);
   return events
     .toSorted((one, other) => weight(other) - weight(one) || other.at - one.at)
     .slice(0, MOMENTS_MAX)
@@ -148,7 +148,7 @@ function momentsOf(events: readonly Happening[], percent: (at: number) => number
     });
 }
 
-function Moments({ events, from, to, pointed }: Span & { events: readonly Happening[]; pointed: number | undefined }) {
+function Moments({ events, from, to, pointed }: Span & { events: readonly ClusterEvent[]; pointed: number | undefined }) {
   const percent = (at: number): number => ((at - from) / (to - from)) * 100;
   const moments = momentsOf(
     events.filter((event) => event.at >= from && event.at <= to),
@@ -197,7 +197,7 @@ function Axis({ from, to, now }: Span & { now: number }) {
   );
 }
 
-/** An hour in a table's cell. */
+/** A sparkline of one hour. */
 export function Spark({ values }: { values: readonly number[] }) {
   const top = Math.max(...values, Number.MIN_VALUE);
   const step = 58 / Math.max(1, values.length - 1);

@@ -1,32 +1,32 @@
 import { type ComponentChildren, Fragment } from "preact";
 import { useState } from "preact/hooks";
-import type { Asked, Paged } from "../asked";
+import type { Requested, Paged } from "../request";
 import { byName, count } from "../text";
-import { Trouble } from "./pieces";
+import { ErrorNotice } from "./pieces";
 
 const WAITING_ROWS = 4;
 
 export interface Column<Row> {
   title: string;
-  /** `n`: figures; `mid` and `wide`: only where there is room. */
+  /** `n`: numeric; `mid` and `wide`: hidden on narrower screens. */
   class?: string;
   cell: (row: Row) => ComponentChildren;
-  /** By what it can be sorted. Lists that come in pages have their order from the node. */
+  /** The sort key. Paginated lists are sorted by the node. */
   by?: (row: Row) => string | number;
 }
 
 interface TableProps<Row> {
   name: string;
-  /** The first is what each row is about. */
+  /** The first column identifies the row. */
   columns: readonly Column<Row>[];
   rows: readonly Row[] | undefined;
   id: (row: Row) => string;
-  /** Which row is the one in question? */
+  /** Whether a row is selected. */
   chosen?: string | undefined;
-  /** What more there is to say about a row. */
+  /** A row's expanded details. */
   more?: (row: Row) => ComponentChildren;
   opened?: string | undefined;
-  /** Instead of no rows. */
+  /** Shown if there are no rows. */
   empty?: ComponentChildren;
   waiting?: boolean;
 }
@@ -46,7 +46,7 @@ export function Table<Row>(props: TableProps<Row>) {
 
   function head(column: Column<Row>, index: number) {
     const sorts = order?.column === index;
-    // Figures are looked at from the greatest on.
+    // Numbers sort in descending order first.
     const turn = () => setOrder({ column: index, down: sorts ? !order.down : column.class?.startsWith("n") === true });
     return (
       <th
@@ -123,17 +123,17 @@ export function Table<Row>(props: TableProps<Row>) {
 }
 
 interface ListingProps<T, Row> extends Omit<TableProps<Row>, "rows" | "waiting"> {
-  asked: Asked<T>;
+  requested: Requested<T>;
   rows: (value: T) => readonly Row[];
 }
 
-/** A table of what a node was asked for: with the wait, the trouble and the age. */
-export function Listing<T, Row>({ asked, rows, ...rest }: ListingProps<T, Row>) {
-  const known = asked.value && rows(asked.value);
+/** A table for a request, with loading, error and stale states. */
+export function Listing<T, Row>({ requested, rows, ...rest }: ListingProps<T, Row>) {
+  const known = requested.value && rows(requested.value);
   return (
     <>
-      <Trouble asked={asked} />
-      {(known || !asked.error) && <Table {...rest} rows={known} waiting={asked.slow} />}
+      <ErrorNotice requested={requested} />
+      {(known || !requested.error) && <Table {...rest} rows={known} waiting={requested.slow} />}
     </>
   );
 }

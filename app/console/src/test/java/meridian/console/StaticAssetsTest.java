@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.zip.GZIPInputStream;
 import meridian.base.Bytes;
-import meridian.server.AdminResponse;
 import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -30,16 +30,16 @@ class StaticAssetsTest {
     });
 
     private AdminResponse get(String path, Map<String, String> headers) {
-        return site.answer(new AdminRequest("GET", path, "", Bytes.EMPTY, headers, "", false, Optional.empty()));
+        return site.respond(new AdminRequest("GET", path, "", Bytes.EMPTY, headers, "", false, Optional.empty()));
     }
 
     @Test
-    void pages_are_served_and_may_load_nothing_from_elsewhere() {
-        AdminResponse answer = get("/console/", Map.of());
+    void pages_are_served_with_a_same_origin_content_policy() {
+        AdminResponse response = get("/console/", Map.of());
 
-        assertThat(answer.status()).isEqualTo(AdminResponse.OK);
-        assertThat(answer.body().toUtf8()).isEqualTo("<html>");
-        assertThat(answer.headers())
+        assertThat(response.status()).isEqualTo(AdminResponse.OK);
+        assertThat(response.body().toUtf8()).isEqualTo("<html>");
+        assertThat(response.headers())
                 .containsEntry("cache-control", "no-cache")
                 .hasEntrySatisfying(
                         "content-security-policy",
@@ -48,7 +48,7 @@ class StaticAssetsTest {
     }
 
     @Test
-    void browsers_keep_what_never_changes_and_ask_for_the_rest() {
+    void hashed_files_are_cached_and_others_revalidated() {
         AdminResponse script = get("/console/main-ABCD2345.js", Map.of());
         String tag = script.headers().getOrDefault("etag", "");
 
@@ -59,11 +59,11 @@ class StaticAssetsTest {
     }
 
     @Test
-    void who_takes_it_gets_it_compressed() throws IOException {
-        AdminResponse answer = get("/console/index.html", Map.of("accept-encoding", "gzip, br"));
+    void files_are_compressed_if_the_client_accepts_it() throws IOException {
+        AdminResponse response = get("/console/index.html", Map.of("accept-encoding", "gzip, br"));
 
-        assertThat(answer.headers()).containsEntry("content-encoding", "gzip");
-        assertThat(new GZIPInputStream(new ByteArrayInputStream(answer.body().array())).readAllBytes())
+        assertThat(response.headers()).containsEntry("content-encoding", "gzip");
+        assertThat(new GZIPInputStream(new ByteArrayInputStream(response.body().array())).readAllBytes())
                 .asString(StandardCharsets.UTF_8)
                 .isEqualTo("<html>");
     }
@@ -76,12 +76,12 @@ class StaticAssetsTest {
     }
 
     @Test
-    void a_build_without_pages_says_so() {
+    void a_build_without_pages_reports_it() {
         StaticAssets empty = new StaticAssets(new ClassLoader(null) {});
-        AdminResponse answer = empty.answer(
+        AdminResponse response = empty.respond(
                 new AdminRequest("GET", "/console/", "", Bytes.EMPTY, Map.of(), "", false, Optional.empty()));
 
-        assertThat(answer.status()).isEqualTo(AdminResponse.NOT_FOUND);
-        assertThat(answer.body().toUtf8()).contains("not part of this build");
+        assertThat(response.status()).isEqualTo(AdminResponse.NOT_FOUND);
+        assertThat(response.body().toUtf8()).contains("not part of this build");
     }
 }

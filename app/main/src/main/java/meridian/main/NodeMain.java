@@ -8,7 +8,7 @@ import meridian.node.NodeConfig;
 import meridian.node.NodeProcess;
 import meridian.server.config.InvalidConfigException;
 
-/** Runs one node as this process, as its configuration file says. */
+/** Runs one node in this process from its configuration file. */
 public final class NodeMain {
     private static final int EXIT_USAGE = 2;
 
@@ -16,7 +16,7 @@ public final class NodeMain {
 
     public static void main(String[] arguments) {
         if (arguments.length != 1) {
-            System.err.println("Give one argument: the node's configuration file.");
+            System.err.println("Expected one argument: the node's configuration file.");
             System.exit(EXIT_USAGE);
         }
         System.exit(run(Path.of(arguments[0]).toAbsolutePath()));

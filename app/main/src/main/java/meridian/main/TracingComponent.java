@@ -10,7 +10,7 @@ import meridian.server.config.Fields;
 import meridian.server.trace.Tracer;
 import meridian.server.trace.TracingConfig;
 
-/** Offers a {@link Tracer} to the components behind it, if there is a collector. */
+/** Provides a {@link Tracer} to later components if a collector is configured. */
 final class TracingComponent implements Component<TracingConfig> {
     @Override
     public String name() {
@@ -19,7 +19,7 @@ final class TracingComponent implements Component<TracingConfig> {
 
     @Override
     public String meaning() {
-        return "Traces of requests, by OpenTelemetry.";
+        return "Request tracing with OpenTelemetry.";
     }
 
     @Override

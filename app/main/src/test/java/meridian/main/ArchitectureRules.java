@@ -35,9 +35,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** The laws of {@code docs/ARCHITECTURE.md} that can be read off the classes. */
+/** The rules of {@code docs/ARCHITECTURE.md} that can be checked on bytecode. */
 final class ArchitectureRules {
-    /** Which rooms a room may use: those on lower floors, and of these only what its work needs. */
+    /** Allowed module dependencies: only lower layers, and only the modules needed. */
     private static final Map<String, List<String>> MAY_USE = Map.ofEntries(
             Map.entry("base", List.of()),
             Map.entry("server", List.of("base")),
@@ -69,7 +69,7 @@ final class ArchitectureRules {
                             "s3",
                             "spaces")),
             Map.entry(
-                    "log",
+                    "kafka",
                     List.of(
                             "spaces",
                             "s3",
@@ -141,7 +141,7 @@ final class ArchitectureRules {
                             "time",
                             "coordination",
                             "edge",
-                            "log",
+                            "kafka",
                             "cache",
                             "spaces",
                             "files",
@@ -181,7 +181,7 @@ final class ArchitectureRules {
     /** Passwords are hashed in one place. */
     static final ArchRule ONLY_ONE_ROOM_HASHES_PASSWORDS = onlyIn("meridian.access", "org.bouncycastle.crypto..");
 
-    /** The command line and the Java client talk to nodes as others do, so they know the stubs, but nothing of servers. */
+    /** The CLI and the Java client are ordinary clients: they may use stubs, but no server classes. */
     static final ArchRule ONLY_FACES_KNOW_THEIR_PROTOCOL = noClasses()
             .that(resideInAPackage("meridian..")
                     .and(not(resideInAnyPackage(
@@ -202,14 +202,14 @@ final class ArchitectureRules {
     static final ArchRule ONLY_ONE_ROOM_CHOOSES_METRICS =
             onlyIn("meridian.server", "io.micrometer.prometheusmetrics..");
 
-    /** Where a mistake takes the whole process down. What lies outside the heap is another matter. */
+    /** A bug in a native call crashes the process. Off-heap memory is not covered by this rule. */
     static final ArchRule ONLY_TIME_CALLS_THE_KERNEL = noClasses()
             .that(resideInAPackage("meridian..").and(not(resideInAPackage("meridian.time.."))))
             .should()
             .dependOnClassesThat()
             .areAssignableTo(Linker.class);
 
-    /** The Java client uses no room that has the ports, so it has one such class of its own. */
+    /** The Java client depends on no module with these ports, so it has its own such class. */
     private static final DescribedPredicate<JavaClass> THE_MACHINE =
             named("meridian.base.Machine", "meridian.client.Machine");
 
@@ -238,9 +238,9 @@ final class ArchitectureRules {
             .callMethod(Math.class, "random");
 
     /**
-     * Files are reached through the Disk port, which tests can make fail. Beside its real implementation these may look at
-     * the file system themselves: the lock on a data folder, which belongs to the process and not to the data; the search
-     * for a port's owner, which reads what the kernel shows; the check of TLS files at start; and the launch of processes.
+     * Files are accessed through the Disk port, so that tests can inject faults. Exempt besides its implementation: the
+     * data folder lock, which belongs to the process and not to the data; the port owner lookup, which reads kernel
+     * files; the TLS file check at startup; and process launching.
      */
     static final ArchRule THE_DISK_IS_REACHED_THROUGH_ITS_PORT = noClasses()
             .that(resideInAPackage("meridian..")
@@ -261,7 +261,7 @@ final class ArchitectureRules {
                     FileReader.class,
                     FileWriter.class);
 
-    /** What applying a command runs through: the same on every replica, so there is nothing to ask but the command. */
+    /** The apply path must be deterministic: its only input is the command. */
     static final ArchRule STATE_MACHINES_COMPUTE = noClasses()
             .that(resideInAnyPackage("meridian.store..", "meridian.access..")
                     .and(simpleName("Applier")
@@ -284,9 +284,8 @@ final class ArchitectureRules {
                             "meridian.base.Machine")));
 
     /**
-     * A pause hopes that something will have happened; wait for it, with a limit, instead. A founder that asks for its
-     * peers again and again has nothing else to wait for: they are other machines that nobody may have started yet. Neither
-     * has who asks servers for the time, which want to be asked slowly.
+     * Wait for a condition with a timeout instead of sleeping. Exempt: an initial member polling peers that may not
+     * have started yet, and the time client, which must rate-limit its polls.
      */
     static final ArchRule NOBODY_SLEEPS = noClasses()
             .that(resideInAPackage("meridian..")
@@ -317,9 +316,9 @@ final class ArchitectureRules {
 
     private ArchitectureRules() {}
 
-    private static ArchRule onlyIn(String room, String... libraries) {
+    private static ArchRule onlyIn(String capacity, String... libraries) {
         return noClasses()
-                .that(resideInAPackage("meridian..").and(not(resideInAPackage(room + ".."))))
+                .that(resideInAPackage("meridian..").and(not(resideInAPackage(capacity + ".."))))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(libraries));
     }
@@ -334,7 +333,7 @@ final class ArchitectureRules {
         return type.getEnclosingClass().map(ArchitectureRules::outermost).orElse(type);
     }
 
-    private static String room(JavaClass type) {
+    private static String capacity(JavaClass type) {
         return Stream.of(type.getPackageName().split("\\.")).skip(1).findFirst().orElse("");
     }
 
@@ -342,12 +341,13 @@ final class ArchitectureRules {
         return new ArchCondition<>("use only rooms on lower floors") {
             @Override
             public void check(JavaClass type, ConditionEvents events) {
-                List<String> allowed = MAY_USE.getOrDefault(room(type), List.of());
+                List<String> allowed = MAY_USE.getOrDefault(capacity(type), List.of());
                 type.getDirectDependenciesFromSelf().stream()
                         .filter(dependency ->
                                 dependency.getTargetClass().getPackageName().startsWith("meridian."))
-                        .filter(dependency -> !room(dependency.getTargetClass()).equals(room(type)))
-                        .filter(dependency -> !allowed.contains(room(dependency.getTargetClass())))
+                        .filter(dependency ->
+                                !capacity(dependency.getTargetClass()).equals(capacity(type)))
+                        .filter(dependency -> !allowed.contains(capacity(dependency.getTargetClass())))
                         .forEach(dependency ->
                                 events.add(SimpleConditionEvent.violated(type, dependency.getDescription())));
             }

@@ -16,13 +16,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** All rooms keep the laws, and each law is able to find somebody who does not. */
+/** All modules follow the architecture rules, and each rule detects a violation. */
 class ArchitectureRulesTest {
     private static final JavaClasses ROOMS = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
-            // Generated, and not held to the house's rules.
+            // Generated code is exempt.
             .withImportOption(location -> !location.contains("/meridian/protocol/"))
-            // Of the tests.
+            // Test support code.
             .withImportOption(location -> !location.contains("testkit"))
             .withImportOption(location -> !location.contains("/meridian/testcluster/"))
             .withImportOption(location -> !location.contains("/meridian/terminal/"))
@@ -32,18 +32,30 @@ class ArchitectureRulesTest {
         return Stream.of(
                 law("floors point down", ArchitectureRules.FLOORS_POINT_DOWN, ReachesUp.class),
                 law("only raft knows Ratis", ArchitectureRules.ONLY_RAFT_KNOWS_RATIS, RuleViolations.KnowsRatis.class),
-                law("only the store knows RocksDB", ArchitectureRules.ONLY_STORE_KNOWS_ROCKSDB, RuleViolations.KnowsRocks.class),
+                law(
+                        "only the store knows RocksDB",
+                        ArchitectureRules.ONLY_STORE_KNOWS_ROCKSDB,
+                        RuleViolations.KnowsRocks.class),
                 law(
                         "only one room hashes passwords",
                         ArchitectureRules.ONLY_ONE_ROOM_HASHES_PASSWORDS,
                         RuleViolations.HashesPasswords.class),
-                law("only the log knows Kafka", ArchitectureRules.ONLY_LOG_KNOWS_KAFKA, RuleViolations.KnowsEngines.class),
-                law("only the cache knows Lua", ArchitectureRules.ONLY_CACHE_KNOWS_LUA, RuleViolations.KnowsEngines.class),
+                law(
+                        "only the log knows Kafka",
+                        ArchitectureRules.ONLY_LOG_KNOWS_KAFKA,
+                        RuleViolations.KnowsEngines.class),
+                law(
+                        "only the cache knows Lua",
+                        ArchitectureRules.ONLY_CACHE_KNOWS_LUA,
+                        RuleViolations.KnowsEngines.class),
                 law(
                         "only one room knows OpenTelemetry",
                         ArchitectureRules.ONLY_ONE_ROOM_KNOWS_OPENTELEMETRY,
                         RuleViolations.KnowsEngines.class),
-                law("only faces know their protocol", ArchitectureRules.ONLY_FACES_KNOW_THEIR_PROTOCOL, ReachesUp.class),
+                law(
+                        "only faces know their protocol",
+                        ArchitectureRules.ONLY_FACES_KNOW_THEIR_PROTOCOL,
+                        ReachesUp.class),
                 law("clients are no servers", ArchitectureRules.CLIENTS_ARE_NO_SERVERS, Serves.class),
                 law(
                         "only the node chooses logging",
@@ -53,7 +65,10 @@ class ArchitectureRulesTest {
                         "only one room chooses metrics",
                         ArchitectureRules.ONLY_ONE_ROOM_CHOOSES_METRICS,
                         RuleViolations.ChoosesMetrics.class),
-                law("only time calls the kernel", ArchitectureRules.ONLY_TIME_CALLS_THE_KERNEL, RuleViolations.CallsTheKernel.class),
+                law(
+                        "only time calls the kernel",
+                        ArchitectureRules.ONLY_TIME_CALLS_THE_KERNEL,
+                        RuleViolations.CallsTheKernel.class),
                 law(
                         "only one class reads the clock",
                         ArchitectureRules.ONLY_ONE_CLASS_READS_THE_CLOCK,
@@ -78,24 +93,26 @@ class ArchitectureRulesTest {
     }
 
     @Test
-    void all_rooms_are_looked_at() {
+    void all_modules_are_checked() {
         assertThat(ROOMS.contain(meridian.base.Machine.class)).isTrue();
-        for (String room :
+        for (String capacity :
                 new String[] {"base", "time", "net", "raft", "store", "coordination", "etcd", "node", "cli", "client"
                 }) {
-            assertThat(ROOMS.containPackage("meridian." + room)).as(room).isTrue();
+            assertThat(ROOMS.containPackage("meridian." + capacity))
+                    .as(capacity)
+                    .isTrue();
         }
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("laws")
-    void every_room_keeps_the_law(ArchRule law, Class<?> breaker) {
+    void every_module_follows_the_rule(ArchRule law, Class<?> breaker) {
         law.check(ROOMS);
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("laws")
-    void the_law_finds_who_breaks_it(ArchRule law, Class<?> breaker) {
+    void the_rule_detects_a_violation(ArchRule law, Class<?> breaker) {
         JavaClasses guilty = new ClassFileImporter().importClasses(breaker);
 
         assertThat(law.evaluate(guilty).hasViolation()).isTrue();

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
-/** A page in Chromium without a screen, driven over Chromium's own protocol for developers' tools. */
+/** A page in headless Chromium, driven over the DevTools protocol. */
 final class Browser implements AutoCloseable {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -37,11 +37,11 @@ final class Browser implements AutoCloseable {
     private final Process process;
     private final HttpClient http;
     private final WebSocket socket;
-    private final Map<Integer, CompletableFuture<JsonNode>> asked = new ConcurrentHashMap<>();
+    private final Map<Integer, CompletableFuture<JsonNode>> requested = new ConcurrentHashMap<>();
     private final AtomicInteger questions = new AtomicInteger();
     private final List<String> complaints = Collections.synchronizedList(new ArrayList<>());
 
-    /** Where it is installed, if it is. */
+    /** The Chromium executable, if installed. */
     static Optional<Path> find() {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(":"))
                 .flatMap(folder -> NAMES.stream().map(name -> Path.of(folder, name)))
@@ -49,12 +49,12 @@ final class Browser implements AutoCloseable {
                 .findFirst();
     }
 
-    /** @param folder where it keeps what it needs */
+    /** @param folder the browser's profile folder */
     Browser(Path program, Path folder) throws IOException, InterruptedException {
         process = new ProcessBuilder(
                         program.toString(),
                         "--headless=new",
-                        "--no-sandbox", // Root has none, and the pages are our own.
+                        "--no-sandbox", // The sandbox is unavailable as root, and the pages are our own.
                         "--disable-gpu",
                         "--no-first-run",
                         "--remote-debugging-port=0",
@@ -67,12 +67,12 @@ final class Browser implements AutoCloseable {
         socket = http.newWebSocketBuilder()
                 .buildAsync(page(folder.resolve("DevToolsActivePort")), new Listener())
                 .join();
-        ask("Page.enable", Map.of());
-        ask("Runtime.enable", Map.of());
-        ask("Log.enable", Map.of());
+        request("Page.enable", Map.of());
+        request("Runtime.enable", Map.of());
+        request("Log.enable", Map.of());
     }
 
-    /** Chromium chooses a port, and writes it down once it listens there. */
+    /** Chromium picks a port and writes it to a file once it listens. */
     private URI page(Path chosen) throws IOException, InterruptedException {
         while (!Files.exists(chosen) || Files.size(chosen) == 0) {
             if (!process.isAlive()) {
@@ -93,7 +93,7 @@ final class Browser implements AutoCloseable {
         throw new IOException("Chromium has no page: " + pages);
     }
 
-    /** Puts pieces of messages together, and messages to where they are waited for. */
+    /** Reassembles message fragments and dispatches the messages to their waiters. */
     private final class Listener implements WebSocket.Listener {
         private final StringBuilder message = new StringBuilder();
 
@@ -115,13 +115,14 @@ final class Browser implements AutoCloseable {
             case "Runtime.exceptionThrown" ->
                 complaints.add(json.at("/params/exceptionDetails").toString());
             case "Log.entryAdded" -> {
-                // Also what the content security policy has refused.
+                // Includes content security policy violations.
                 if (json.at("/params/entry/level").asText().equals("error")) {
                     complaints.add(json.at("/params/entry").toString());
                 }
             }
             default ->
-                Optional.ofNullable(asked.remove(json.path("id").asInt())).ifPresent(answer -> answer.complete(json));
+                Optional.ofNullable(requested.remove(json.path("id").asInt()))
+                        .ifPresent(response -> response.complete(json));
         }
     }
 
@@ -133,21 +134,22 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    private JsonNode ask(String method, Map<String, ?> parameters) {
+    private JsonNode request(String method, Map<String, ?> parameters) {
         int id = questions.incrementAndGet();
-        CompletableFuture<JsonNode> answer = new CompletableFuture<>();
-        asked.put(id, answer);
+        CompletableFuture<JsonNode> response = new CompletableFuture<>();
+        requested.put(id, response);
         ObjectNode question = JSON.createObjectNode().put("id", id).put("method", method);
         question.set("params", JSON.valueToTree(parameters));
         socket.sendText(question.toString(), true).join();
-        JsonNode said = answer.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
-        if (said.has("error")) {
-            throw new AssertionError(method + ": " + said.path("error"));
+        JsonNode reported =
+                response.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
+        if (reported.has("error")) {
+            throw new AssertionError(method + ": " + reported.path("error"));
         }
-        return said.path("result");
+        return reported.path("result");
     }
 
-    /** What went wrong in the page so far, and forgets it. */
+    /** Returns and clears the page's errors. */
     List<String> complaints() {
         synchronized (complaints) {
             List<String> all = List.copyOf(complaints);
@@ -156,21 +158,21 @@ final class Browser implements AutoCloseable {
         }
     }
 
-    /** How much of the page can be seen, in pixels. */
+    /** Sets the viewport size in pixels. */
     void size(int width, int height) {
-        ask(
+        request(
                 "Emulation.setDeviceMetricsOverride",
                 Map.of("width", width, "height", height, "deviceScaleFactor", 1, "mobile", false));
     }
 
     void open(String address) {
-        ask("Page.navigate", Map.of("url", address));
+        request("Page.navigate", Map.of("url", address));
     }
 
-    /** What a JavaScript expression comes to in the page. */
+    /** Evaluates a JavaScript expression in the page. */
     JsonNode evaluate(String expression) {
-        JsonNode result =
-                ask("Runtime.evaluate", Map.of("expression", expression, "awaitPromise", true, "returnByValue", true));
+        JsonNode result = request(
+                "Runtime.evaluate", Map.of("expression", expression, "awaitPromise", true, "returnByValue", true));
         if (result.has("exceptionDetails")) {
             throw new AssertionError(expression + ": " + result.path("exceptionDetails"));
         }
@@ -196,7 +198,7 @@ final class Browser implements AutoCloseable {
         await("document.body.innerText.includes(" + quote(text) + ")");
     }
 
-    /** Presses the button or link that reads so, as soon as there is one. */
+    /** Clicks the button or link with this text as soon as it exists. */
     void press(String text) throws InterruptedException {
         String found =
                 "[...document.querySelectorAll('button, a, label')].findLast(each => (each.innerText ?? \"\").trim() === "
@@ -211,18 +213,18 @@ final class Browser implements AutoCloseable {
                 + " [each.ariaLabel, each.labels?.[0]?.innerText.trim()].includes(" + quote(name) + "))";
         await(found);
         evaluate(found + ".select()");
-        ask("Input.insertText", Map.of("text", text));
+        request("Input.insertText", Map.of("text", text));
     }
 
     private static String quote(String text) {
         return JSON.getNodeFactory().textNode(text).toString();
     }
 
-    /** Takes a picture of what can be seen, as PNG. */
+    /** Takes a PNG screenshot of the viewport. */
     byte[] picture() {
         evaluate("document.activeElement.blur()");
         return Base64.getDecoder()
-                .decode(ask("Page.captureScreenshot", Map.of("format", "png"))
+                .decode(request("Page.captureScreenshot", Map.of("format", "png"))
                         .path("data")
                         .asText());
     }

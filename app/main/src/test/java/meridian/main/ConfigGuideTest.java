@@ -13,7 +13,7 @@ class ConfigGuideTest {
     private static final Path GUIDE = Path.of("../../docs/guides/configuration.md");
 
     @Test
-    void the_guide_in_the_repository_is_the_one_the_code_writes() throws IOException {
+    void the_committed_guide_matches_the_generated_one() throws IOException {
         assertThat(Files.readString(GUIDE))
                 .as("run ./meridian config docs and commit the result")
                 .isEqualTo(ConfigGuide.markdown(Components.ALL));
@@ -30,7 +30,7 @@ class ConfigGuideTest {
     }
 
     @Test
-    void the_example_in_the_guide_is_a_good_file() {
+    void the_example_in_the_guide_is_valid() {
         assertThat(NodeConfig.read(ConfigGuide.EXAMPLE, Path.of("/"), Components.ALL)
                         .cluster()
                         .members())

@@ -22,8 +22,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Uses the console of a real cluster in a real browser. With {@code -Dmeridian.pictures=FOLDER} it leaves there the pictures of
- * the guide.
+ * Tests the console of a real cluster in a real browser. {@code -Dmeridian.pictures=FOLDER} saves the guide's
+ * screenshots there.
  */
 @Tag("process")
 @Timeout(300)
@@ -46,11 +46,11 @@ class ConsolePagesTest {
     @BeforeEach
     void start() throws IOException, InterruptedException {
         if (ConsolePagesTest.class.getResource("/META-INF/console/index.html") == null) {
-            giveUp("this build has no console: it was made without Node.js, or with -DskipConsole");
+            abandon("this build has no console: it was made without Node.js, or with -DskipConsole");
         }
         Optional<Path> chromium = Browser.find();
         if (chromium.isEmpty()) {
-            giveUp("there is no Chromium here (on Debian: apt install chromium)");
+            abandon("there is no Chromium here (on Debian: apt install chromium)");
         }
         cluster = TestCluster.inRegions("eu", "us", "ap").with(Components.ALL).start();
         browser = new Browser(chromium.orElseThrow(), Files.createDirectory(home.resolve("chromium")));
@@ -58,7 +58,7 @@ class ConsolePagesTest {
     }
 
     /** A test that is skipped everywhere tests nothing. */
-    private static void giveUp(String reason) {
+    private static void abandon(String reason) {
         if (System.getenv("CI") != null) {
             fail(reason);
         }
@@ -67,7 +67,7 @@ class ConsolePagesTest {
 
     @AfterEach
     void stop() {
-        // There is none if the test was given up.
+        // Null if the test was skipped.
         Optional.ofNullable(browser).ifPresent(Browser::close);
     }
 
@@ -115,9 +115,9 @@ class ConsolePagesTest {
         browser.press("New key");
         browser.type("Name", "config/limits.yaml");
         browser.type("Value", "daily: 5000\nsingle: 2500\nreview-above: 1000\n");
-        browser.press("Write…");
+        browser.press("Save…");
         browser.awaitText("Write config/limits.yaml?");
-        browser.press("Write it");
+        browser.press("Write");
         browser.awaitText("version 1");
         assertThat(command("kv", "get", "config/limits.yaml")).contains("daily: 5000");
     }
@@ -128,7 +128,7 @@ class ConsolePagesTest {
         browser.awaitText("version 2");
         browser.press("Changes");
         browser.awaitText("1 line added, 1 removed");
-        // It goes by itself, on a busy machine before this line.
+        // The toast disappears by itself, on a busy machine before this line.
         browser.await("!document.querySelector('.toast')");
         keep("keys");
     }
@@ -159,7 +159,8 @@ class ConsolePagesTest {
     }
 
     private void everyPageOpens() throws InterruptedException {
-        for (String page : List.of("Regions", "Time", "Access", "Audit", "Configuration", "Locks", "Cache", "Files")) {
+        for (String page :
+                List.of("Regions", "Time", "Access", "Audit", "Configuration", "Coordination", "Cache", "Files")) {
             open(page.toLowerCase(Locale.ROOT));
             browser.await("document.querySelector('h1').innerText === '" + page + "'"
                     + " && document.querySelector('main .answer, main tbody tr, main .empty')");

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the console's pages ask a node, without and with access control. */
+/** Tests the console's HTTP API, with and without access control. */
 @Tag("node")
 @Timeout(120)
 class ConsoleTest {
@@ -46,7 +46,7 @@ class ConsoleTest {
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
     private Path home;
 
-    @SuppressWarnings("NullAway.Init") // JUnit calls what sets it.
+    @SuppressWarnings("NullAway.Init") // Set before each test.
     private TestCluster node;
 
     private String address = "";
@@ -78,11 +78,11 @@ class ConsoleTest {
     }
 
     @Test
-    void whoever_is_on_the_machine_sees_and_changes_all_while_access_control_is_off() throws Exception {
+    void local_clients_have_full_access_while_access_control_is_off() throws Exception {
         assertThat(get("session").path("accessControl").asBoolean()).isFalse();
-        // The node's first look at itself may be older than its election.
+        // The node's first poll may predate its election.
         JsonNode cluster = get("cluster");
-        while (!cluster.at("/answer/text").asText().contains("There is only this one")) {
+        while (!cluster.at("/answer/text").asText().contains("There is no redundancy")) {
             cluster = get("cluster");
         }
         assertThat(cluster.at("/nodes/0/id").asText()).isEqualTo("n1");
@@ -176,9 +176,9 @@ class ConsoleTest {
         }
     }
 
-    /** Somebody may have opened the port for Prometheus alone. */
+    /** The port may have been opened for Prometheus only. */
     @Test
-    void other_machines_see_metrics_and_no_data_where_the_port_for_clients_is_closed() throws Exception {
+    void remote_clients_see_metrics_but_no_data_if_the_client_port_is_closed() throws Exception {
         InetAddress elsewhere = NetworkInterface.networkInterfaces()
                 .flatMap(NetworkInterface::inetAddresses)
                 .filter(found -> found instanceof Inet4Address && !found.isLoopbackAddress())
@@ -199,11 +199,11 @@ class ConsoleTest {
                         .statusCode())
                 .isEqualTo(200);
         assertThat(send("GET", "keys", "").statusCode()).isEqualTo(403);
-        assertThat(send("GET", "session", "").body()).contains("once access control is on");
+        assertThat(send("GET", "session", "").body()).contains("requires access control");
     }
 
     @Test
-    void a_page_is_told_how_the_cluster_is_again_and_again() throws Exception {
+    void a_page_receives_repeated_cluster_updates() throws Exception {
         HttpRequest request =
                 HttpRequest.newBuilder(URI.create(address + "/api/events")).build();
         HttpResponse<InputStream> events = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
@@ -217,7 +217,7 @@ class ConsoleTest {
     }
 
     @Test
-    void a_page_hears_of_changes() throws Exception {
+    void a_page_receives_key_changes() throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create(address + "/api/keys/watch?prefix=a"))
                 .build();
         HttpResponse<InputStream> events = client.send(request, HttpResponse.BodyHandlers.ofInputStream());
@@ -236,7 +236,7 @@ class ConsoleTest {
     }
 
     @Test
-    void with_access_control_everybody_sees_what_their_roles_allow() throws Exception {
+    void with_access_control_users_see_what_their_roles_allow() throws Exception {
         change("PUT", "key", "{\"key\": \"shop/a\", \"value\": \"1\", \"ifModRevision\": \"0\"}");
         change("PUT", "key", "{\"key\": \"other\", \"value\": \"1\", \"ifModRevision\": \"0\"}");
         terminal.type("secret\n");
@@ -259,7 +259,7 @@ class ConsoleTest {
                 .doesNotContain("secret");
 
         assertThat(get("session").path("user").asText()).isEqualTo("anna");
-        assertThat(get("session").path("may").toString()).isEqualTo("[\"keys\",\"locks\",\"time\"]");
+        assertThat(get("session").path("may").toString()).isEqualTo("[\"coordination\",\"keys\",\"time\"]");
         assertThat(get("keys").at("/folders/0/name").asText()).isEqualTo("shop/");
         assertThat(get("keys?prefix=shop/").at("/keys/0/key").asText()).isEqualTo("shop/a");
         assertThat(send("GET", "key?key=other", "").statusCode()).isEqualTo(403);
@@ -272,7 +272,7 @@ class ConsoleTest {
         assertThat(get("access").at("/users").toString()).contains("anna", "clerk");
         JsonNode refused = get("audit?user=anna&outcome=refused").path("entries");
         while (refused.size() < 4) {
-            // It is written in a moment.
+            // The entry is written asynchronously.
             refused = get("audit?user=anna&outcome=refused").path("entries");
         }
         assertThat(refused.toString())
@@ -282,13 +282,13 @@ class ConsoleTest {
 
     private HttpResponse<String> logIn(String user, String password) throws IOException, InterruptedException {
         cookie = "";
-        HttpResponse<String> answer =
+        HttpResponse<String> response =
                 send("POST", "session", "{\"user\": \"" + user + "\", \"password\": \"" + password + "\"}");
-        cookie = answer.headers()
+        cookie = response.headers()
                 .firstValue("set-cookie")
                 .map(set -> set.replaceFirst(";.*", ""))
                 .orElse("");
-        return answer;
+        return response;
     }
 
     private void command(String line) {
@@ -302,9 +302,11 @@ class ConsoleTest {
     }
 
     private JsonNode change(String method, String path, String body) throws IOException, InterruptedException {
-        HttpResponse<String> answer = send(method, path, body);
-        assertThat(answer.statusCode()).as(() -> path + ": " + answer.body()).isEqualTo(200);
-        return JSON.readTree(answer.body());
+        HttpResponse<String> response = send(method, path, body);
+        assertThat(response.statusCode())
+                .as(() -> path + ": " + response.body())
+                .isEqualTo(200);
+        return JSON.readTree(response.body());
     }
 
     private HttpResponse<String> send(String method, String path, String body)

@@ -19,20 +19,21 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What a component declares is all that the rest of the project knows of it. */
+/** The rest of the project knows a component only through its declarations. */
 class DeclarationsTest {
     private static final Path ROOT = Path.of("..", "..");
 
     /** These use the word for something else, or name a key that clients write. */
     private static final Map<String, Set<String>> EXCEPTIONS = Map.of(
-            "files", Set.of("NodeFacts.java", "Problems.java", "SnapshotSummary.java"),
+            "files", Set.of("NodeDetails.java", "Problems.java", "SnapshotSummary.java"),
             "time", Set.of("Amount.java", "AuditEntry.java", "AuditCommand.java", "AuditPage.java", "AuditLog.java"),
             "kafka", Set.of("Outbox.java", "Logs.java", "LogStart.java"));
 
-    /** The folder of a component in {@code services}. The others are parts of the node itself. */
+    /** The folder of a component in {@code services}. The others, and the etcd API, are parts of the node itself. */
     static Optional<Path> folderOf(Component<?> component) {
         String module = component.getClass().getPackageName().replace("meridian.", "");
-        return Optional.of(ROOT.resolve("services").resolve(module)).filter(Files::isDirectory);
+        return Optional.of(ROOT.resolve("services").resolve(module))
+                .filter(folder -> !module.equals("etcd") && Files.isDirectory(folder));
     }
 
     static List<Component<?>> services() {
@@ -81,7 +82,7 @@ class DeclarationsTest {
                 "node.at(\"/components/cache/details\")",
                 "Meters.of(\"meridian.cache.hits\")"
             })
-    void a_name_is_noticed(String source) {
+    void a_component_name_is_detected(String source) {
         assertThat(names(source, "cache")).isTrue();
     }
 

@@ -48,7 +48,7 @@ class FailureReportTest {
             assertThat(commands.done("status")).containsPattern("edge +idle +n1");
             commands.done("kv put gateway nonsense");
             commands.until("status", "edge +failed +n1 +The configuration in the key of edge.key");
-            assertThat(commands.fails("doctor")).contains("CRITICAL: Gateway has failed on n1");
+            assertThat(commands.fails("doctor")).contains("CRITICAL: Edge has failed on n1");
         }
     }
 }

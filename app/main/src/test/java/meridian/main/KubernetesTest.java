@@ -35,7 +35,7 @@ class KubernetesTest {
     }
 
     @Test
-    void kubernetes_knows_every_field() throws IOException {
+    void every_field_is_in_the_kubernetes_schema() throws IOException {
         for (String file : resources()) {
             for (JsonNode object : objects(Files.readString(FOLDER.resolve(file)))) {
                 String kind = object.path("kind").asText();

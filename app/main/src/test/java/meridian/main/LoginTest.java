@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Certificates and tokens at the ports of Kafka and of the cache. */
+/** Certificate and token authentication on the Kafka and cache ports. */
 @Tag("node")
 @Timeout(180)
 class LoginTest {
@@ -46,10 +46,10 @@ class LoginTest {
 
     private int base;
 
-    @SuppressWarnings("NullAway.Init") // JUnit calls what sets it.
+    @SuppressWarnings("NullAway.Init") // Set before each test.
     private Certificates certificates;
 
-    @SuppressWarnings("NullAway.Init") // JUnit calls what sets it.
+    @SuppressWarnings("NullAway.Init") // Set before each test.
     private TestCluster cluster;
 
     @BeforeEach
@@ -75,7 +75,7 @@ class LoginTest {
     }
 
     @Test
-    void who_shows_a_certificate_or_a_token_is_its_user() throws Exception {
+    void a_certificate_or_token_authenticates_its_user() throws Exception {
         command("secret\n", "user", "add", "root");
         command("", "user", "grant", "root", "root");
         command("secret\n", "user", "add", "anna");
@@ -109,10 +109,10 @@ class LoginTest {
                 .build();
         try (RespClient cache =
                 new RespClient(((JdkSslContext) context).context().getSocketFactory(), base + 7)) {
-            assertThat(cache.ask("acl", "whoami")).isEqualTo("$anna");
-            assertThat(cache.ask("set", "k", "v").toString()).startsWith("-NOPERM");
-            assertThat(cache.ask("auth", token)).isEqualTo("+OK");
-            assertThat(cache.ask("auth", token + "x").toString()).startsWith("-WRONGPASS");
+            assertThat(cache.request("acl", "whoami")).isEqualTo("$anna");
+            assertThat(cache.request("set", "k", "v").toString()).startsWith("-NOPERM");
+            assertThat(cache.request("auth", token)).isEqualTo("+OK");
+            assertThat(cache.request("auth", token + "x").toString()).startsWith("-WRONGPASS");
         }
     }
 

@@ -34,7 +34,7 @@ class MainTest {
     private Path home;
 
     @Test
-    void every_command_explains_itself() {
+    void every_command_has_a_description() {
         for (CommandLine command : commands(terminal.commandLine(home))) {
             String name = command.getCommandSpec().qualifiedName();
             terminal.clear();
@@ -47,7 +47,7 @@ class MainTest {
     }
 
     @Test
-    void a_command_is_called_by_the_name_it_gives_itself() {
+    void a_command_is_registered_under_its_declared_name() {
         for (CommandLine command : commands(terminal.commandLine(home))) {
             command.getSubcommands()
                     .forEach((name, called) ->
@@ -80,7 +80,7 @@ class MainTest {
     }
 
     @Test
-    void an_unknown_command_or_option_is_a_matter_of_usage() {
+    void an_unknown_command_or_option_is_a_usage_error() {
         assertThat(execute("fly")).isEqualTo(ExitCode.USAGE);
         assertThat(terminal.err()).contains("'fly'", "./meridian --help");
         assertThat(execute("kv", "get", "a", "--fast")).isEqualTo(ExitCode.USAGE);
@@ -89,7 +89,7 @@ class MainTest {
     }
 
     @Test
-    void who_forgets_the_group_of_a_command_or_mistypes_it_is_told() {
+    void a_missing_group_or_a_typo_gets_a_suggestion() {
         execute("get", "hello");
         assertThat(terminal.err()).contains("Did you mean ./meridian kv get?");
         terminal.clear();
@@ -101,7 +101,7 @@ class MainTest {
     }
 
     @Test
-    void commands_talk_to_the_cluster_of_the_context_in_use() {
+    void commands_use_the_current_context() {
         terminal.set("XDG_CONFIG_HOME", home.resolve("config").toString());
         assertThat(execute("context", "use", "far")).isEqualTo(ExitCode.FAILED);
         assertThat(terminal.err()).contains("There is no context far", "./meridian context set far");
@@ -154,7 +154,7 @@ class MainTest {
     }
 
     @Test
-    void up_with_a_bad_configuration_tells_all_problems_and_starts_nothing() {
+    void up_with_a_bad_configuration_reports_all_errors_and_starts_nothing() {
         Path file = home.resolve("bad.yaml");
         disk.replace(file, "log: {level: loud}\nstroe: {}\n".getBytes(StandardCharsets.UTF_8));
 
@@ -178,7 +178,7 @@ class MainTest {
     }
 
     @Test
-    void a_cluster_is_written_down_whole_or_not_at_all() {
+    void cluster_files_are_written_atomically() {
         Path inTheWay = home.resolve("data/n3.yaml.new");
         disk.replace(inTheWay.resolve("file"), new byte[1]);
 
@@ -190,7 +190,7 @@ class MainTest {
     }
 
     @Test
-    void up_says_where_to_look_when_a_node_ends_without_a_word() throws IOException {
+    void up_points_to_the_log_when_a_node_exits_without_output() throws IOException {
         String classPath = "-cp \"" + System.getProperty("java.class.path") + "\"";
         disk.replace(home.resolve("node.options"), (classPath + " --dry-run").getBytes(StandardCharsets.UTF_8));
 
@@ -198,11 +198,13 @@ class MainTest {
                 .isEqualTo(ExitCode.FAILED);
         assertThat(terminal.err())
                 .contains(
-                        "exit code 0", "disk", home.resolve("data/n1/node.log").toString());
+                        "exited with code 0",
+                        "disk",
+                        home.resolve("data/n1/node.log").toString());
     }
 
     @Test
-    void an_address_of_another_machine_is_not_said_to_be_in_use() {
+    void a_remote_address_is_not_reported_as_in_use() {
         Path file = home.resolve("n1.yaml");
         disk.replace(
                 file,
@@ -216,7 +218,7 @@ class MainTest {
     }
 
     @Test
-    void up_does_not_take_an_existing_cluster_for_another() {
+    void up_rejects_an_existing_cluster_with_another_topology() {
         LocalCluster.create(
                 home.resolve("data"), "", List.of(new NodeFile.Place("n1", "eu", 12_379)), Components.ALL, disk);
 
@@ -225,11 +227,11 @@ class MainTest {
     }
 
     @Test
-    void top_says_how_a_gateway_can_be_asked() throws IOException {
+    void top_explains_how_to_query_a_gateway() throws IOException {
         String free = "127.0.0.1:" + FreePorts.take(ClusterPlan.PORT_STEP);
 
         assertThat(execute("edge", "top", "--admin=" + free)).isEqualTo(ExitCode.FAILED);
-        assertThat(terminal.err()).contains("No gateway answers at " + free, "admin: \"" + free + "\"");
+        assertThat(terminal.err()).contains("No gateway responds at " + free, "admin: \"" + free + "\"");
     }
 
     @Test
@@ -249,13 +251,13 @@ class MainTest {
         disk.replace(precious, new byte[1]);
 
         assertThat(execute("up", "--config", file.toString(), "--fresh")).isEqualTo(ExitCode.FAILED);
-        assertThat(terminal.err()).contains("no data folder of Meridian", "node.data");
+        assertThat(terminal.err()).contains("not a Meridian data folder", "node.data");
         assertThat(disk.exists(precious)).isTrue();
         assertThat(disk.exists(file)).isTrue();
     }
 
     @Test
-    void a_file_that_is_no_snapshot_makes_no_cluster() {
+    void an_invalid_snapshot_creates_no_cluster() {
         Path file = home.resolve("backup.db");
         disk.replace(file, new byte[2_000]);
 
@@ -265,13 +267,13 @@ class MainTest {
     }
 
     @Test
-    void a_client_command_that_reaches_nobody_says_so() {
+    void a_client_command_reports_unreachable_endpoints() {
         assertThat(execute("kv", "get", "a", "--endpoints=127.0.0.1:1")).isEqualTo(ExitCode.FAILED);
         assertThat(terminal.err()).contains("127.0.0.1:1", "--endpoints").doesNotContain("\tat ");
     }
 
     @Test
-    void a_client_command_does_not_take_another_cluster_for_the_one_that_is_stopped() {
+    void a_client_command_does_not_mistake_another_cluster_for_a_stopped_one() {
         LocalCluster.create(
                 home.resolve("data"), "", List.of(new NodeFile.Place("n1", "eu", 12_379)), Components.ALL, disk);
 
@@ -280,7 +282,7 @@ class MainTest {
     }
 
     @Test
-    void a_client_command_does_not_take_another_cluster_for_one_that_is_not_there() {
+    void a_client_command_does_not_mistake_another_cluster_for_a_missing_one() {
         Path trial = home.resolve("trial");
 
         assertThat(execute("kv", "get", "a", "--data=" + trial)).isEqualTo(ExitCode.FAILED);
@@ -298,7 +300,7 @@ class MainTest {
         assertThat(terminal.err()).contains("A write may have happened or not");
     }
 
-    /** On everybody, until the socket is closed. */
+    /** Closes every connection, until the socket is closed. */
     private static void hangUp(ServerSocket node) {
         try {
             while (true) {
@@ -310,7 +312,7 @@ class MainTest {
     }
 
     @Test
-    void a_file_that_is_no_snapshot_is_refused() {
+    void an_invalid_snapshot_is_rejected() {
         Path file = home.resolve("backup.db");
         disk.replace(file, new byte[2_000]);
 

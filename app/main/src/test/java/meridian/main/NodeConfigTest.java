@@ -19,9 +19,9 @@ import meridian.base.Limit;
 import meridian.base.Network;
 import meridian.base.NodeId;
 import meridian.cache.CacheConfig;
+import meridian.cache.cluster.CacheCluster;
 import meridian.cache.engine.Eviction;
 import meridian.cache.region.Regions;
-import meridian.cache.cluster.CacheCluster;
 import meridian.component.Component;
 import meridian.component.Startup;
 import meridian.console.ConsoleConfig;
@@ -42,8 +42,8 @@ import meridian.raft.RaftConfig;
 import meridian.s3.StorageLocation;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
-import meridian.server.config.InvalidConfigException;
 import meridian.server.config.ConfigFile;
+import meridian.server.config.InvalidConfigException;
 import meridian.server.trace.TracingConfig;
 import meridian.spaces.SpacesConfig;
 import meridian.store.StoreConfig;
@@ -57,7 +57,7 @@ class NodeConfigTest {
     private static final Path FOLDER = Path.of("/etc/meridian");
 
     @Test
-    void an_empty_file_is_a_node_alone_on_loopback() {
+    void an_empty_file_is_a_single_node_on_loopback() {
         NodeConfig config = NodeConfig.read("", FOLDER, Components.ALL);
 
         assertThat(config.node())
@@ -78,7 +78,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void every_key_reaches_its_place() {
+    void every_key_maps_to_its_setting() {
         String yaml = """
                 node: {id: n2, region: eu, zone: a, data: /var/lib/meridian, stop-timeout: 20s, event-loops: 3, disk-reserve: 5GiB}
                 cluster:
@@ -431,7 +431,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void all_problems_are_told_at_once() {
+    void all_errors_are_reported_at_once() {
         assertThat(problems("""
                         node: {id: "a b", regoin: eu}
                         client: {listen: "0.0.0.0:2379"}
@@ -443,7 +443,7 @@ class NodeConfigTest {
                         "line 1: node.id: 'a b' is not a node id: 1 to 63 letters, digits, dots, dashes and underscores,"
                                 + " such as n1",
                         "line 1: node.regoin: no such key; did you mean region?",
-                        "line 2: client.listen: '0.0.0.0:2379' can be reached from other machines, which demands TLS and"
+                        "line 2: client.listen: '0.0.0.0:2379' can be reached from other machines, which requires TLS and"
                                 + " a login: set client.tls.certificate, .key and .authorities, whose certificates"
                                 + " are then asked for, or listen on 127.0.0.1",
                         "line 3: log.level: 'loud' is not one of error, warn, info, debug",
@@ -454,7 +454,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void ports_for_clients_are_open_to_others_only_where_that_is_said_and_then_they_are_named() {
+    void client_ports_are_exposed_only_explicitly_and_are_then_listed() {
         String open = """
                 peer: {listen: "127.0.0.1:1"}
                 client: {listen: "0.0.0.0:2", allow-insecure: true}
@@ -516,7 +516,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void half_of_the_files_for_tls_are_not_enough() {
+    void incomplete_tls_files_are_rejected() {
         assertThat(problems("peer: {tls: {key: k.pem}}"))
                 .containsExactly(
                         "line 1: peer.tls.authorities: is missing; expected a path; a relative one starts at this file's"
@@ -530,7 +530,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void clients_need_no_certificate_where_nobody_says_whose() {
+    void clients_need_no_certificate_without_a_client_ca() {
         NodeConfig config = NodeConfig.read(
                 "client: {listen: \"0.0.0.0:2379\", tls: {certificate: c.pem, key: k.pem}}", FOLDER, Components.ALL);
         assertThat(config.client().tls())
@@ -543,12 +543,12 @@ class NodeConfigTest {
     }
 
     @Test
-    void what_is_not_yaml_is_said_with_its_line() {
+    void invalid_yaml_is_reported_with_its_line() {
         assertThat(problems("node: {id: n1\nlog: [")).singleElement().asString().contains("line ", "not YAML");
     }
 
     @Test
-    void what_must_not_be_nothing_is_refused() {
+    void zero_or_empty_values_are_rejected_where_invalid() {
         assertThat(problems("""
                         store: {requests: {bytes-max: 0, timeout: 0s}}
                         client: {streams-max: 0, closing-patience: 0.1ms}
@@ -569,7 +569,7 @@ class NodeConfigTest {
     }
 
     @Test
-    void servers_for_the_time_are_read_one_by_one() {
+    void time_servers_are_parsed_individually() {
         TimeComponent.Config read =
                 (TimeComponent.Config) NodeConfig.read("time: {servers: 10.0.0.8}", FOLDER, Components.ALL)
                         .components()
@@ -586,11 +586,11 @@ class NodeConfigTest {
                 .contains("time.allowed");
         assertThat(problems("time: {listen: \"127.0.0.1:11123\"}"))
                 .containsExactly(
-                        "line 1: time.listen: without time.servers or time.ptp-interface there is no time to tell: name"
+                        "line 1: time.listen: without time.servers or time.ptp-interface there is no time to serve: name"
                                 + " servers, or do not listen");
         assertThat(problems("time: {ptp-interface: eth0, ptp-transmit: true}"))
                 .containsExactly(
-                        "line 1: time.ptp-transmit: without time.servers there is no time to tell: name servers, or only"
+                        "line 1: time.ptp-transmit: without time.servers there is no time to transmit: name servers, or only"
                                 + " receive");
         assertThat(problems("time: {ptp-interface: eth0, ptp-domain: 256}"))
                 .singleElement()
@@ -603,18 +603,19 @@ class NodeConfigTest {
     }
 
     @Test
-    void a_value_where_keys_belong_is_refused() {
+    void a_scalar_in_place_of_a_section_is_rejected() {
         assertThat(problems("node: n1")).containsExactly("line 1: node: keys belong here, not 'n1'");
     }
 
     @Test
-    void it_is_known_which_keys_a_file_sets() {
+    void the_keys_set_by_a_file_are_tracked() {
         assertThat(ConfigFile.sets("node: {id: n1}", "node", "id")).isTrue();
         assertThat(ConfigFile.sets("node: {zone: a}", "node", "id")).isFalse();
     }
 
     private static List<String> problems(String yaml) {
-        InvalidConfigException bad = catchThrowableOfType(InvalidConfigException.class, () -> NodeConfig.read(yaml, FOLDER, Components.ALL));
+        InvalidConfigException bad =
+                catchThrowableOfType(InvalidConfigException.class, () -> NodeConfig.read(yaml, FOLDER, Components.ALL));
         return bad.lines();
     }
 
@@ -636,7 +637,7 @@ class NodeConfigTest {
                 "https://" + host + ":2381");
     }
 
-    /** With what each of the node's own has read, in their order. */
+    /** The node's built-in components with these configurations, in order. */
     private static List<ConfiguredComponent<?>> components(Object... configs) {
         List<ConfiguredComponent<?>> all = new ArrayList<>();
         for (int i = 0; i < configs.length; i++) {

@@ -22,7 +22,7 @@ class NodeFileTest {
     private Path folder;
 
     @Test
-    void a_written_file_says_who_the_node_is_and_who_the_others_are() {
+    void a_generated_file_identifies_the_node_and_its_peers() {
         NodeConfig config = written("");
 
         assertThat(config.node().id().name()).isEqualTo("n2");

@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A node alone, whole, with all its rooms. */
+/** A complete single node with all modules. */
 @Tag("node")
 @Execution(ExecutionMode.CONCURRENT)
 @Timeout(value = 2, unit = TimeUnit.MINUTES)
@@ -61,7 +61,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void a_node_shows_itself_and_stops_in_order() throws Exception {
+    void a_node_serves_its_status_and_stops_gracefully() throws Exception {
         Running node = start("");
         awaitHealth();
 
@@ -95,7 +95,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void a_node_finds_its_data_again() throws Exception {
+    void a_node_recovers_its_data_after_a_restart() throws Exception {
         Running first = start("");
         awaitHealth();
         long before = json("/status").path("applied").asLong();
@@ -118,7 +118,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void a_node_whose_port_is_taken_says_by_whom() throws IOException {
+    void a_node_whose_port_is_taken_reports_the_owner() throws IOException {
         try (ServerSocket _ = new ServerSocket(port + 1, 1, InetAddress.getLoopbackAddress())) {
             assertThat(start("").result.join()).isEqualTo(1);
         }
@@ -128,7 +128,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void a_damaged_store_is_refused_with_the_way_back() throws Exception {
+    void a_corrupt_store_is_rejected_with_recovery_instructions() throws Exception {
         Running first = start("");
         awaitHealth();
         first.stop();
@@ -155,7 +155,7 @@ class NodeProcessTest {
     }
 
     @Test
-    void a_gateway_that_cannot_be_had_does_not_end_the_node() throws Exception {
+    void a_gateway_that_cannot_start_does_not_stop_the_node() throws Exception {
         int free = FreePorts.take(1);
         String gateway = """
                 listeners: {web: {address: "127.0.0.1:%d"}}
@@ -191,7 +191,7 @@ class NodeProcessTest {
         return started;
     }
 
-    /** The page itself waits for a leader; before there is a page, nobody listens. */
+    /** The endpoint itself waits for a leader; until it is up, connections are refused. */
     private void awaitHealth() throws Exception {
         while (status("http://127.0.0.1:" + (port + 2) + "/health") != AdminResponse.OK) {
             assertThat(running.getLast().result)
@@ -200,7 +200,7 @@ class NodeProcessTest {
         }
     }
 
-    /** 0 when nobody listens there. */
+    /** 0 if the connection is refused. */
     private int status(String url) throws IOException, InterruptedException {
         try {
             return client.send(HttpRequest.newBuilder(URI.create(url)).build(), BodyHandlers.discarding())
@@ -223,7 +223,7 @@ class NodeProcessTest {
                 BodyHandlers.ofString());
     }
 
-    /** As etcd's clients do it over HTTP. */
+    /** Puts a key through etcd's HTTP API. */
     private void put(String key, String value) throws IOException, InterruptedException {
         String body = "{\"key\":\"%s\",\"value\":\"%s\"}".formatted(base64(key), base64(value));
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v3/kv/put"))
@@ -244,7 +244,7 @@ class NodeProcessTest {
         return URI.create("http://127.0.0.1:" + (port + 2) + path);
     }
 
-    /** A node on a thread of its own, with its exit code to come. */
+    /** A node on its own thread, with its future exit code. */
     private record Running(CompletableFuture<NodeProcess> process, CompletableFuture<Integer> result) {
         static Running start(NodeConfig config, PrintStream errors) {
             Running running = new Running(new CompletableFuture<>(), new CompletableFuture<>());

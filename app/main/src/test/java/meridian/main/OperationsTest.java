@@ -32,7 +32,7 @@ class OperationsTest {
 
     @Test
     @Tag("long")
-    void a_backup_in_a_bucket_brings_all_spaces_to_a_cluster_of_another_shape(@TempDir Path home) throws IOException {
+    void a_backup_in_a_bucket_restores_all_spaces_to_another_topology(@TempDir Path home) throws IOException {
         try (TestCluster provider =
                 TestCluster.inRegions("far").with(Components.ALL).start()) {
             new ClusterCommands(provider).done("files mb s3://safe");
@@ -89,7 +89,7 @@ class OperationsTest {
     }
 
     @Test
-    void operators_see_all_members_and_what_is_wrong() {
+    void operators_see_all_members_and_problems() {
         try (TestCluster cluster = threeRegions().start()) {
             ClusterCommands commands = new ClusterCommands(cluster);
             String remote = " --endpoints 127.0.0.1:" + cluster.port(0, "client");
@@ -102,12 +102,12 @@ class OperationsTest {
             assertThat(commands.exitCode("status" + remote)).isEqualTo(ExitCode.FAILED);
             commands.until("doctor" + remote, "CRITICAL: n3 .*down");
             commands.until("upgrade check", "n1: it does not reach n3");
-            commands.until("upgrade finish", "a member does not answer");
+            commands.until("upgrade finish", "a member does not respond");
         }
     }
 
     @Test
-    void a_changed_file_is_applied_or_said_to_wait() throws IOException {
+    void a_changed_file_is_applied_or_reported_as_pending() throws IOException {
         try (TestCluster cluster = TestCluster.ofSize(1).with(Components.ALL).start()) {
             ClusterCommands commands = new ClusterCommands(cluster);
             Path home = cluster.home();
@@ -131,7 +131,7 @@ class OperationsTest {
     }
 
     @Test
-    void a_node_that_other_machines_reach_answers_a_command_that_can_read_its_key(@TempDir Path home) {
+    void an_exposed_node_responds_to_a_command_that_can_read_its_key(@TempDir Path home) {
         Disk disk = Machine.disk();
         Certificates certificates = Certificates.in(home.resolve("data"), disk);
         certificates.create();

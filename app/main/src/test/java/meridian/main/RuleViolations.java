@@ -14,7 +14,7 @@ import org.bouncycastle.crypto.digests.SHA256Digest;
 import org.luaj.vm2.LuaValue;
 import org.rocksdb.Options;
 
-/** Canaries: each breaks a law, so that a law which cannot find anything is found out itself. */
+/** Canaries: each violates an architecture rule, to prove that the rule can detect violations. */
 final class RuleViolations {
     private RuleViolations() {}
 

@@ -33,7 +33,7 @@ class SnapshotCommandTest {
     private final Terminal terminal = new Terminal(cluster.components());
 
     @Test
-    void a_snapshot_is_for_its_owner_alone() throws IOException {
+    void a_snapshot_file_is_owner_only() throws IOException {
         Path file = home.resolve("backup.db");
 
         assertThat(execute("snapshot", "save", file.toString()))
@@ -45,7 +45,7 @@ class SnapshotCommandTest {
     }
 
     @Test
-    void a_node_that_a_file_describes_gets_the_state_where_the_file_says() {
+    void restore_uses_the_data_folder_of_the_configuration_file() {
         Path snapshot = home.resolve("backup.db");
         Path file = home.resolve("etc/n2.yaml");
         disk.replace(file, "node: {id: n2, data: ../lib}".getBytes(StandardCharsets.UTF_8));

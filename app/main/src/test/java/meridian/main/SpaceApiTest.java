@@ -115,7 +115,7 @@ class SpaceApiTest {
     @Test
     void a_cut_region_serves_only_stale_reads() {
         commands.done("region cut us");
-        commands.until("space list", "orders +us +region +n[13] .*us 0 of 1 +nothing");
+        commands.until("space list", "orders +us +region +n[13] .*us 0 of 1 +no voter");
         commands.done("kv put later v --space orders");
 
         HttpResponse<String> stale =

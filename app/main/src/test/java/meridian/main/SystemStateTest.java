@@ -59,7 +59,7 @@ class SystemStateTest {
     }
 
     @Test
-    void a_message_that_nothing_would_send_is_refused() {
+    void a_message_without_a_publisher_is_rejected() {
         assertThatThrownBy(() -> commands.pipe("", "kv", "txn", "--then", "send orders 17"))
                 .hasMessageContaining("does not run Kafka");
     }

@@ -77,7 +77,7 @@ class TracingTest {
         return spans.stream().filter(wanted).findFirst().orElseThrow().id;
     }
 
-    /** By the numbers that fields have in OTLP. */
+    /** Parses by OTLP field numbers. */
     private void collect(ByteString request) throws IOException {
         for (ByteString resource : field(request, 1)) {
             for (ByteString scope : field(resource, 2)) {

@@ -4,20 +4,22 @@ import java.util.Optional;
 import meridian.client.SessionLostException;
 import org.jspecify.annotations.Nullable;
 
-/** How threads of this client come to hold what goes by a name. */
+/** How this client's threads acquire a named resource. */
 public interface AcquireStrategy {
     Calls calls();
 
-    /** What the thread holds already. Throws {@link SessionLostException} if it lost it and does not know yet. */
+    /**
+     * The thread's existing hold. Throws {@link SessionLostException} if it was lost and the thread does not know yet.
+     */
     Optional<ReentrantHold> heldBy(Thread thread);
 
     /**
-     * Waits for it. Empty if its turn did not come in time; then nothing stays in the queue.
+     * Waits for it. Empty on timeout; nothing then stays in the queue.
      *
-     * @param owner the thread that may take it again, none if nobody may
+     * @param owner the thread that may reenter it; null if it is not reentrant
      */
     Optional<ReentrantHold> enter(@Nullable Thread owner, Deadline deadline) throws InterruptedException;
 
-    /** Takes it if it can be had at once. */
+    /** Acquires it if it is available immediately. */
     Optional<ReentrantHold> enterNow(@Nullable Thread owner);
 }

@@ -11,21 +11,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** One request to one node, and what comes of it. */
+/** One request to one node, and its outcome. */
 final class Attempt<Q, R> extends ClientCall.Listener<R> {
-    /** Set once anything of the request may have left this process. */
+    /** Set once any part of the request may have left this process. */
     private volatile boolean sent;
 
-    private final CompletableFuture<Ending<R>> ending = new CompletableFuture<>();
+    private final CompletableFuture<Completion<R>> ending = new CompletableFuture<>();
     private final ClientCall<Q, R> call;
 
     /** Guarded by this. */
     private boolean begun;
 
-    private boolean answered;
-    private @Nullable R answer;
+    private boolean responded;
+    private @Nullable R response;
 
-    /** Nothing happens yet. */
+    /** Does not send anything yet. */
     Attempt(Channel channel, MethodDescriptor<Q, R> method, Deadline deadline) {
         this.call = channel.newCall(
                 method,
@@ -41,7 +41,7 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
         return attempt;
     }
 
-    /** Nothing happens if it was cancelled before. */
+    /** Does nothing if it was already cancelled. */
     synchronized void begin(Metadata headers, Q message) {
         if (ending.isDone()) {
             return;
@@ -54,7 +54,7 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
     }
 
     /** Never fails. */
-    CompletableFuture<Ending<R>> ending() {
+    CompletableFuture<Completion<R>> ending() {
         return ending;
     }
 
@@ -63,36 +63,36 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
         if (begun) {
             call.cancel("given up", null);
         } else {
-            ending.complete(new Ending.Failed<>(RetryDecision.NOT_SENT, Status.CANCELLED));
+            ending.complete(new Completion.Failed<>(RetryDecision.NOT_SENT, Status.CANCELLED));
         }
     }
 
     @Override
     public void onHeaders(Metadata headers) {
-        answered = true;
+        responded = true;
     }
 
     @Override
     public void onMessage(R message) {
-        answer = message;
+        response = message;
     }
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        R complete = answer;
+        R complete = response;
         if (status.isOk() && complete != null) {
-            ending.complete(new Ending.Answered<>(complete));
+            ending.complete(new Completion.Responded<>(complete));
         } else {
             Status failure = status.isOk() ? Status.INTERNAL.withDescription("there was no answer") : status;
-            ending.complete(new Ending.Failed<>(RetryDecision.of(failure, trailers, sent, answered), failure));
+            ending.complete(new Completion.Failed<>(RetryDecision.of(failure, trailers, sent, responded), failure));
         }
     }
 
-    /** How an attempt ends. */
-    sealed interface Ending<R> {
-        record Answered<R>(R answer) implements Ending<R> {}
+    /** The outcome of an attempt. */
+    sealed interface Completion<R> {
+        record Responded<R>(R response) implements Completion<R> {}
 
-        record Failed<R>(RetryDecision decision, Status status) implements Ending<R> {
+        record Failed<R>(RetryDecision decision, Status status) implements Completion<R> {
             String text() {
                 String description = status.getDescription();
                 return description == null ? status.getCode().name() : description;
@@ -100,7 +100,7 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
         }
     }
 
-    /** A message is counted as sent when it is put into the connection's queue: then it can no longer be taken back. */
+    /** A message counts as sent once it is in the connection's queue, where it can no longer be withdrawn. */
     private final class Tracing extends ClientStreamTracer.Factory {
         @Override
         public ClientStreamTracer newClientStreamTracer(ClientStreamTracer.StreamInfo info, Metadata headers) {

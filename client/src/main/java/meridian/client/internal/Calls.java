@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import meridian.client.NotAppliedException;
 import meridian.client.Settings;
 
-/** Makes requests to whichever node is good for them. */
+/** Sends each request to a suitable node. */
 public final class Calls {
     private static final String NO_ACCESS_CONTROL = "authentication is not enabled";
 
@@ -34,7 +34,7 @@ public final class Calls {
         this.finder = new LeaderFinder(endpoints, settings, login);
     }
 
-    /** To be called once, when all is in place. */
+    /** Call once, after initialization. */
     public void start() {
         if (endpoints.all().size() > 1) {
             executor.execute(finder);
@@ -78,10 +78,10 @@ public final class Calls {
             underWay.decrementAndGet();
             call.completeExceptionally(new NotAppliedException(
                     request.name() + " did not happen: " + settings.callsMax()
-                            + " calls are under way already. Wait for some of them, or raise callsMax.",
+                            + " calls are already in flight. Wait for some of them, or raise callsMax.",
                     null));
         } else {
-            call.whenComplete((answer, failure) -> underWay.decrementAndGet());
+            call.whenComplete((response, failure) -> underWay.decrementAndGet());
             call.attempt();
         }
         return call;
@@ -105,7 +105,7 @@ public final class Calls {
                 });
     }
 
-    /** A node that does not answer a read is soon asked no more; what waits or writes once is given all the time. */
+    /** A read times out quickly on an unresponsive node; a wait or a non-repeatable write gets the whole deadline. */
     Deadline attemptDeadline(Request<?, ?, ?> request, Deadline deadline) {
         boolean patient = request.waits() || request.effect() == Idempotency.WRITE;
         return patient ? deadline : deadline.earlier(Deadline.in(settings.attemptLimit()));
@@ -120,18 +120,18 @@ public final class Calls {
                 .execute(task);
     }
 
-    /** Lets time pass, unless the client is closed meanwhile. */
+    /** Waits until the deadline, unless the client is closed meanwhile. */
     boolean awaitClosing(Deadline deadline) throws InterruptedException {
         return closing.await(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS);
     }
 
-    void troubleWith(Endpoint endpoint) {
+    void errorOf(Endpoint endpoint) {
         if (endpoints.isLeader(endpoint)) {
             finder.pollAgain();
         }
     }
 
-    /** Nothing is begun any more, and nothing tried again. */
+    /** Starts no more calls or retries. */
     public void close() {
         closing.countDown();
         finder.close();

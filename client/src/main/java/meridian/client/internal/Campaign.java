@@ -31,7 +31,7 @@ public final class Campaign implements QueuedResource {
                 .waiting();
         PendingCall<CampaignRequest, CampaignResponse, LeaderKey> campaigning =
                 session.whileAlive(queue.calls().call(request, deadline));
-        LeaderKey won = campaigning.awaitAnswer();
+        LeaderKey won = campaigning.awaitResponse();
         return new Ticket(session, Bytes.of(won.getKey()), new Fence(won.getRev()), campaigning.attempts() > 1);
     }
 

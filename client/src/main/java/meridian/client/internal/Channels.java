@@ -15,17 +15,17 @@ import java.util.concurrent.TimeUnit;
 import meridian.client.Settings;
 import org.jspecify.annotations.Nullable;
 
-/** Makes the connections. */
+/** Creates the gRPC channels. */
 public final class Channels {
     private static final int PORT_MAX = 65_535;
 
     private Channels() {}
 
     /**
-     * How to talk to the nodes.
+     * TLS settings.
      *
-     * @param authorities whose certificates nodes must have; none for whoever the machine trusts
-     * @param certificate the client's own, with its key; none for none
+     * @param authorities the trusted CAs; empty for the machine's
+     * @param certificate the client certificate, with its key; optional
      */
     public record Tls(
             @Nullable File authorities,
@@ -49,13 +49,13 @@ public final class Channels {
                 return address;
             }
         } catch (NumberFormatException e) {
-            throw new IllegalArgumentException(complaint(address, list), e);
+            throw new IllegalArgumentException(errorMessage(address, list), e);
         }
-        throw new IllegalArgumentException(complaint(address, list));
+        throw new IllegalArgumentException(errorMessage(address, list));
     }
 
-    private static String complaint(String address, String list) {
-        return "\"" + address + "\" in \"" + list + "\" is no address: write host:port, and a comma between several";
+    private static String errorMessage(String address, String list) {
+        return "\"" + address + "\" in \"" + list + "\" is not an address: use host:port, separated by commas";
     }
 
     public static Endpoint open(
@@ -70,7 +70,7 @@ public final class Channels {
                 .maxInboundMessageSize(settings.messageBytesMax())
                 .keepAliveTime(settings.pingInterval().toNanos(), TimeUnit.NANOSECONDS)
                 .keepAliveTimeout(settings.pingLimit().toNanos(), TimeUnit.NANOSECONDS)
-                // How a call is tried again is decided here, and not by whoever answers for the name.
+                // Retry policy is decided here, not by a service config from DNS.
                 .disableServiceConfigLookUp()
                 .build();
         return new Endpoint(address, channel, settings.rests());

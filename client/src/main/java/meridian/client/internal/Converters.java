@@ -11,7 +11,7 @@ import meridian.client.Operation;
 import meridian.client.OperationResult;
 import meridian.client.ReadOptions;
 
-/** From the client's words to the messages that travel, and back. */
+/** Converts between the client's types and protocol messages. */
 public final class Converters {
     private Converters() {}
 
@@ -59,7 +59,7 @@ public final class Converters {
                 new OperationResult.Deleted(response.getResponseDeleteRange().getDeleted());
             case RESPONSE_RANGE -> new OperationResult.Got(Listing.of(response.getResponseRange(), revision));
             case RESPONSE_TXN, RESPONSE_NOT_SET ->
-                throw new IllegalStateException("an answer to what was never asked: " + response.getResponseCase());
+                throw new IllegalStateException("an unexpected response: " + response.getResponseCase());
         };
     }
 }

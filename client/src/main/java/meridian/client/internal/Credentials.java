@@ -1,8 +1,8 @@
 package meridian.client.internal;
 
-/** What the client shows to be let in. */
+/** The client's credentials. */
 public sealed interface Credentials {
-    /** Nothing, or a certificate, of which the connection takes care. */
+    /** None, or a certificate, which the connection handles. */
     record None() implements Credentials {}
 
     record Token(String token) implements Credentials {

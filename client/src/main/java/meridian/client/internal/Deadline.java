@@ -8,12 +8,12 @@ import java.util.concurrent.TimeoutException;
 import meridian.client.Machine;
 
 /**
- * A moment after which nobody waits any more.
+ * A deadline.
  *
  * @param nanos on {@link Machine#nanos}
  */
 public record Deadline(long nanos) {
-    /** Far enough, and still so near that differences do not overflow. */
+    /** Effectively infinite, but small enough that differences do not overflow. */
     private static final Duration LONGEST = Duration.ofDays(365L * 100);
 
     public static Deadline in(Duration time) {
@@ -40,7 +40,7 @@ public record Deadline(long nanos) {
         return nanos - now <= 0;
     }
 
-    /** Is there no more than this left? */
+    /** Whether at most this time is left. */
     boolean isWithin(Duration time) {
         return remainingNanos() <= time.toNanos();
     }
@@ -49,7 +49,7 @@ public record Deadline(long nanos) {
         return nanos - other.nanos <= 0 ? this : other;
     }
 
-    /** What the future comes to, or {@link TimeoutException}. */
+    /** The future's result, or {@link TimeoutException}. */
     <T> T await(CompletableFuture<T> future) throws InterruptedException, ExecutionException, TimeoutException {
         return future.get(Math.max(0, remainingNanos()), TimeUnit.NANOSECONDS);
     }

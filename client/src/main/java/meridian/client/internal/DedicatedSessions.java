@@ -18,9 +18,8 @@ import meridian.protocol.CoordinationGrpc;
 import meridian.protocol.DrainPermitsRequest;
 
 /**
- * Gets what the cluster's coordination hands out, each time through a session that exists for nothing else. So who waits
- * asks again at another node for the same place, and to end the session gives back whatever it holds or waits for, also
- * when nobody knows what that is.
+ * Acquires coordination resources, each through a dedicated session. So a waiter can retry on another node and keep its
+ * position, and closing the session releases whatever it holds or waits for, even after an unknown outcome.
  */
 public final class DedicatedSessions {
     private final Calls calls;
@@ -36,19 +35,19 @@ public final class DedicatedSessions {
         return calls;
     }
 
-    /** What was got. Its session ends with it. */
+    /** An acquired resource. Its session ends with it. */
     public record Won(Ticket ticket, int permits) {}
 
-    /** How to ask. */
-    private interface Question {
-        PendingCall<?, AcquireResponse, AcquireResponse> ask(Session session);
+    /** The acquire request. */
+    private interface Query {
+        PendingCall<?, AcquireResponse, AcquireResponse> request(Session session);
     }
 
-    /** Waits for it. Empty if it did not come in time. */
+    /** Waits for it. Empty on timeout. */
     public Optional<Won> acquire(AcquireRequest demand, Deadline deadline) throws InterruptedException {
         while (true) {
             try {
-                return ask(session -> acquiring(demand, session, deadline));
+                return request(session -> acquiring(demand, session, deadline));
             } catch (OutcomeUnknownException | SessionLostException e) {
                 if (deadline.isWithin(calls.settings().retryPauseMax())) {
                     return Optional.empty();
@@ -60,7 +59,7 @@ public final class DedicatedSessions {
         }
     }
 
-    /** Takes it if it can be had at once. */
+    /** Acquires it if it is available immediately. */
     public Optional<Won> acquireNow(AcquireRequest demand) {
         return uninterrupted(session -> acquiring(demand, session, new Deadline(Machine.nanos())));
     }
@@ -76,14 +75,14 @@ public final class DedicatedSessions {
                 response -> response)));
     }
 
-    /** For what does not wait for others, so that the client's time limit ends it soon enough. */
-    private Optional<Won> uninterrupted(Question question) {
+    /** For requests that do not wait for other clients, so that the client's timeout ends them soon enough. */
+    private Optional<Won> uninterrupted(Query question) {
         boolean interrupted = Thread.interrupted();
         try {
-            return ask(question);
+            return request(question);
         } catch (InterruptedException e) {
             interrupted = true;
-            throw new NotAppliedException("it was interrupted, and gives back what it may have got", e);
+            throw new NotAppliedException("it was interrupted, and releases anything it may have acquired", e);
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();
@@ -91,15 +90,15 @@ public final class DedicatedSessions {
         }
     }
 
-    /** Whether it fails, or there is nothing to be had: without a hold the session is of no use. */
-    private Optional<Won> ask(Question question) throws InterruptedException {
+    /** Without a hold, after a failure or an empty result, the session is of no use. */
+    private Optional<Won> request(Query question) throws InterruptedException {
         Session session = sessions.get();
         boolean won = false;
         try {
-            PendingCall<?, AcquireResponse, AcquireResponse> asking = session.whileAlive(question.ask(session));
-            AcquireResponse response = asking.awaitAnswer();
+            PendingCall<?, AcquireResponse, AcquireResponse> requesting = session.whileAlive(question.request(session));
+            AcquireResponse response = requesting.awaitResponse();
             won = response.hasHold();
-            return won ? Optional.of(won(session, response, asking.attempts() > 1)) : Optional.empty();
+            return won ? Optional.of(won(session, response, requesting.attempts() > 1)) : Optional.empty();
         } catch (InvalidRequestException e) {
             throw Failures.lostIfSo(e, session);
         } finally {
@@ -115,7 +114,7 @@ public final class DedicatedSessions {
                 new Ticket(session, Bytes.of(hold.getKey()), new Fence(hold.getFence()), doubtful), hold.getPermits());
     }
 
-    /** The node is told how long to wait, and has the time of an attempt more to say that it was in vain. */
+    /** The node gets the wait timeout, plus one attempt timeout to report that it expired. */
     private PendingCall<?, AcquireResponse, AcquireResponse> acquiring(
             AcquireRequest demand, Session session, Deadline deadline) {
         Duration timeout = Duration.ofNanos(Math.max(0, deadline.remainingNanos()));

@@ -4,7 +4,7 @@ import io.grpc.ManagedChannel;
 import java.time.Duration;
 import meridian.client.Machine;
 
-/** A node as the client knows it: where it is, and whether it is to be left alone for now. */
+/** A node as the client knows it: its address, and whether it is currently backed off. */
 public final class Endpoint {
     private final String address;
     private final ManagedChannel channel;
@@ -23,7 +23,7 @@ public final class Endpoint {
         return channel;
     }
 
-    /** 0 until it has said who it is. */
+    /** 0 until it has reported its member ID. */
     long member() {
         return member;
     }
@@ -32,14 +32,14 @@ public final class Endpoint {
         member = number;
     }
 
-    /** Leaves it alone, the longer the more often in a row it failed. */
+    /** Backs off from it, longer with each consecutive failure. */
     synchronized void failed() {
         failures++;
         Duration rest = rests.pause(failures);
         restsUntil = Deadline.in(rest);
     }
 
-    synchronized void answered() {
+    synchronized void responded() {
         failures = 0;
         restsUntil = new Deadline(Machine.nanos());
     }
@@ -52,7 +52,7 @@ public final class Endpoint {
         return restsUntil.remainingNanos();
     }
 
-    /** Connects at once if it is not connected, instead of after gRPC's own pause, which grows to two minutes. */
+    /** Connects immediately if it is not connected, instead of after gRPC's own backoff, which grows to two minutes. */
     synchronized void wake() {
         if (failures > 0) {
             channel.resetConnectBackoff();

@@ -8,8 +8,8 @@ import meridian.client.Machine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes. Each answers linearizable reads, so reads take turns; writes go to the leader, which others would only pass
- * them on to. Whoever failed is left alone for a while, unless all did.
+ * Load balancing over the nodes. Each serves linearizable reads, so reads are round-robin; writes go to the leader, to
+ * which others would only forward them. A failed node is avoided for a while, unless all have failed.
  */
 public final class Endpoints implements AutoCloseable {
     private final List<Endpoint> all;
@@ -24,7 +24,7 @@ public final class Endpoints implements AutoCloseable {
         return all;
     }
 
-    /** @param failed who has just failed to do what is wanted: somebody else's turn, if there is anybody else */
+    /** @param failed the node that has just failed this request: another one is chosen if possible */
     public Endpoint next(Idempotency effect, @Nullable Endpoint failed) {
         Endpoint chosen = effect == Idempotency.READ ? nextInTurn(failed) : leaderOrNext(failed);
         chosen.wake();
@@ -49,7 +49,7 @@ public final class Endpoints implements AutoCloseable {
                 .orElseGet(all::getFirst);
     }
 
-    /** @param member 0 if nobody is known to lead */
+    /** @param member 0 if no leader is known */
     public void isLedBy(long member) {
         leader = all.stream()
                 .filter(endpoint -> member != 0 && endpoint.member() == member)

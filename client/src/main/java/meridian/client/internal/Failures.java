@@ -9,12 +9,11 @@ import meridian.client.InvalidRequestException;
 import meridian.client.MeridianException;
 import meridian.client.NotAppliedException;
 import meridian.client.OutcomeUnknownException;
-import meridian.client.Session;
 import meridian.client.SessionLostException;
-import meridian.client.internal.Attempt.Ending;
+import meridian.client.internal.Attempt.Completion;
 import org.jspecify.annotations.Nullable;
 
-/** From what went wrong to what the user is told. */
+/** Maps failures to the client's exceptions. */
 public final class Failures {
     private static final String LEASE_NOT_FOUND = "requested lease not found";
     private static final String LEASE_EXISTS = "lease already exists";
@@ -25,39 +24,41 @@ public final class Failures {
 
     private Failures() {}
 
-    /** @param attempts how often it was tried */
+    /** @param attempts the number of attempts */
     record Circumstances(String request, String node, int attempts) {}
 
-    /** @param inDoubt may an attempt, not necessarily the last one, have done something? */
-    static MeridianException exception(Circumstances where, Ending.Failed<?> failure, Idempotency effect, boolean inDoubt) {
-        String said = failure.decision() == RetryDecision.UNREADABLE
+    /** @param inDoubt whether any attempt, not necessarily the last, may have been applied */
+    static MeridianException exception(
+            Circumstances where, Completion.Failed<?> failure, Idempotency effect, boolean inDoubt) {
+        String reported = failure.decision() == RetryDecision.UNREADABLE
                 ? "the answer of " + where.node() + " is larger than messageBytesMax (" + failure.text() + ")"
                 : where.node() + " said \"" + failure.text() + "\"";
         Throwable cause = failure.status().asException();
         if (inDoubt && effect != Idempotency.READ) {
             return new OutcomeUnknownException(
-                    where.request() + " may have happened or not: " + said + ". Read before you write again.", cause);
+                    where.request() + " may have happened or not: " + reported + ". Read before you write again.",
+                    cause);
         }
         return switch (failure.decision()) {
             case NOT_SENT, NOT_NOW, OPEN ->
                 new NotAppliedException(
-                        where.request() + " did not happen, attempts: " + where.attempts() + "; in the last one " + said
-                                + ". Try again later.",
+                        where.request() + " did not happen, attempts: " + where.attempts() + "; in the last one "
+                                + reported + ". Try again later.",
                         cause);
-            case REFUSED -> new InvalidRequestException(where.request() + " was refused: " + said + ".", cause);
+            case REFUSED -> new InvalidRequestException(where.request() + " was refused: " + reported + ".", cause);
             case UNREADABLE ->
                 new InvalidRequestException(
-                        where.request() + " came to nothing: " + said
-                                + ". Ask for less at a time, or raise messageBytesMax.",
+                        where.request() + " was not applied: " + reported
+                                + ". Request less at a time, or raise messageBytesMax.",
                         cause);
             case NOT_LOGGED_IN ->
                 new AccessException(
-                        where.request() + " needs a login: " + said + ". Give the client a user and a password, a token"
-                                + " that is good, or a certificate.",
+                        where.request() + " needs a login: " + reported
+                                + ". Give the client a user and a password, a valid token, or a certificate.",
                         cause);
             case FORBIDDEN ->
                 new AccessException(
-                        where.request() + " is not allowed: " + said + ". Check the user and its roles.", cause);
+                        where.request() + " is not allowed: " + reported + ". Check the user and its roles.", cause);
         };
     }
 
@@ -85,8 +86,8 @@ public final class Failures {
                 || failure.text().contains(NOT_LEADER);
     }
 
-    /** What was refused because the session has ended is no mistake of the caller's. */
-    public static MeridianException lostIfSo(InvalidRequestException refusal, @Nullable Session session) {
+    /** A refusal because the session has ended is not the caller's error. */
+    public static MeridianException lostIfSo(InvalidRequestException refusal, @Nullable Object session) {
         return isLeaseGone(refusal)
                 ? new SessionLostException(session + " has ended, and with it what it waited for", refusal)
                 : refusal;
@@ -96,20 +97,20 @@ public final class Failures {
         return failure.text().contains(LEASE_EXISTS);
     }
 
-    public static boolean isNobodyElected(MeridianException failure) {
+    public static boolean isNoLeader(MeridianException failure) {
         return failure.text().contains(NO_LEADER_ELECTED);
     }
 
     static Throwable unwrapped(@Nullable Throwable failure) {
         return switch (failure) {
-            case null -> new IllegalStateException("there was neither an answer nor a failure");
+            case null -> new IllegalStateException("there was neither a response nor a failure");
             case CompletionException wrapped when wrapped.getCause() != null -> unwrapped(wrapped.getCause());
             case ExecutionException wrapped when wrapped.getCause() != null -> unwrapped(wrapped.getCause());
             default -> failure;
         };
     }
 
-    /** What to throw for a failed future, with the stack of whoever waited for it. */
+    /** The exception for a failed future, with the waiting caller's stack trace. */
     static RuntimeException rethrown(Throwable failure) {
         return switch (unwrapped(failure)) {
             case MeridianException known -> known.again();

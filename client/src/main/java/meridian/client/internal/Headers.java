@@ -4,22 +4,22 @@ import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
 import io.grpc.stub.MetadataUtils;
 
-/** What goes along with each request. */
+/** Request headers. */
 final class Headers {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** A node that hears no leader then says so, instead of letting us wait until it does. */
+    /** A node without a leader then fails the call, instead of waiting for one. */
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
     private Headers() {}
 
-    static Metadata of(String token, boolean demandLeader) {
+    static Metadata of(String token, boolean requireLeader) {
         Metadata headers = new Metadata();
         if (!token.equals(Login.NO_TOKEN)) {
             headers.put(TOKEN, token);
         }
-        if (demandLeader) {
+        if (requireLeader) {
             headers.put(HAS_LEADER, "true");
         }
         return headers;

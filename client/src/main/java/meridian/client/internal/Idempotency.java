@@ -1,14 +1,14 @@
 package meridian.client.internal;
 
-/** What a request does, and so when it may be sent again. */
+/** A request's idempotency, which determines when it may be retried. */
 public enum Idempotency {
-    /** Changes nothing: again and again. */
+    /** Changes nothing: always safe to retry. */
     READ,
-    /** Changes something each time it arrives: again only if it certainly did not. */
+    /** Has an effect each time it arrives: retried only if it was certainly not applied. */
     WRITE,
     /**
-     * Changes nothing more when it arrives a second time, since it names what it makes or removes (a lease's number, a
-     * session's place in a queue, a key and its create revision): again and again, too.
+     * Idempotent, since it names what it creates or deletes (a lease ID, a session's queue entry, a key and its create
+     * revision): always safe to retry.
      */
     REPEATABLE
 }

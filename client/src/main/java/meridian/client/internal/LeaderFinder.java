@@ -11,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import meridian.client.Settings;
-import meridian.client.internal.Attempt.Ending;
+import meridian.client.internal.Attempt.Completion;
 
 /**
- * Asks the nodes now and then who leads, and at once when the leader fails. Several may say that they lead; the one of
- * the latest term is right. Who follows it is well again, even if it failed a moment ago.
+ * Polls the nodes for the leader periodically, and immediately when the leader fails. If several claim to lead, the
+ * latest term wins. A node that follows that leader counts as healthy again, even after a recent failure.
  */
 final class LeaderFinder implements Runnable {
     private final Endpoints endpoints;
@@ -52,28 +52,28 @@ final class LeaderFinder implements Runnable {
         }
     }
 
-    /** @param response what a node says of itself and the group */
-    private record Answer(Endpoint endpoint, StatusResponse response) {}
+    /** @param response the node's status */
+    private record Response(Endpoint endpoint, StatusResponse response) {}
 
     private boolean poll() {
-        List<CompletableFuture<Optional<Answer>>> questions =
-                endpoints.all().stream().map(this::ask).toList();
-        List<Answer> answers = questions.stream()
+        List<CompletableFuture<Optional<Response>>> questions =
+                endpoints.all().stream().map(this::request).toList();
+        List<Response> responses = questions.stream()
                 .map(CompletableFuture::join)
                 .flatMap(Optional::stream)
                 .toList();
-        answers.forEach(it -> it.endpoint().isMember(it.response().getHeader().getMemberId()));
-        Optional<Answer> latest = answers.stream()
+        responses.forEach(it -> it.endpoint().isMember(it.response().getHeader().getMemberId()));
+        Optional<Response> latest = responses.stream()
                 .filter(it -> it.response().getLeader() != 0)
                 .max(Comparator.comparingLong(it -> it.response().getRaftTerm()));
         endpoints.isLedBy(latest.map(it -> it.response().getLeader()).orElse(0L));
-        latest.ifPresent(newest -> answers.stream()
+        latest.ifPresent(newest -> responses.stream()
                 .filter(it -> it.response().getLeader() == newest.response().getLeader())
-                .forEach(it -> it.endpoint().answered()));
+                .forEach(it -> it.endpoint().responded()));
         return latest.isPresent();
     }
 
-    private CompletableFuture<Optional<Answer>> ask(Endpoint endpoint) {
+    private CompletableFuture<Optional<Response>> request(Endpoint endpoint) {
         return login.token()
                 .thenCompose(token -> Attempt.start(
                                 endpoint.channel(),
@@ -82,8 +82,9 @@ final class LeaderFinder implements Runnable {
                                 StatusRequest.getDefaultInstance(),
                                 Deadline.in(settings.attemptLimit()))
                         .ending())
-                .handle((ending, error) -> ending instanceof Ending.Answered<StatusResponse>(StatusResponse response)
-                        ? Optional.of(new Answer(endpoint, response))
-                        : Optional.empty());
+                .handle((ending, error) ->
+                        ending instanceof Completion.Responded<StatusResponse>(StatusResponse response)
+                                ? Optional.of(new Response(endpoint, response))
+                                : Optional.empty());
     }
 }

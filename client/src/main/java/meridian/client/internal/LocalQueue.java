@@ -8,18 +8,18 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose turn it is among the threads of this client that want the same name through the same session. A session stands in
- * a queue once, so they have to stand in a queue of their own before.
+ * Local queue of this client's threads that want the same name through the same session. A session is in the cluster's
+ * queue only once, so they must queue locally first.
  */
 final class LocalQueue {
     private final Semaphore free = new Semaphore(1, true);
 
-    /** Of threads that have not yet noticed: they did not give it back. */
+    /** Lost holds whose threads have not noticed or released them yet. */
     private final Set<ReentrantHold> lost = new HashSet<>();
 
     private @Nullable ReentrantHold holding;
 
-    /** What the thread already holds. Throws if it has lost it. */
+    /** The thread's existing hold. Throws if it was lost. */
     synchronized Optional<ReentrantHold> heldBy(Thread thread) {
         for (ReentrantHold gone : lost) {
             if (gone.isOwnedBy(thread)) {
@@ -29,7 +29,7 @@ final class LocalQueue {
         return Optional.ofNullable(holding).filter(it -> it.isOwnedBy(thread));
     }
 
-    /** False if it did not come in time. */
+    /** False on timeout. */
     boolean await(Deadline deadline) throws InterruptedException {
         return free.tryAcquire(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS);
     }
@@ -46,12 +46,12 @@ final class LocalQueue {
         holding = by;
     }
 
-    /** The thread that had it must not find it any more, though it may still be on its way back. */
+    /** The former holder must no longer find it, although its release may still be in flight. */
     synchronized void givenBack() {
         holding = null;
     }
 
-    /** The next one's turn. */
+    /** Passes the turn to the next thread. */
     synchronized void pass() {
         holding = null;
         free.release();

@@ -11,8 +11,8 @@ import meridian.client.Session;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way into a contest for the threads of this client: one after the other, and each with what the contest gave it. Whoever
- * gives up leaves nothing in the queue, and the next one does not go before that is sure.
+ * Acquires a resource for this client's threads, one at a time, each with its own ticket. A thread that gives up leaves
+ * nothing in the queue, and the next one does not start before that is certain.
  */
 public final class LocalQueueAcquire implements AcquireStrategy {
     private final Calls calls;
@@ -21,8 +21,9 @@ public final class LocalQueueAcquire implements AcquireStrategy {
     private final QueuedResource resource;
     private final Supplier<Session> session;
 
-    /** @param key what tells this contest from the client's others: its name, and whose session it is */
-    public LocalQueueAcquire(Calls calls, LocalQueues turns, Object key, QueuedResource resource, Supplier<Session> session) {
+    /** @param key identifies the resource within the client: its name and its session's owner */
+    public LocalQueueAcquire(
+            Calls calls, LocalQueues turns, Object key, QueuedResource resource, Supplier<Session> session) {
         this.calls = calls;
         this.turns = turns;
         this.key = key;
@@ -82,8 +83,9 @@ public final class LocalQueueAcquire implements AcquireStrategy {
             return Optional.of(begin(turn, owner, ticket));
         } catch (NotAppliedException | OutcomeUnknownException e) {
             if (Thread.interrupted()) {
-                // It came while a session was being opened, which does not wait for others and only keeps the flag.
-                throw new InterruptedException("interrupted before it stood in line");
+                // The interrupt came while a session was being opened, which does not wait for other clients and only
+                // keeps the flag.
+                throw new InterruptedException("interrupted before it entered the queue");
             }
             if (deadline.isWithin(calls.settings().retryPauseMax())) {
                 return Optional.empty();
@@ -109,11 +111,11 @@ public final class LocalQueueAcquire implements AcquireStrategy {
             return Optional.empty();
         }
         try {
-            // Somebody may come first even now: that is not to be waited for.
+            // Another client may still get ahead: do not wait for it.
             return compete(turn, owner, Deadline.in(calls.settings().attemptLimit()));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new NotAppliedException("it was interrupted, and leaves nothing in line", e);
+            throw new NotAppliedException("it was interrupted, and leaves nothing in the queue", e);
         }
     }
 
@@ -137,7 +139,7 @@ public final class LocalQueueAcquire implements AcquireStrategy {
         return holding;
     }
 
-    /** What the contest may have of the session is removed first, or else the next one would find it and go on with it. */
+    /** The session's queue entry is removed first, or the next thread would find and reuse it. */
     private void withdraw(LocalQueue turn, @Nullable Session through) {
         if (through == null || !through.isAlive()) {
             pass(turn);
@@ -171,8 +173,8 @@ public final class LocalQueueAcquire implements AcquireStrategy {
         turns.leave(key);
     }
 
-    /** How a holding from here ends. */
-    private final class AtTheEnd implements ReentrantHold.Ending {
+    /** Handles the end of a hold acquired here. */
+    private final class AtTheEnd implements ReentrantHold.Release {
         private final LocalQueue turn;
 
         AtTheEnd(LocalQueue turn) {

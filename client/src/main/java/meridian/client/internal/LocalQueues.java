@@ -3,7 +3,7 @@ package meridian.client.internal;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The turns of all names that anybody of this client holds or waits for. A turn is here as long as somebody uses it. */
+/** The local queues of all names that this client holds or waits for. A queue exists while it is in use. */
 public final class LocalQueues {
     private final Map<Object, Used> turns = new HashMap<>();
 

@@ -5,9 +5,9 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The token that goes with each call: the user's own, or one that a login gave and that another login replaces. */
+/** The token for each call: the user's own, or a login token that is replaced by logging in again. */
 final class Login {
-    /** What goes along when the cluster asks nobody who they are. */
+    /** The token when access control is off. */
     static final String NO_TOKEN = "";
 
     private final Credentials credentials;
@@ -22,7 +22,7 @@ final class Login {
         this.authenticate = authenticate;
     }
 
-    /** All who need a token at the same time share one login. */
+    /** Concurrent callers share one login. */
     CompletableFuture<String> token() {
         return switch (credentials) {
             case Credentials.None none -> CompletableFuture.completedFuture(NO_TOKEN);
@@ -56,7 +56,7 @@ final class Login {
         return fresh;
     }
 
-    /** The token was not accepted. True if another login may give a better one. */
+    /** The token was rejected. True if another login may give a valid one. */
     boolean forget(String refused) {
         if (!(credentials instanceof Credentials.Password)) {
             return false;

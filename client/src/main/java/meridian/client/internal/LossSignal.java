@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import meridian.client.SessionLostException;
 import org.jspecify.annotations.Nullable;
 
-/** That something was lost, which happens once or never, and those who want to hear of it. */
+/** A one-shot loss event and its listeners. */
 public final class LossSignal {
     private final Executor executor;
     private final List<Consumer<SessionLostException>> listeners = new ArrayList<>();
@@ -26,7 +26,7 @@ public final class LossSignal {
         return reason != null;
     }
 
-    /** False if it has happened before. Nobody is told yet. */
+    /** False if it has already happened. Notifies no listener yet. */
     public synchronized boolean happen(SessionLostException why) {
         if (reason != null) {
             return false;
@@ -35,9 +35,9 @@ public final class LossSignal {
         return true;
     }
 
-    /** Each listener on a thread of its own, so that none keeps the others waiting. */
-    public void tell() {
-        reason().ifPresent(why -> takeListeners().forEach(listener -> tell(listener, why)));
+    /** Each listener on its own thread, so that none delays the others. */
+    public void report() {
+        reason().ifPresent(why -> takeListeners().forEach(listener -> report(listener, why)));
     }
 
     private synchronized List<Consumer<SessionLostException>> takeListeners() {
@@ -46,7 +46,7 @@ public final class LossSignal {
         return taken;
     }
 
-    private void tell(Consumer<SessionLostException> listener, SessionLostException why) {
+    private void report(Consumer<SessionLostException> listener, SessionLostException why) {
         executor.execute(() -> listener.accept(why));
     }
 
@@ -59,7 +59,7 @@ public final class LossSignal {
                 listeners.add(listener);
             }
         }
-        known.ifPresent(why -> tell(listener, why));
+        known.ifPresent(why -> report(listener, why));
     }
 
     public synchronized void forget(Consumer<SessionLostException> listener) {

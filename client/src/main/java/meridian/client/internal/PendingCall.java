@@ -9,14 +9,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import meridian.client.MeridianException;
 import meridian.client.NotAppliedException;
 import meridian.client.OutcomeUnknownException;
-import meridian.client.internal.Attempt.Ending;
+import meridian.client.internal.Attempt.Completion;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request on its way to an answer, from one attempt to the next. What certainly did not happen is tried again, at
- * another node and after a pause, until the deadline; what may have happened only if it does no harm twice.
+ * A call in progress, across its attempts. A request that was certainly not applied is retried on another node after a
+ * backoff, until the deadline; one with an unknown outcome only if it is idempotent.
  *
- * <p>At any time either an attempt is under way or a pause; so the fields have one owner after the other.
+ * <p>At any time either an attempt or a backoff is active, so the fields have one owner at a time.
  */
 public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
     static final int LOGINS_MAX = 2;
@@ -38,18 +38,18 @@ public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
         this.deadline = deadline;
     }
 
-    /** For whoever can do nothing useful before there is an answer. An interrupt ends the call, and stays set. */
+    /** Blocks for the response. An interrupt cancels the call, and the flag stays set. */
     public T now() {
         try {
-            return awaitAnswer();
+            return awaitResponse();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw interrupted(e);
         }
     }
 
-    /** As {@link #now}, for callers who say that they can be interrupted. */
-    public T awaitAnswer() throws InterruptedException {
+    /** As {@link #now}, for interruptible callers. */
+    public T awaitResponse() throws InterruptedException {
         try {
             return get();
         } catch (InterruptedException e) {
@@ -60,7 +60,7 @@ public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
         }
     }
 
-    /** As {@link #now}, for what has to be done also by a thread that was interrupted. The deadline bounds it. */
+    /** As {@link #now}, for calls that an interrupted thread must still complete. The deadline bounds it. */
     public T uninterrupted() {
         boolean interrupted = false;
         try {
@@ -80,17 +80,17 @@ public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
         }
     }
 
-    /** Until it has ended, however it does. */
+    /** Waits until it completes, with any outcome. */
     public void awaitEnd() {
-        handle((answer, failure) -> answer).join();
+        handle((response, failure) -> response).join();
     }
 
-    /** How often it was sent, or should have been. */
+    /** The number of attempts, including unsent ones. */
     int attempts() {
         return attempts.get();
     }
 
-    /** The last attempt was cancelled, if it was still under way; how it ended says whether it can have done something. */
+    /** The last attempt was cancelled if it was still in flight; its outcome shows whether it may have been applied. */
     private MeridianException interrupted(InterruptedException cause) {
         Attempt<Q, R> last = attempt;
         boolean open = (last != null && isOpen(last.ending().join())) || inDoubt;
@@ -101,8 +101,8 @@ public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
                 : new NotAppliedException(request.name() + " was interrupted before anything happened", cause);
     }
 
-    private static boolean isOpen(Ending<?> ending) {
-        return !(ending instanceof Ending.Failed<?> failure
+    private static boolean isOpen(Completion<?> ending) {
+        return !(ending instanceof Completion.Failed<?> failure
                 && failure.decision().isCertain());
     }
 
@@ -113,7 +113,7 @@ public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
         return cancelled;
     }
 
-    /** Ends it, and what is under way for it, for a reason from outside. */
+    /** Fails the call and cancels its attempt, for an external reason. */
     public void fail(MeridianException reason) {
         completeExceptionally(reason);
         stop();
@@ -134,7 +134,7 @@ public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
         }
     }
 
-    /** A login that is under way may take longer than this call has. */
+    /** A login in progress may outlast this call's deadline. */
     private void logIn() {
         CompletableFuture<String> token = login.token();
         if (token.isDone()) {
@@ -157,7 +157,7 @@ public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
                 ClientInterceptors.intercept(endpoint.channel(), request.interceptors()),
                 request.method(),
                 calls.attemptDeadline(request, deadline));
-        // Known before anything is sent: whoever cancels sees it, or is seen here.
+        // Published before anything is sent: a concurrent cancel either sees it, or is seen here.
         attempt = next;
         if (isDone()) {
             next.cancel();
@@ -166,25 +166,25 @@ public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
         next.ending().thenAccept(ending -> ended(endpoint, token, ending));
     }
 
-    private void ended(Endpoint endpoint, String token, Ending<R> ending) {
+    private void ended(Endpoint endpoint, String token, Completion<R> ending) {
         switch (ending) {
-            case Ending.Answered<R>(R answer) -> {
-                endpoint.answered();
-                answered(answer);
+            case Completion.Responded<R>(R response) -> {
+                endpoint.responded();
+                responded(response);
             }
-            case Ending.Failed<R> failed -> failed(endpoint, token, failed);
+            case Completion.Failed<R> failed -> failed(endpoint, token, failed);
         }
     }
 
-    private void answered(R answer) {
+    private void responded(R response) {
         try {
-            complete(request.answer().apply(answer));
+            complete(request.response().apply(response));
         } catch (RuntimeException e) {
             completeExceptionally(e);
         }
     }
 
-    private void failed(Endpoint endpoint, String token, Ending.Failed<R> failure) {
+    private void failed(Endpoint endpoint, String token, Completion.Failed<R> failure) {
         if (isDone()) {
             return;
         }
@@ -192,7 +192,7 @@ public final class PendingCall<Q, R, T> extends CompletableFuture<T> {
         if (decision.blamesNode()) {
             failed = endpoint;
             endpoint.failed();
-            calls.troubleWith(endpoint);
+            calls.errorOf(endpoint);
         }
         inDoubt |= !decision.isCertain() && request.effect() != Idempotency.READ;
         Duration pause = decision == RetryDecision.NOT_LOGGED_IN ? Duration.ZERO : calls.pause(attempts.get());

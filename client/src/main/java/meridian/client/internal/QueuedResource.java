@@ -4,19 +4,19 @@ import java.util.concurrent.CompletableFuture;
 import meridian.client.MeridianException;
 import meridian.client.Session;
 
-/** How a session comes to hold what goes by a name, and how it gives it up. */
+/** How a session acquires and releases a named resource. */
 public interface QueuedResource {
     /**
-     * Waits for its turn. Throws {@link MeridianException} if it does not come in time.
+     * Waits for its turn. Throws {@link MeridianException} on timeout.
      *
-     * @param deadline that it may be told after
+     * @param deadline the response may arrive after it
      */
     Ticket enter(Session session, Deadline deadline) throws InterruptedException;
 
-    /** Does nobody else hold it, or wait for it? */
+    /** Whether no other session holds it or waits for it. */
     boolean isFree(Session session);
 
-    /** Whatever there may be of the session is removed, after it gave up waiting. */
+    /** Removes any queue entry of the session, after it gave up waiting. */
     CompletableFuture<?> leave(Session session);
 
     /** True if it was held until now. */

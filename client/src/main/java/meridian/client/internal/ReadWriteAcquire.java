@@ -7,14 +7,14 @@ import meridian.client.internal.DedicatedSessions.Won;
 import meridian.protocol.AcquireRequest;
 import org.jspecify.annotations.Nullable;
 
-/** The way into one side of a read-write lock. Each holding has a place of its own in the cluster's queue. */
-public final class ReadWriteAcquire implements AcquireStrategy, ReentrantHold.Ending {
+/** Acquires one side of a read-write lock. Each hold has its own entry in the cluster's queue. */
+public final class ReadWriteAcquire implements AcquireStrategy, ReentrantHold.Release {
     private final DedicatedSessions places;
     private final Bytes name;
     private final Side side;
     private final Map<Owner, ReentrantHold> owners;
 
-    /** @param owners what the threads of this client hold, on both sides of all locks */
+    /** @param owners the holds of this client's threads, on both sides of all locks */
     public ReadWriteAcquire(DedicatedSessions places, Bytes name, Side side, Map<Owner, ReentrantHold> owners) {
         this.places = places;
         this.name = name;
@@ -89,7 +89,7 @@ public final class ReadWriteAcquire implements AcquireStrategy, ReentrantHold.En
         return holding.ticket().session().endQuietly();
     }
 
-    /** It stays with its thread until that has noticed. */
+    /** It stays with its thread until that has noticed the loss. */
     @Override
     public void lost(ReentrantHold holding) {
         holding.ticket().session().end(Deadline.in(calls().settings().timeLimit()));

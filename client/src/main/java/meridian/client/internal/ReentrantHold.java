@@ -15,10 +15,10 @@ import meridian.client.Watch;
 import meridian.client.WatchSignal;
 import org.jspecify.annotations.Nullable;
 
-/** Something that is held from when it was won until it is given back or lost, however often its owner took it. */
+/** A reentrant hold, from its acquisition until it is released or lost. */
 public final class ReentrantHold {
     private final Ticket ticket;
-    private final Ending ending;
+    private final Release ending;
     private final @Nullable Thread owner;
     private final Calls calls;
     private final LossSignal loss;
@@ -31,19 +31,19 @@ public final class ReentrantHold {
     private boolean released;
     private @Nullable Watch follower;
 
-    /** What is done at its end, each at most once. */
-    public interface Ending {
-        /** Gives it back. True if it was held until now. */
+    /** Callbacks at its end, each called at most once. */
+    public interface Release {
+        /** Releases it. True if it was held until now. */
         boolean release(ReentrantHold holding);
 
         void lost(ReentrantHold holding);
 
-        /** The owner, who did not know, has given back what was lost. */
+        /** The owner has released a hold that it did not know was lost. */
         void noticed(ReentrantHold holding);
     }
 
-    /** @param owner the thread that may take it again, none if nobody may */
-    public ReentrantHold(Calls calls, Ticket ticket, @Nullable Thread owner, Ending ending) {
+    /** @param owner the thread that may reenter it; null if it is not reentrant */
+    public ReentrantHold(Calls calls, Ticket ticket, @Nullable Thread owner, Release ending) {
         this.calls = calls;
         this.ticket = ticket;
         this.owner = owner;
@@ -51,7 +51,7 @@ public final class ReentrantHold {
         this.loss = new LossSignal(calls.executor());
     }
 
-    /** To be called once, when whoever hears of the end knows what has begun. */
+    /** Call once, after the ending's owner has registered the hold. */
     public void begin() {
         ticket.session().onLost(sessionLost);
         if (ticket.doubtful()) {
@@ -104,7 +104,7 @@ public final class ReentrantHold {
         }
     }
 
-    /** Gives one level back, and with the last one everything. True if it was held until now. */
+    /** Releases one level, and the resource with the last one. True if it was held until now. */
     public boolean giveBack() {
         boolean held;
         lock.lock();
@@ -137,7 +137,7 @@ public final class ReentrantHold {
         }
         stopFollowing();
         ending.lost(this);
-        loss.tell();
+        loss.report();
     }
 
     public void onLost(Consumer<SessionLostException> listener) {
@@ -145,7 +145,7 @@ public final class ReentrantHold {
         follow();
     }
 
-    /** Watches the key from when it was made, so that nothing can have happened to it unseen. */
+    /** Watches the key from its creation, so that no change is missed. */
     private void follow() {
         lock.lock();
         try {
@@ -163,21 +163,21 @@ public final class ReentrantHold {
             if (!isOver()) {
                 Watch watch = new Watch(calls, KeyRange.key(ticket.key()), revision);
                 follower = watch;
-                calls.executor().execute(() -> watch.tell(this::hear));
+                calls.executor().execute(() -> watch.tell(this::receive));
             }
         } finally {
             lock.unlock();
         }
     }
 
-    private void hear(WatchSignal signal) {
+    private void receive(WatchSignal signal) {
         switch (signal) {
             case WatchSignal.Changes(List<Change> changes, long revision) -> {
                 if (changes.stream().anyMatch(Change.Delete.class::isInstance)) {
                     loseKey();
                 }
             }
-            // What happened before the compaction is forgotten; whether the key is there says it all the same.
+            // The history before the compaction is gone, but the key's existence is enough to decide.
             case WatchSignal.Compacted(long revision) -> {
                 Listing now = ticket.session().whileAlive(keyNow()).now();
                 if (now.entries().stream().anyMatch(this::isMine)) {

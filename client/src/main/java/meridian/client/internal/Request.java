@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * What is asked, and what is made of the answer.
+ * A request and its response mapping.
  *
- * @param waits does the answer come only when somebody else does something?
- * @param fresh must it see all that happened before it? Then a node that hears no leader is of no use.
- * @param limited does it count among the calls that may be under way?
+ * @param waits whether the response waits for another client's action
+ * @param fresh whether it must see all earlier writes, so that a node without a leader is useless
+ * @param limited whether it counts against the in-flight limit
  */
 public record Request<Q, R, T>(
         MethodDescriptor<Q, R> method,
@@ -19,29 +19,29 @@ public record Request<Q, R, T>(
         boolean waits,
         boolean fresh,
         boolean limited,
-        Function<R, T> answer,
+        Function<R, T> response,
         List<ClientInterceptor> interceptors) {
     public static <Q, R, T> Request<Q, R, T> of(
-            MethodDescriptor<Q, R> method, Q message, Idempotency effect, Function<R, T> answer) {
-        return new Request<>(method, message, effect, false, true, true, answer, List.of());
+            MethodDescriptor<Q, R> method, Q message, Idempotency effect, Function<R, T> response) {
+        return new Request<>(method, message, effect, false, true, true, response, List.of());
     }
 
     public Request<Q, R, T> waiting() {
-        return new Request<>(method, message, effect, true, fresh, limited, answer, interceptors);
+        return new Request<>(method, message, effect, true, fresh, limited, response, interceptors);
     }
 
     public Request<Q, R, T> notFresh() {
-        return new Request<>(method, message, effect, waits, false, limited, answer, interceptors);
+        return new Request<>(method, message, effect, waits, false, limited, response, interceptors);
     }
 
-    /** For what keeps or gives back something that is held, and for logins: without it others could not go on. */
+    /** For renewals, releases and logins, without which other calls could not continue. */
     public Request<Q, R, T> unlimited() {
-        return new Request<>(method, message, effect, waits, fresh, false, answer, interceptors);
+        return new Request<>(method, message, effect, waits, fresh, false, response, interceptors);
     }
 
     /** Each attempt goes through these. */
     public Request<Q, R, T> through(List<ClientInterceptor> those) {
-        return new Request<>(method, message, effect, waits, fresh, limited, answer, those);
+        return new Request<>(method, message, effect, waits, fresh, limited, response, those);
     }
 
     /** For messages. */

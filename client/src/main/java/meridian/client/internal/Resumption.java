@@ -14,15 +14,15 @@ import meridian.client.internal.ServerStream.Item;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream that is opened again, at another node, when it breaks. It belongs to the one who reads it, and does nothing
- * while nobody does. Only {@link #close} may be called by others.
+ * A stream that is reopened on another node when it breaks. It is driven by its reader, and idle while it is not read.
+ * Only {@link #close} may be called by other threads.
  */
 public final class Resumption<Q, R> implements AutoCloseable {
     private final Calls calls;
     private final MethodDescriptor<Q, R> method;
     private final Supplier<Q> message;
 
-    /** Since the last message. That a token was refused says nothing about connections, and the other way round. */
+    /** Since the last message. Token rejections and connection failures are counted separately. */
     private int failures;
 
     private int logins;
@@ -31,7 +31,7 @@ public final class Resumption<Q, R> implements AutoCloseable {
     private volatile @Nullable ServerStream<Q, R> stream;
     private volatile boolean closed;
 
-    /** @param message what to ask for when the stream is opened, each time */
+    /** @param message supplies the request each time the stream is opened */
     public Resumption(Calls calls, MethodDescriptor<Q, R> method, Supplier<Q> message) {
         this.calls = calls;
         this.method = method;
@@ -42,7 +42,7 @@ public final class Resumption<Q, R> implements AutoCloseable {
         return closed;
     }
 
-    /** The next message. Empty if there was none in time, or if the stream was closed. */
+    /** The next message. Empty on timeout, or if the stream was closed. */
     public Optional<R> next(Deadline deadline) throws InterruptedException {
         while (!closed) {
             Optional<Item<R>> item = opened(deadline).poll(deadline);
@@ -93,7 +93,7 @@ public final class Resumption<Q, R> implements AutoCloseable {
         }
     }
 
-    /** Pauses before the next attempt, or throws if there is no sense in one. */
+    /** Backs off before the next attempt, or throws if a retry cannot help. */
     private void ended(Item.End<R> end, Deadline deadline) throws InterruptedException {
         stream = null;
         if (closed) {
@@ -134,12 +134,12 @@ public final class Resumption<Q, R> implements AutoCloseable {
         return Failures.exception(
                 new Failures.Circumstances(
                         String.valueOf(method.getBareMethodName()), String.valueOf(endpoint), failures),
-                new Attempt.Ending.Failed<>(end.decision(), end.status()),
+                new Attempt.Completion.Failed<>(end.decision(), end.status()),
                 Idempotency.READ,
                 false);
     }
 
-    /** What came says that nothing more will come on this stream, for a reason as servers put it. */
+    /** The last message ended the stream, with a server error text as the reason. */
     public void refused(String reason, Deadline deadline) throws InterruptedException {
         ServerStream<Q, R> open = stream;
         if (open != null) {

@@ -5,34 +5,34 @@ import io.grpc.Status;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What a failed attempt means. */
+/** Classifies a failed attempt. */
 public enum RetryDecision {
-    /** The node was not reached. Nothing happened. */
+    /** The node was not reached. Nothing was applied. */
     NOT_SENT,
-    /** Nothing happened, and another time or at another node it may. */
+    /** Nothing was applied, and a retry may succeed. */
     NOT_NOW,
-    /** Nothing happened, and it never will like this. */
+    /** Nothing was applied, and a retry would fail too. */
     REFUSED,
-    /** Nothing happened, because nobody was logged in. */
+    /** Nothing was applied, because the client is not logged in. */
     NOT_LOGGED_IN,
-    /** Nothing happened, and nothing will for whoever is logged in. */
+    /** Nothing was applied: permission denied. */
     FORBIDDEN,
-    /** It happened, but the answer is larger than what this client reads, and would be again. */
+    /** It was applied, but the response exceeds this client's size limit, and would again. */
     UNREADABLE,
-    /** Nobody knows. */
+    /** The outcome is unknown. */
     OPEN;
 
     public static final Metadata.Key<String> OUTCOME =
             Metadata.Key.of("meridian-outcome", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Whatever etcd's servers and ours say of themselves begins like this; what gRPC says does not. */
+    /** Prefixes of error messages from etcd's servers and ours; gRPC's own messages have none of them. */
     private static final Set<String> SERVER_WORDS =
             Set.of("etcdserver: ", "meridian: ", "auth: ", "mutex: ", "election: ");
 
-    /** The one thing a server says when it does not know either. */
+    /** The only server error with an unknown outcome. */
     private static final String TIMED_OUT = "etcdserver: request timed out";
 
-    /** What gRPC says to a message that is too large, on either side. */
+    /** gRPC's error for an oversized message, on either side. */
     private static final String TOO_LARGE = "gRPC message exceeds maximum size";
 
     private static final String NO_LOGIN = "etcdserver: user name is empty";
@@ -42,15 +42,15 @@ public enum RetryDecision {
     private static final String LOCKED_OUT = "meridian: too many failed logins";
 
     /**
-     * @param sent may anything of the request have left this process?
-     * @param answered had an answer begun? Then the node had taken the request.
+     * @param sent whether any part of the request may have left this process
+     * @param responded whether a response had begun, so that the node had accepted the request
      */
-    static RetryDecision of(Status status, Metadata trailers, boolean sent, boolean answered) {
+    static RetryDecision of(Status status, Metadata trailers, boolean sent, boolean responded) {
         if (!sent) {
             return NOT_SENT;
         }
         if (String.valueOf(status.getDescription()).startsWith(TOO_LARGE)) {
-            return answered ? UNREADABLE : REFUSED;
+            return responded ? UNREADABLE : REFUSED;
         }
         String outcome = trailers.get(OUTCOME);
         if ("unknown".equals(outcome)) {
@@ -60,7 +60,7 @@ public enum RetryDecision {
         return decision == OPEN && "not-applied".equals(outcome) ? NOT_NOW : decision;
     }
 
-    /** @param reason why a node ended what it had begun, with or without the status that it would have failed with */
+    /** @param reason why a node ended a started call, with or without the status that it would have failed with */
     static RetryDecision of(String reason) {
         return of(Status.Code.UNAVAILABLE, reason.substring(Math.max(0, reason.indexOf("etcdserver: "))));
     }
@@ -90,7 +90,7 @@ public enum RetryDecision {
         return this != OPEN && this != UNREADABLE;
     }
 
-    /** May the same request be sent again, here or elsewhere? */
+    /** Whether the request may be retried, on any node. */
     boolean allowsRetry(Idempotency effect) {
         return switch (this) {
             case NOT_SENT, NOT_NOW -> true;
@@ -99,7 +99,7 @@ public enum RetryDecision {
         };
     }
 
-    /** Is the node to be left alone for a while? */
+    /** Whether to back off from the node. */
     boolean blamesNode() {
         return this == NOT_SENT || this == NOT_NOW || this == OPEN;
     }

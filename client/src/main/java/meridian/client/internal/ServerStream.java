@@ -12,42 +12,42 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a node sends until one of both ends it. So many messages are taken from the connection before the first of them is
- * looked at, and no more: a slow reader makes the node wait.
+ * A server stream with flow control: at most a fixed number of unconsumed messages is taken from the connection, so a
+ * slow reader makes the node wait.
  */
 final class ServerStream<Q, R> extends ClientCall.Listener<R> {
     /** Bounded by what is requested, and one for the end. */
     private final BlockingQueue<Item<R>> items = new LinkedBlockingQueue<>();
 
     private final ClientCall<Q, R> call;
-    private boolean answered;
+    private boolean responded;
 
     private ServerStream(Channel channel, MethodDescriptor<Q, R> method) {
         this.call = channel.newCall(method, CallOptions.DEFAULT);
     }
 
-    /** @param room how many messages may wait */
+    /** @param capacity how many messages may be buffered */
     static <Q, R> ServerStream<Q, R> open(
-            Channel channel, MethodDescriptor<Q, R> method, Metadata headers, Q message, int room) {
+            Channel channel, MethodDescriptor<Q, R> method, Metadata headers, Q message, int capacity) {
         ServerStream<Q, R> stream = new ServerStream<>(channel, method);
         stream.call.start(stream, headers);
-        stream.call.request(room);
+        stream.call.request(capacity);
         stream.call.sendMessage(message);
         if (method.getType() == MethodDescriptor.MethodType.SERVER_STREAMING) {
-            // Nothing else can be said. To a watch it would be the end.
+            // There are no further requests. A watch would treat the half-close as its end.
             stream.call.halfClose();
         }
         return stream;
     }
 
-    /** What comes along on the stream. */
+    /** An item of the stream. */
     sealed interface Item<R> {
         record Message<R>(R message) implements Item<R> {}
 
         record End<R>(RetryDecision decision, Status status) implements Item<R> {}
     }
 
-    /** Empty if nothing came in time. */
+    /** Empty on timeout. */
     Optional<Item<R>> poll(Deadline deadline) throws InterruptedException {
         Item<R> item = items.poll(Math.max(0, deadline.remainingNanos()), TimeUnit.NANOSECONDS);
         if (item instanceof Item.Message<R>) {
@@ -62,7 +62,7 @@ final class ServerStream<Q, R> extends ClientCall.Listener<R> {
 
     @Override
     public void onHeaders(Metadata headers) {
-        answered = true;
+        responded = true;
     }
 
     @Override
@@ -72,6 +72,6 @@ final class ServerStream<Q, R> extends ClientCall.Listener<R> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        items.add(new Item.End<>(RetryDecision.of(status, trailers, true, answered), status));
+        items.add(new Item.End<>(RetryDecision.of(status, trailers, true, responded), status));
     }
 }

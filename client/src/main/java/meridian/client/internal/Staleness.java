@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 
-/** Tells a node how old its answer to one read may be, and hears how old it is. */
+/** Sends the maximum staleness of one read, and receives the response's age. */
 public final class Staleness {
     private static final Metadata.Key<String> AGE = Metadata.Key.of("meridian-age", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -21,7 +21,7 @@ public final class Staleness {
                 MetadataUtils.newCaptureMetadataInterceptor(new AtomicReference<>(), trailers));
     }
 
-    /** Once it is answered. */
+    /** Available after the response. */
     public Optional<Duration> age() {
         return Optional.ofNullable(trailers.get())
                 .map(all -> all.get(AGE))

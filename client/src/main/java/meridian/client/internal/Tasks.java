@@ -5,17 +5,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** Work that waits, on a thread of its own, for those who do not want to. */
+/** Runs blocking work on its own thread, for asynchronous callers. */
 public final class Tasks {
     private Tasks() {}
 
-    /** What is done. */
+    /** A blocking task. */
     public interface Task<T> {
         T run() throws InterruptedException;
     }
 
-    /** Tells one thing after the other, until there is none or the thread is interrupted; and closes what it came from. */
-    public static <T> void tellAll(Task<Optional<T>> source, Consumer<T> listener, Runnable close) {
+    /**
+     * Passes items to the listener until the source is exhausted or the thread is interrupted; then closes the source.
+     */
+    public static <T> void notifyEach(Task<Optional<T>> source, Consumer<T> listener, Runnable close) {
         try {
             Optional<T> next = source.run();
             while (next.isPresent()) {
@@ -29,7 +31,7 @@ public final class Tasks {
         }
     }
 
-    /** To cancel the future interrupts the task. */
+    /** Canceling the future interrupts the task. */
     public static <T> CompletableFuture<T> start(Executor executor, Task<T> task, Consumer<T> unwanted) {
         Running<T> running = new Running<>();
         executor.execute(() -> running.run(task, unwanted));

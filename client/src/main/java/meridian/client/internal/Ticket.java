@@ -5,8 +5,8 @@ import meridian.client.Fence;
 import meridian.client.Session;
 
 /**
- * Somebody's key under a name, once its turn has come.
+ * A holder's key under a name, once its turn has come.
  *
- * @param doubtful was it asked for more than once, so that a node which was asked earlier may still give it up?
+ * @param doubtful whether it was requested more than once, so that an earlier node may still withdraw it
  */
 public record Ticket(Session session, Bytes key, Fence fence, boolean doubtful) {}

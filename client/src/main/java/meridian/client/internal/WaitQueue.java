@@ -21,8 +21,8 @@ import meridian.client.SessionLostException;
 import meridian.client.Transaction;
 
 /**
- * The queue of a name as etcd has it: each contender has the key {@code name/<its lease>}, and the oldest of them holds.
- * A session has one key there, however often it asks; so asking again after a failure goes on from the same place.
+ * The queue of a name in etcd's layout: each contender has the key {@code name/<its lease>}, and the oldest one holds.
+ * A session has only one key there, so a retry after a failure keeps its position.
  */
 public final class WaitQueue implements QueuedResource {
     private final Calls calls;
@@ -41,7 +41,7 @@ public final class WaitQueue implements QueuedResource {
         return name;
     }
 
-    /** All who hold or wait. */
+    /** The keys of all holders and waiters. */
     static KeyRange keys(Bytes name) {
         return KeyRange.prefix(Bytes.of(name.wire().concat(ByteString.copyFromUtf8("/"))));
     }
@@ -65,14 +65,14 @@ public final class WaitQueue implements QueuedResource {
                         (LockResponse response) -> Bytes.of(response.getKey()))
                 .waiting();
         PendingCall<LockRequest, LockResponse, Bytes> locking = session.whileAlive(calls.call(request, deadline));
-        Bytes key = locking.awaitAnswer();
+        Bytes key = locking.awaitResponse();
         return ticket(session, key, locking.attempts() > 1);
     }
 
-    /** The key is made once per holding, so whenever it is there it says the fence. */
+    /** The key is created once per hold, so whenever it exists it gives the fence. */
     private Ticket ticket(Session session, Bytes key, boolean doubtful) throws InterruptedException {
         Optional<KeyValue> found =
-                session.whileAlive(new KeyValues(calls).reading(key)).awaitAnswer();
+                session.whileAlive(new KeyValues(calls).reading(key)).awaitResponse();
         KeyValue entry = found.orElseThrow(() -> new SessionLostException(
                 "the lock " + name + " was lost as soon as it was got: its key " + key + " is gone", null));
         return new Ticket(session, key, new Fence(entry.createRevision()), doubtful);
@@ -87,7 +87,8 @@ public final class WaitQueue implements QueuedResource {
     }
 
     /**
-     * Removes only what was read: the request may arrive once more, when the session holds by another key of the same name.
+     * Deletes only the key that was read: a duplicate request may arrive when the session holds by a new key of the
+     * same name.
      */
     @Override
     public CompletableFuture<Boolean> leave(Session session) {
@@ -96,13 +97,16 @@ public final class WaitQueue implements QueuedResource {
                         found.map(it -> leave(session, it)).orElseGet(() -> CompletableFuture.completedFuture(true)));
     }
 
-    /** Another attempt of the session may have written the key meanwhile, or a node removed it; there are only so many. */
+    /**
+     * Another attempt of the session may have written the key meanwhile, or a node deleted it; such attempts are
+     * finite.
+     */
     private CompletableFuture<Boolean> leave(Session session, KeyValue found) {
         return removing(new Transaction(calls).ifUnchanged(found), found.key())
                 .thenCompose(removed -> removed ? CompletableFuture.completedFuture(true) : leave(session));
     }
 
-    /** Guarded by the fence, so that it may be sent again when nobody knows whether it arrived. */
+    /** Guarded by the fence, so that it may be retried after an unknown outcome. */
     @Override
     public PendingCall<?, ?, Boolean> release(Ticket ticket) {
         return removing(

@@ -1,6 +1,4 @@
-/**
- * How the client does what it promises: connections, retries, and wait queues. Not for its users: it may change at any time.
- */
+/** The client's internals: connections, retries, and wait queues. Not public API: it may change at any time. */
 @NullMarked
 package meridian.client.internal;
 

@@ -90,7 +90,7 @@ class LoginTest {
     }
 
     @Test
-    void who_logs_in_may_do_what_the_roles_say_and_nothing_else() throws Exception {
+    void a_logged_in_client_has_exactly_the_permissions_of_its_roles() throws Exception {
         enable();
         try (Meridian ann = ann()) {
             ann.kv().put("job-1", "v");
@@ -109,7 +109,7 @@ class LoginTest {
     }
 
     @Test
-    void who_does_not_log_in_is_told_so() throws Exception {
+    void a_client_without_a_login_gets_an_error() throws Exception {
         enable();
         try (Meridian stranger = served.client()) {
             assertThatThrownBy(() -> stranger.kv().get("job-1"))
@@ -119,13 +119,13 @@ class LoginTest {
         try (Meridian wrong = served.builder().login("ann", "bobs").connect()) {
             assertThatThrownBy(() -> wrong.kv().get("job-1")).isInstanceOf(AccessException.class);
         }
-        try (Meridian made = served.builder().token("made up").connect()) {
-            assertThatThrownBy(() -> made.kv().get("job-1")).isInstanceOf(AccessException.class);
+        try (Meridian created = served.builder().token("made up").connect()) {
+            assertThatThrownBy(() -> created.kv().get("job-1")).isInstanceOf(AccessException.class);
         }
     }
 
     @Test
-    void a_token_serves_as_long_as_it_is_good() throws Exception {
+    void a_token_works_while_it_is_valid() throws Exception {
         enable();
         Reply<String> token =
                 served.store().accounts().login("ann", "anns", "here").get(60, TimeUnit.SECONDS);
@@ -137,9 +137,9 @@ class LoginTest {
         }
     }
 
-    /** A new password ends all tokens; the same one set again lets the client log in again by itself. */
+    /** A new password invalidates all tokens; setting the same one again lets the client log in again automatically. */
     @Test
-    void when_its_token_ends_the_client_logs_in_again() throws Exception {
+    void the_client_logs_in_again_when_its_token_expires() throws Exception {
         enable();
         try (Meridian ann = ann();
                 Session session = ann.openSession(Duration.ofSeconds(60));
@@ -153,7 +153,7 @@ class LoginTest {
         }
     }
 
-    /** However often its connections broke before, that the token is no good any more is another matter. */
+    /** An invalid token is handled independently of earlier connection failures. */
     @Test
     void a_watch_logs_in_again_after_an_outage() throws Exception {
         enable();
@@ -170,28 +170,28 @@ class LoginTest {
         }
     }
 
-    /** What is asked for by then would otherwise wait for the login as long as that may take. */
+    /** Later requests would otherwise wait for the login's whole timeout. */
     @Test
-    void a_login_that_is_not_answered_hides_no_loss_and_keeps_nobody_from_closing() throws Exception {
+    void a_hanging_login_hides_no_loss_and_does_not_block_closing() throws Exception {
         enable();
         try (Detour detour = new Detour(served.address(0))) {
             Meridian far = Meridian.builder(detour.address())
                     .login("ann", "anns")
                     .timeLimit(Duration.ofMinutes(2))
                     .connect();
-            Queue<SessionLostException> told = new ConcurrentLinkedQueue<>();
-            far.openSession(Duration.ofSeconds(2)).onLost(told::add);
+            Queue<SessionLostException> reported = new ConcurrentLinkedQueue<>();
+            far.openSession(Duration.ofSeconds(2)).onLost(reported::add);
             far.openSession(Duration.ofMinutes(2));
             detour.lose(AuthGrpc.getAuthenticateMethod(), Integer.MAX_VALUE);
             done(root().changePassword("ann", "anns"));
-            Await.until("the listener was told", () -> !told.isEmpty());
+            Await.until("the listener was told", () -> !reported.isEmpty());
             Thread closing = Thread.ofVirtual().start(far::close);
             Await.until("it is closed", () -> !closing.isAlive());
         }
     }
 
     @Test
-    void a_login_does_no_harm_where_nobody_needs_one_and_helps_as_soon_as_one_does() throws Exception {
+    void a_login_is_harmless_while_access_control_is_off_and_works_once_it_is_on() throws Exception {
         try (Meridian ann = ann()) {
             ann.kv().put("other", "v");
             enable();

@@ -12,11 +12,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import meridian.base.Bytes;
 
-/** Who may do what, at one moment: a part of the replicated state that is small enough to be kept in memory. */
+/**
+ * An immutable snapshot of users, roles and permissions: a part of the replicated state that is small enough to keep in
+ * memory.
+ */
 public final class Access {
     public static final String ROOT = "root";
 
-    /** Before anybody said anything. As in etcd, the first revision is 1. */
+    /** The initial state. As in etcd, the first revision is 1. */
     public static final Access EMPTY =
             new Access(false, 1, Bytes.EMPTY, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
 
@@ -27,7 +30,7 @@ public final class Access {
     private final NavigableMap<String, Role> roles;
     private final NavigableMap<String, Token> tokens;
 
-    /** Found out when somebody needs it, which more than one thread may do. */
+    /** Computed lazily, possibly by several threads. */
     private final Map<String, Rights> rights = new ConcurrentHashMap<>();
 
     public Access(
@@ -59,7 +62,7 @@ public final class Access {
             return roles.contains(ROOT);
         }
 
-        /** As the revision says, the password is a new one; whoever proved to know the old one has to log in again. */
+        /** Sets a new password at this revision, which invalidates logins with the old one. */
         User withHash(String newHash, long revision) {
             return new User(name, newHash, roles, revision);
         }
@@ -86,7 +89,7 @@ public final class Access {
             permissions = List.copyOf(permissions);
         }
 
-        /** In place of what was granted for the same names before. */
+        /** Replaces any earlier permission for the same names. */
         Role with(Permission permission) {
             List<Permission> more =
                     new ArrayList<>(without(permission.kind(), permission.name(), permission.end()).permissions);
@@ -145,7 +148,7 @@ public final class Access {
         return Optional.ofNullable(roles.get(name));
     }
 
-    /** What makes the same users, roles and permissions from {@link #EMPTY}; tokens are not among it. */
+    /** The changes that rebuild the same users, roles and permissions from {@link #EMPTY}; tokens are excluded. */
     public List<AccessChange> asChanges() {
         List<AccessChange> changes = new ArrayList<>();
         for (Role role : roles.values()) {
@@ -175,12 +178,12 @@ public final class Access {
         return Rights.of(all);
     }
 
-    /** The same one revision later, on or off. */
+    /** The next revision, enabled or disabled. */
     public Access switched(boolean on, Bytes newTokenKey) {
         return new Access(on, revision + 1, newTokenKey, users, roles, tokens);
     }
 
-    /** As another store sees it, whose keys are what is granted of this kind. */
+    /** The view for another store, whose key permissions are the permissions of this kind. */
     public Access forKeysOf(String kind) {
         NavigableMap<String, Role> seen = new TreeMap<>(roles);
         seen.replaceAll((name, role) -> new Role(
@@ -195,14 +198,14 @@ public final class Access {
         return new Access(enabled, revision, tokenKey, users, seen, tokens);
     }
 
-    /** The same one revision later with other users. */
+    /** The next revision, with changed users. */
     public Access withUsers(Consumer<NavigableMap<String, User>> change) {
         NavigableMap<String, User> changed = new TreeMap<>(users);
         change.accept(changed);
         return new Access(enabled, revision + 1, tokenKey, changed, roles, tokens);
     }
 
-    /** The same one revision later without a user, and without the user's tokens. */
+    /** The next revision, without a user and the user's tokens. */
     public Access withoutUser(String name) {
         NavigableMap<String, User> fewer = new TreeMap<>(users);
         fewer.remove(name);
@@ -211,21 +214,21 @@ public final class Access {
         return new Access(enabled, revision + 1, tokenKey, fewer, roles, left);
     }
 
-    /** The same one revision later with other tokens. */
+    /** The next revision, with changed tokens. */
     public Access withTokens(Consumer<NavigableMap<String, Token>> change) {
         NavigableMap<String, Token> changed = new TreeMap<>(tokens);
         change.accept(changed);
         return new Access(enabled, revision + 1, tokenKey, users, roles, changed);
     }
 
-    /** The same one revision later with other roles. */
+    /** The next revision, with changed roles. */
     public Access withRoles(Consumer<NavigableMap<String, Role>> change) {
         NavigableMap<String, Role> changed = new TreeMap<>(roles);
         change.accept(changed);
         return new Access(enabled, revision + 1, tokenKey, users, changed, tokens);
     }
 
-    /** The same one revision later without a role, also among the users' roles. */
+    /** The next revision, without a role, which is also revoked from all users. */
     public Access withoutRole(String name) {
         NavigableMap<String, User> fewer = new TreeMap<>(users);
         fewer.replaceAll((_, user) -> user.without(name));

@@ -2,9 +2,9 @@ package meridian.access;
 
 import meridian.base.Bytes;
 
-/** A change of who may do what. Passwords travel as their hashes only. */
+/** A change of users, roles or permissions. Passwords are only included as hashes. */
 public sealed interface AccessChange {
-    /** @param tokenKey signs the tokens from now on; drawn anew each time, so that older tokens end */
+    /** @param tokenKey signs tokens from now on; regenerated each time, which invalidates older tokens */
     record Enable(Bytes tokenKey) implements AccessChange {
         /** The key is a secret. */
         @Override
@@ -45,7 +45,7 @@ public sealed interface AccessChange {
     /** @param kind as in {@link Permission} */
     record RevokePermission(String role, String kind, Bytes name, Bytes end) implements AccessChange {}
 
-    /** @param hash of the secret; the moment of creation is what counts as now where this is applied */
+    /** @param hash of the secret; the creation time serves as the current time when this is applied */
     record CreateToken(ApiToken token, Bytes hash) implements AccessChange {
         @Override
         public String toString() {

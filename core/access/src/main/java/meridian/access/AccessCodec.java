@@ -13,7 +13,7 @@ import meridian.base.ByteReader.Malformed;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 
-/** Callers, users, roles, tokens and changes of them as bytes: parts of the store's commands and rows. */
+/** Encoding of callers, users, roles, tokens and their changes, for the store's commands and rows. */
 public final class AccessCodec {
     private static final int ANONYMOUS = 1;
     private static final int USER = 2;
@@ -36,7 +36,7 @@ public final class AccessCodec {
     private static final int REVOKE_TOKEN = 13;
     private static final int REVOKE_OTHER_PERMISSION = 14;
 
-    /** By their codes; the first three are known to all that ever wrote permissions, which were for keys. */
+    /** Indexed by code; the first three are known to all versions, which had only key permissions. */
     private static final List<Permission.Action> ACTIONS = List.of(
             Permission.Action.READ, Permission.Action.WRITE, Permission.Action.READ_WRITE, Permission.Action.ADMIN);
 
@@ -54,7 +54,7 @@ public final class AccessCodec {
             case Caller.Certified(String name) -> writer.u8(CERTIFIED).text(name);
             case Caller.Token(String user, String id) ->
                 writer.u8(TOKEN).text(user).text(id);
-            case Caller.Node() -> throw new IllegalArgumentException("the node itself asks on nobody's behalf");
+            case Caller.Node() -> throw new IllegalArgumentException("the node itself is never encoded as a caller");
         }
     }
 
@@ -196,13 +196,13 @@ public final class AccessCodec {
         return all;
     }
 
-    /** Without the id, which is known where this is kept. */
+    /** Without the id, which is part of the row key. */
     public static void writeToken(ByteWriter writer, Access.Token token) {
         ApiToken content = token.content();
         writer.text(content.user())
                 .text(content.title())
                 .varint(content.createdMillis())
-                .varint(content.endsMillis())
+                .varint(content.expiresMillis())
                 .bytes(token.hash());
     }
 

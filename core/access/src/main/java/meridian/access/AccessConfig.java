@@ -6,7 +6,7 @@ import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
-/** How this node lets users log in. */
+/** This node's login settings. */
 public record AccessConfig(
         Duration tokenTimeToLive,
         int tokensRememberedMax,
@@ -14,7 +14,7 @@ public record AccessConfig(
         int hashingWaitingMax,
         int failuresRememberedMax,
         Duration lockoutMax) {
-    /** Five minutes are etcd's time to live too. */
+    /** Five minutes is also etcd's token TTL. */
     public static final AccessConfig DEFAULT = Description.defaults(AccessConfig::read);
 
     /** The section {@code access}. */
@@ -24,18 +24,18 @@ public record AccessConfig(
                         "token-time-to-live",
                         Kinds.PERIOD,
                         "5m",
-                        "A token that was not used for so long on this node ends; clients log in again by themselves."),
+                        "Idle timeout of a login token on this node; clients log in again automatically."),
                 fields.value(
                         "tokens-remembered-max",
                         Kinds.COUNT,
                         "10000",
-                        "Tokens of which the node knows when they were used last; of others it knows when they were given."),
+                        "Tokens whose last use the node tracks; for others it uses the issue time."),
                 fields.value(
                         "hashing-threads",
                         Kinds.COUNT,
                         "2",
-                        "Passwords that are checked at the same time, each on a processor and in 19 MiB of its own."),
-                fields.value("hashing-waiting-max", Kinds.COUNT, "64", "Further ones that may wait in the queue."),
+                        "Concurrent password checks, each using one processor and 19 MiB."),
+                fields.value("hashing-waiting-max", Kinds.COUNT, "64", "Maximum queued password checks beyond those."),
                 fields.value(
                         "failures-remembered-max",
                         Kinds.COUNT,
@@ -45,8 +45,7 @@ public record AccessConfig(
                         "lockout-max",
                         Kinds.PERIOD,
                         "1m",
-                        "The longest pause that failed logins of a user from an address bring about; it begins with a second after"
-                                + " the third and doubles."));
+                        "Maximum lockout after failed logins of a user from an address; it starts at one second after the third failure and doubles."));
     }
 
     public Limit hashingWaiting() {

@@ -4,8 +4,9 @@ import java.util.HexFormat;
 import meridian.base.Bytes;
 
 /**
- * A program's token in the form that signs requests, as S3 wants it. Its secret follows from the token's hash, so nodes can compute
- * it, and so can whoever has a copy of their state, unless it is {@link #under} a master key. The token does not follow from it.
+ * An API token as an S3 access key for signing requests. Its secret is derived from the token's hash, so nodes can
+ * compute it, as can anyone with a copy of their state, unless it is {@link #under} a master key. The token cannot be
+ * derived from it.
  */
 public record AccessKey(String id, String secret) {
     /** For this machine, while access control is off. */
@@ -17,7 +18,7 @@ public record AccessKey(String id, String secret) {
         return of(token.content().id(), token.hash());
     }
 
-    /** @param token as its owner has it */
+    /** @param token the full token */
     public static AccessKey of(String token) {
         return of(token.split("_", -1)[1], ApiTokens.hash(token));
     }
@@ -33,12 +34,12 @@ public record AccessKey(String id, String secret) {
                         SECRET_BYTES));
     }
 
-    /** The same key with a secret that the state does not tell; itself if the master key is empty. */
+    /** The same key with a secret that cannot be derived from the state; unchanged if the master key is empty. */
     public AccessKey under(String masterKey) {
         return masterKey.isEmpty() ? this : of(id, ApiTokens.hash(secret + masterKey));
     }
 
-    /** The secret stays out of texts. */
+    /** Keeps the secret out of toString(). */
     @Override
     public String toString() {
         return id;

@@ -5,9 +5,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 
-/** Who may do what, as the commands of one entry leave it. What is refused and what is ignored is as in etcd. */
+/**
+ * Users, roles and permissions as modified by the commands of one entry. Refuses and ignores the same changes as etcd.
+ */
 public final class AccessOverlay {
-    /** So many may a user have: they are kept in memory. The same on all nodes, so it is no setting. */
+    /** Tokens are kept in memory. The limit must be the same on all nodes, so it is not configurable. */
     public static final int TOKENS_PER_USER_MAX = 100;
 
     public static final int TOKEN_TITLE_MAX = 128;
@@ -24,7 +26,7 @@ public final class AccessOverlay {
         return now;
     }
 
-    /** Takes all of it, if it is newer. Returns the revision that holds. */
+    /** Adopts the other state if it is newer. Returns the effective revision. */
     public long adopt(Access other) {
         if (other.revision() > now.revision()) {
             now = other;
@@ -36,7 +38,7 @@ public final class AccessOverlay {
         return now != before;
     }
 
-    /** The reason why the change cannot be made; empty when it was made. */
+    /** Applies the change; returns the error, or empty on success. */
     public Optional<AccessProblem> change(AccessChange change) {
         return switch (change) {
             case AccessChange.Enable(Bytes tokenKey) -> enable(tokenKey);
@@ -158,7 +160,7 @@ public final class AccessOverlay {
                 : Optional.of(AccessProblem.PERMISSION_NOT_GRANTED);
     }
 
-    /** Tokens of the user that have ended by the moment that the new one was made are forgotten. */
+    /** Also removes the user's tokens that have expired by the new token's creation time. */
     private Optional<AccessProblem> createToken(Access.Token token) {
         ApiToken content = token.content();
         if (now.user(content.user()).isEmpty()) {

@@ -1,14 +1,14 @@
 package meridian.access;
 
-/** Why something was refused that has to do with users, roles and who may do what. The names are etcd's errors. */
+/** Authentication and authorization errors. The names are etcd's. */
 public enum AccessProblem {
-    /** Access control is on, and the caller has not said who they are. */
+    /** Access control is on, and the caller is unauthenticated. */
     LOGIN_REQUIRED,
-    /** The token is none of ours, has ended, or was given for a password that has been changed since. */
+    /** The token is unknown, has expired, or was issued for a password that has since changed. */
     INVALID_TOKEN,
     PERMISSION_DENIED,
     LOGIN_FAILED,
-    /** So many logins failed that the next one has to wait. */
+    /** Too many failed logins; the next attempt must wait. */
     LOCKED_OUT,
     NOT_ENABLED,
     ROOT_USER_MISSING,
@@ -23,9 +23,9 @@ public enum AccessProblem {
     PERMISSION_NOT_GIVEN,
     PERMISSION_NOT_GRANTED,
     TOKEN_NOT_FOUND,
-    /** The user has as many as may be. */
+    /** The user has reached the token limit. */
     TOO_MANY_TOKENS,
     TOKEN_TITLE_TOO_LONG,
-    /** It would leave a cluster under access control without anybody who may change that. */
+    /** The change would leave access control on without any administrator. */
     INVALID_MANAGEMENT
 }

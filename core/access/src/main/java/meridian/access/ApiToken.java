@@ -1,26 +1,26 @@
 package meridian.access;
 
 /**
- * A token that a program uses for long, without what only its owner has: the secret.
+ * A long-lived API token, without its secret.
  *
- * @param id what it is called when it is listed and revoked; no secret
- * @param title what its maker calls it
- * @param endsMillis Unix time, or {@link #NEVER}
+ * @param id identifies it for listing and revocation; not secret
+ * @param title its display name
+ * @param expiresMillis the expiry in Unix time, or {@link #NEVER}
  */
-public record ApiToken(String id, String user, String title, long createdMillis, long endsMillis) {
+public record ApiToken(String id, String user, String title, long createdMillis, long expiresMillis) {
     public static final long NEVER = 0;
 
     public boolean hasEnded(long unixMillis) {
-        return endsMillis != NEVER && endsMillis <= unixMillis;
+        return expiresMillis != NEVER && expiresMillis <= unixMillis;
     }
 
     /**
-     * One that was just made.
+     * A newly issued token.
      *
-     * @param secret what its owner sends; nobody can find it out later
+     * @param secret the bearer token; it cannot be recovered later
      */
     public record Issued(ApiToken token, String secret) {
-        /** The secret stays out of texts. */
+        /** Keeps the secret out of toString(). */
         @Override
         public String toString() {
             return token.toString();

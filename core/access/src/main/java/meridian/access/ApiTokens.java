@@ -15,11 +15,11 @@ import meridian.base.Clock;
 import meridian.base.Randomness;
 
 /**
- * Makes and reads the tokens that programs use for long. The state holds what each is good for, and a hash of it: a
- * plain one is enough, because what is hashed are 256 random bits and not what a person thought of.
+ * Issues and verifies long-lived API tokens. The state holds each token's metadata and hash: a plain hash is enough,
+ * because the input is 256 random bits and not a human-chosen password.
  *
- * <p>Whether one has ended by time is a question to this node's clock, as with {@link Tokens}: a clock that is wrong
- * makes it live longer or shorter by as much as it is wrong, while one that was revoked is worth nothing at once.
+ * <p>Expiry is checked against this node's clock, as with {@link Tokens}: clock error shifts it by the same amount,
+ * while a revocation takes effect immediately.
  */
 public final class ApiTokens {
     private static final int SECRET_BYTES = 32;
@@ -33,8 +33,8 @@ public final class ApiTokens {
         this.randomness = randomness;
     }
 
-    /** A new one, which is worth nothing until its hash is in the state. */
-    public ApiToken.Issued make(String user, String title, Duration timeToLive) {
+    /** A new token, which is invalid until its hash is in the state. */
+    public ApiToken.Issued create(String user, String title, Duration timeToLive) {
         String id = HexFormat.of().toHexDigits(randomness.nextLong());
         long now = clock.unixMillis();
         long ends = timeToLive.isZero() ? ApiToken.NEVER : now + timeToLive.toMillis();
@@ -46,12 +46,12 @@ public final class ApiTokens {
         return new ApiToken.Issued(new ApiToken(id, user, title, now, ends), "meridian_" + id + "_" + text);
     }
 
-    /** Of the whole text, so that only one spelling is right. */
+    /** Hashes the whole text, so that only one encoding is valid. */
     public static Bytes hash(String secret) {
         try {
             return Bytes.wrap(MessageDigest.getInstance("SHA-256").digest(secret.getBytes(StandardCharsets.UTF_8)));
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 

@@ -5,7 +5,7 @@ import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
-/** How much of what was done is kept: the section {@code audit}. */
+/** Audit log settings: the {@code audit} section. */
 public record AuditConfig(boolean writes, long fileMax, int filesKept, int waitingMax) {
     public static final AuditConfig DEFAULT = Description.defaults(AuditConfig::read);
 
@@ -15,19 +15,14 @@ public record AuditConfig(boolean writes, long fileMax, int filesKept, int waiti
                         "writes",
                         Kinds.YES_OR_NO,
                         "false",
-                        "Takes down allowed changes of keys and leases, too, not only logins, refusals and changes of users,"
-                                + " members and nodes."),
-                fields.value(
-                        "file-max",
-                        Kinds.BYTES,
-                        "16MiB",
-                        "At this size `audit.jsonl` is set aside and a new one begun."),
-                fields.value("files-kept", Kinds.COUNT, "8", "How many set-aside audit files are kept."),
+                        "Also logs permitted changes of keys and leases, not only logins, denials and changes of users, members and nodes."),
+                fields.value("file-max", Kinds.BYTES, "16MiB", "Size at which `audit.jsonl` is rotated."),
+                fields.value("files-kept", Kinds.COUNT, "8", "Number of rotated audit files to keep."),
                 fields.value(
                         "waiting-max",
                         Kinds.COUNT,
                         "10000",
-                        "Entries that wait to be written; of further ones only the number is kept."));
+                        "Maximum queued entries; further ones are dropped and counted."));
     }
 
     public Limit waiting() {

@@ -1,19 +1,19 @@
 package meridian.access;
 
 /**
- * What somebody did or tried to do. It holds no value, password or token.
+ * An audit log entry. It contains no value, password or token.
  *
- * @param user the name given at the login, or whose token it was; empty for nobody
- * @param from the address the request came from
- * @param action what was asked, such as {@code KV/Put}
- * @param target which keys, user or role it was about
- * @param reason why it was not done; empty for what was
+ * @param user the login name, or the token's user; empty if anonymous
+ * @param from the client's address
+ * @param action the request, such as {@code KV/Put}
+ * @param target the affected keys, user or role
+ * @param reason why it failed; empty on success
  */
 public record AuditEntry(String user, String from, String action, String target, Outcome outcome, String reason) {
-    /** What somebody does who says who he is. */
+    /** The action of a login. */
     public static final String LOGIN = "Auth/Authenticate";
 
-    /** Of each text, in characters: strangers say who they are at whatever length they like. */
+    /** Per field, in characters: unauthenticated clients can send names of any length. */
     private static final int LENGTH_MAX = 400;
 
     public AuditEntry {
@@ -26,17 +26,17 @@ public record AuditEntry(String user, String from, String action, String target,
         return text.length() <= LENGTH_MAX ? text : text.substring(0, LENGTH_MAX) + "…";
     }
 
-    /** Was somebody refused of whom nobody knows who he is? */
-    public boolean isOfStranger() {
+    /** Whether an unauthenticated client was denied. */
+    public boolean isUnauthenticated() {
         return outcome == Outcome.REFUSED && (user.isEmpty() || action.equals(LOGIN));
     }
 
-    /** What became of it. */
+    /** The request's outcome. */
     public enum Outcome {
         ALLOWED,
-        /** It was not for this user, or the user could not prove to be who they said. */
+        /** Permission denied, or authentication failed. */
         REFUSED,
-        /** It was allowed and did not happen, or nobody knows. */
+        /** It was allowed but failed, or its outcome is unknown. */
         FAILED
     }
 }

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes an audit trail as lines of JSON. Nobody waits for it. What strangers were refused goes into a file of its own: they
- * can bring about any number of entries, which must not take the place of what known users did.
+ * Writes an audit trail as JSON lines, asynchronously. Denials of unauthenticated clients go to a separate file: they
+ * can cause any number of entries, which must not displace those of known users.
  */
 public final class AuditLog implements AuditTrail, AutoCloseable {
     public static final String FILE = "audit.jsonl";
@@ -53,7 +53,7 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
 
     @Override
     public void record(AuditEntry entry) {
-        (entry.isOfStranger() ? strangers : users).write(new Taken(clock.unixMillis(), entry));
+        (entry.isUnauthenticated() ? strangers : users).write(new Taken(clock.unixMillis(), entry));
     }
 
     @Override
@@ -96,7 +96,7 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
         }
     }
 
-    /** Writes what waits. */
+    /** Flushes queued entries. */
     @Override
     public void close() {
         users.close();

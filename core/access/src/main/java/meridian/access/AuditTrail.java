@@ -1,14 +1,14 @@
 package meridian.access;
 
-/** Takes down what was asked and what became of it. Called on event loops: it must not block and must not throw. */
+/** Records requests and their outcomes. Called on event loops: it must not block and must not throw. */
 @FunctionalInterface
 public interface AuditTrail {
-    /** For whoever does not want to know. */
+    /** Records nothing. */
     AuditTrail NONE = _ -> {};
 
     void record(AuditEntry entry);
 
-    /** Does it take down changes of keys and leases, too, that are allowed? */
+    /** Whether it also records permitted changes of keys and leases. */
     default boolean wantsWrites() {
         return false;
     }

@@ -6,8 +6,8 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 
 /**
- * Whether a caller may do something: the one place where that is decided. It belongs to one state, and whoever asks does so
- * where the thing is done. So nothing is done with a permission that was revoked before. Each answer is the reason why not.
+ * The single place for authorization decisions. It belongs to one state, and is called where the operation is executed,
+ * so no operation uses a revoked permission. Each method returns the reason for a denial.
  */
 public final class Authorizer {
     private final Access access;
@@ -27,7 +27,7 @@ public final class Authorizer {
         return new Authorizer(access, expired ? Caller.UNAUTHENTICATED : caller);
     }
 
-    /** What everybody may who has logged in. */
+    /** Requires a login. */
     public Optional<AccessProblem> login() {
         if (isOpen()) {
             return Optional.empty();
@@ -44,7 +44,7 @@ public final class Authorizer {
         };
     }
 
-    /** What only users with the root role may. */
+    /** Requires the root role. */
     public Optional<AccessProblem> admin() {
         return login().or(() -> isUnlimited() ? Optional.empty() : denied());
     }
@@ -61,23 +61,23 @@ public final class Authorizer {
         return use(kind, action, KeyRange.single(name));
     }
 
-    /** Does the caller have any permission on resources of this kind? */
+    /** Whether the caller has any permission on resources of this kind. */
     public boolean hasAny(String kind) {
         return isUnlimited() || rights().hasAny(kind);
     }
 
-    /** What every user may who has a role. */
+    /** Requires any role. */
     public Optional<AccessProblem> anyRole() {
         return login().or(() ->
                 isOpen() || user().filter(user -> !user.roles().isEmpty()).isPresent() ? Optional.empty() : denied());
     }
 
-    /** Users may look at themselves. */
+    /** Users may read their own account. */
     public Optional<AccessProblem> viewUser(String name) {
         return login().or(() -> user().map(Access.User::name).equals(Optional.of(name)) ? Optional.empty() : admin());
     }
 
-    /** Users may look at the roles they have. */
+    /** Users may read their own roles. */
     public Optional<AccessProblem> viewRole(String role) {
         return login().or(() ->
                 user().map(Access.User::roles).orElse(List.of()).contains(role) ? Optional.empty() : admin());
@@ -87,9 +87,7 @@ public final class Authorizer {
         return switch (change) {
             case AccessChange.CreateToken create -> createToken(create.token().user());
             case AccessChange.RevokeToken(String id) ->
-                access.token(id)
-                        .map(token -> viewUser(token.content().user()))
-                        .orElseGet(this::admin);
+                access.token(id).map(token -> viewUser(token.content().user())).orElseGet(this::admin);
             case AccessChange.Enable _,
                     AccessChange.Disable _,
                     AccessChange.AddUser _,
@@ -104,17 +102,17 @@ public final class Authorizer {
         };
     }
 
-    /** A token makes no other: whoever got hold of it would outlive its end. */
+    /** A token cannot create another: a stolen token could otherwise outlive its expiry. */
     private Optional<AccessProblem> createToken(String user) {
         return caller instanceof Caller.Token && !isOpen() ? login().or(Authorizer::denied) : viewUser(user);
     }
 
-    /** Does nobody have to say who they are? */
+    /** Whether no authentication is required. */
     public boolean isOpen() {
         return caller instanceof Caller.Node || (!access.enabled() && !(caller instanceof Caller.Unauthenticated));
     }
 
-    /** May the caller do everything? */
+    /** Whether the caller has all permissions. */
     public boolean isUnlimited() {
         return isOpen() || isAdmin();
     }
@@ -127,7 +125,7 @@ public final class Authorizer {
         return user().map(access::rights).orElse(Rights.NONE);
     }
 
-    /** The caller, if they are still who they proved to be. */
+    /** The caller's user, if the credentials are still valid. */
     private Optional<Access.User> user() {
         return switch (caller) {
             case Caller.User(String name, long since) -> access.user(name).filter(user -> user.since() == since);

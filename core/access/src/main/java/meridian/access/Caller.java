@@ -1,6 +1,9 @@
 package meridian.access;
 
-/** Who asks for something. Whether they may is decided by the {@link Gate}, in the state in which it would be done. */
+/**
+ * The identity behind a request. The {@link Authorizer} checks its permissions, in the state in which the request would
+ * be executed.
+ */
 public sealed interface Caller {
     Caller NODE = new Node();
     Caller ANONYMOUS = new Anonymous();
@@ -16,29 +19,26 @@ public sealed interface Caller {
         };
     }
 
-    /** The node itself, which may do everything. */
+    /** The node itself, which has all permissions. */
     record Node() implements Caller {}
 
-    /** Somebody who has not logged in. */
+    /** A client that has not logged in. */
     record Anonymous() implements Caller {}
 
-    /**
-     * Somebody on another machine who has neither logged in nor shown a certificate: may nothing, also as long as access
-     * control is off.
-     */
+    /** A remote client with neither a login nor a certificate: has no permissions, even while access control is off. */
     record Unauthenticated() implements Caller {}
 
     /**
-     * Somebody who has proved to be this user.
+     * A user authenticated by password.
      *
-     * @param since which password it was: the access revision at which it was set. With a new password, or when the name
-     *     was given to somebody else meanwhile, this is another number and the proof is worth nothing any more
+     * @param since the access revision at which the password was set. A new password, or a recreated user, changes this
+     *     number and invalidates the login
      */
     record User(String name, long since) implements Caller {}
 
-    /** A program that its user gave a token for. What it proved is worth nothing any more once the token is revoked. */
+    /** A client authenticated by an API token. Invalid once the token is revoked. */
     record Token(String user, String id) implements Caller {}
 
-    /** Somebody whose certificate names them. As long as there is a user of that name, that is who they are. */
+    /** A client authenticated by certificate: the user of that name, while one exists. */
     record Certified(String name) implements Caller {}
 }

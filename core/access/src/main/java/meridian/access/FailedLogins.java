@@ -8,9 +8,8 @@ import meridian.base.AddressBlock;
 import meridian.base.Ticker;
 
 /**
- * Slows down whoever guesses passwords: after a few failures of one user from one client each further attempt has to wait,
- * twice as long each time; so it does after many failures of whichever users. It counts for the client alone, so that
- * nobody can lock out others from elsewhere.
+ * Login throttling: after a few failures of one user from one client, or many failures across users, each further
+ * attempt must wait, twice as long each time. Counted per client, so that an attacker cannot lock out users elsewhere.
  */
 public final class FailedLogins {
     private static final int FREE = 3;
@@ -26,7 +25,7 @@ public final class FailedLogins {
     public FailedLogins(AccessConfig config, Ticker ticker) {
         this.ticker = ticker;
         this.pauseMax = config.lockoutMax();
-        // Attempts that are made at the same time count as failed until they are not.
+        // Concurrent attempts count as failed until they succeed.
         this.free = Math.max(FREE, config.hashingThreads() + 1);
         this.failures = new LinkedHashMap<>(16, 0.75f, true) {
             @Override
@@ -36,7 +35,7 @@ public final class FailedLogins {
         };
     }
 
-    /** @param user nothing for all users together */
+    /** @param user empty for the total of all users */
     private record Origin(Optional<String> user, AddressBlock client) {
         Origin(String user, AddressBlock client) {
             this(Optional.of(user), client);
@@ -50,7 +49,7 @@ public final class FailedLogins {
     /** @param untilNanos no attempt before this */
     private record Failures(int count, long untilNanos) {}
 
-    /** Would an attempt be refused now? */
+    /** Whether an attempt would be refused now. */
     public synchronized boolean isLockedOut(String user, AddressBlock client) {
         Origin origin = new Origin(user, client);
         return mustWait(origin, free) || mustWait(origin.ofAllUsers(), FREE_OF_ALL_USERS);
@@ -61,7 +60,7 @@ public final class FailedLogins {
         return known != null && known.count >= allowed && ticker.nanos() - known.untilNanos < 0;
     }
 
-    /** May there be an attempt now? It counts as failed until it succeeds, so that no others can be made beside it. */
+    /** Admits an attempt. It counts as failed until it succeeds, so that parallel attempts cannot bypass the limit. */
     public synchronized boolean admits(String user, AddressBlock client) {
         if (isLockedOut(user, client)) {
             return false;

@@ -18,18 +18,18 @@ import meridian.base.Limit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A few threads for work that takes long, on which clients take turns. Whoever brings much of it at once waits for himself;
- * where too much waits, he gives up what he brought last.
+ * A small thread pool for slow tasks, with round-robin fairness between clients. A client that submits many tasks
+ * delays only itself; when the queue is full, its newest task is rejected.
  */
 public final class FairExecutor implements AutoCloseable {
     private static final long IDLE_SECONDS = 10;
 
     private final Limit limit;
 
-    /** Its queue has no bound of its own: there is one run for each task that waits. */
+    /** Its queue needs no bound: there is one run for each waiting task. */
     private final ThreadPoolExecutor threads;
 
-    /** In the order of their turns; nobody is there without a task. */
+    /** In round-robin order; only clients with tasks are present. */
     private final Map<AddressBlock, Deque<Task<?>>> waiting = new LinkedHashMap<>();
 
     private int count;
@@ -52,12 +52,12 @@ public final class FairExecutor implements AutoCloseable {
         }
     }
 
-    /** Fails with {@link RejectedExecutionException} where too much waits, which may be found out later. */
+    /** Fails with {@link RejectedExecutionException} if the queue is full, possibly after the task was queued. */
     public <T> CompletableFuture<T> run(AddressBlock client, Supplier<T> work) {
         Task<T> task = new Task<>(work, new CompletableFuture<>());
         Task<?> givenUp = add(client, task);
         if (givenUp != null) {
-            // The run that it had goes to whoever took its place.
+            // Its run goes to the task that displaced it.
             givenUp.result.completeExceptionally(new RejectedExecutionException(limit.exceeded(limit.max() + 1)));
         } else {
             try {
@@ -69,7 +69,7 @@ public final class FairExecutor implements AutoCloseable {
         return task.result;
     }
 
-    /** Returns the task that has to give way, if any has to; it may be this one. */
+    /** Returns the evicted task, if any; it may be this one. */
     private synchronized @Nullable Task<?> add(AddressBlock client, Task<?> task) {
         waiting.computeIfAbsent(client, _ -> new ArrayDeque<>()).addLast(task);
         if (count < limit.max()) {

@@ -14,20 +14,20 @@ import org.bouncycastle.crypto.generators.OpenBSDBCrypt;
 import org.bouncycastle.crypto.params.Argon2Parameters;
 
 /**
- * Hashes passwords with Argon2id, at the cost that OWASP's password storage cheat sheet names. That takes a processor
- * for a while, so it happens on few threads of its own and never while a command is applied. A hash says with which
- * numbers it was made, so that later ones may cost more.
+ * Hashes passwords with Argon2id, at the cost recommended by OWASP's password storage cheat sheet. That is
+ * CPU-intensive, so it runs on a few dedicated threads and never while a command is applied. A hash includes its
+ * parameters, so that the cost can be raised later.
  */
 public final class Passwords implements AutoCloseable {
     private static final Cost COST = new Cost(19 * 1024, 2, 1);
     private static final int SALT_BYTES = 16;
     private static final int HASH_BYTES = 32;
-    /** What etcd hashes with: its users keep their passwords when they move here. */
+    /** etcd's algorithm: migrated users keep their passwords. */
     private static final String BCRYPT = "$2";
 
     private static final Base64.Encoder ENCODER = Base64.getEncoder().withoutPadding();
 
-    /** Of no password: what is compared with when there is no such user, so that this takes as long. */
+    /** A dummy hash to compare against for unknown users, so that the timing is the same. */
     private static final String NOBODYS = text(COST, new byte[SALT_BYTES], new byte[HASH_BYTES]);
 
     private final Randomness randomness;
@@ -55,12 +55,12 @@ public final class Passwords implements AutoCloseable {
         return threads.run(AddressBlock.UNKNOWN, () -> text(COST, salt, argon2(password, COST, salt)));
     }
 
-    /** Does work that compares passwords. Fails with {@link RejectedExecutionException} when too much of it waits. */
+    /** Runs a password check. Fails with {@link RejectedExecutionException} if the queue is full. */
     public <T> CompletableFuture<T> compareLater(AddressBlock client, Supplier<T> work) {
         return threads.run(client, work);
     }
 
-    /** Takes a while. Nothing matches an empty hash. */
+    /** Slow. Nothing matches an empty hash. */
     public static boolean matches(String password, String hash) {
         return matchesNow(password, hash.isEmpty() ? NOBODYS : hash) && !hash.isEmpty();
     }

@@ -4,20 +4,20 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 
 /**
- * What a role may do with named resources of one kind: those whose names lie in a range.
+ * A role's permission on a range of named resources of one kind.
  *
- * @param kind what the names are of, such as {@link #KEYS} or {@code topic}
+ * @param kind the resource kind, such as {@link #KEYS} or {@code topic}
  * @param name the first name
  * @param end empty for the name alone, one zero byte for everything from it on, as in etcd's requests
  */
 public record Permission(String kind, Action action, Bytes name, Bytes end) {
-    /** The keys of the store: what etcd's permissions are about. */
+    /** The store's keys, which etcd's permissions apply to. */
     public static final String KEYS = "keys";
 
     private static final Bytes OPEN = Bytes.wrap(new byte[1]);
     private static final int KIND_LENGTH_MAX = 32;
 
-    /** What the root role has, and what is shown of it. */
+    /** The root role's permission, as displayed. */
     public static final Permission EVERYTHING = new Permission(KEYS, Action.READ_WRITE, Bytes.EMPTY, OPEN);
 
     /** For keys. */
@@ -36,12 +36,12 @@ public record Permission(String kind, Action action, Bytes name, Bytes end) {
         return new Permission(kind, action, prefix.isEmpty() ? OPEN : prefix, end.isEmpty() ? OPEN : end);
     }
 
-    /** What may be done. */
+    /** The permitted action. */
     public enum Action {
         READ,
         WRITE,
         READ_WRITE,
-        /** Also to make and to delete what is called so, and to change how it works. */
+        /** Also allows creating, deleting and configuring the resource. */
         ADMIN;
 
         boolean allows(Action wanted) {
@@ -56,22 +56,24 @@ public record Permission(String kind, Action action, Bytes name, Bytes end) {
         return end.equals(OPEN) ? KeyRange.from(name) : new KeyRange(name, end);
     }
 
-    /** Is it for all names that begin like the first one? */
+    /** Whether the range is a prefix. */
     public boolean isPrefix() {
         return !end.isEmpty() && range().equals(KeyRange.prefix(name));
     }
 
-    /** Is it for all names of its kind? */
+    /** Whether it covers all names of its kind. */
     public boolean isForAll() {
         return name.equals(OPEN) && end.equals(OPEN);
     }
 
-    /** Is it for the same names? */
+    /** Whether it is for the same names. */
     boolean concerns(String otherKind, Bytes otherName, Bytes otherEnd) {
         return kind.equals(otherKind) && name.equals(otherName) && end.equals(otherEnd);
     }
 
-    /** Can any name be in it? The rule is etcd's. Whoever may administer a key may delete it, which is writing. */
+    /**
+     * Whether the range can contain a name, by etcd's rule. Administering a key includes deleting it, which is a write.
+     */
     boolean isValid() {
         return !kind.isEmpty()
                 && kind.length() <= KIND_LENGTH_MAX

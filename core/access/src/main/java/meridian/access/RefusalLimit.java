@@ -30,7 +30,7 @@ public final class RefusalLimit implements AuditTrail {
     @Override
     public void record(AuditEntry entry) {
         if (entry.outcome() == AuditEntry.Outcome.REFUSED) {
-            (entry.isOfStranger() ? unauthenticated : users).record(entry);
+            (entry.isUnauthenticated() ? unauthenticated : users).record(entry);
         } else {
             log.record(entry);
         }

@@ -9,7 +9,7 @@ import java.util.Map;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 
-/** All that one user's permissions allow, put together: for each kind and action ranges that do not touch, in order. */
+/** The union of one user's permissions: for each kind and action, sorted disjoint ranges. */
 record Rights(Map<Use, List<KeyRange>> ranges) {
     static final Rights NONE = new Rights(Map.of());
     private static final List<Permission.Action> EACH =
@@ -19,7 +19,7 @@ record Rights(Map<Use, List<KeyRange>> ranges) {
         ranges = Map.copyOf(ranges);
     }
 
-    /** One thing that may be done with resources of one kind. */
+    /** An action on one kind of resource. */
     record Use(String kind, Permission.Action action) {}
 
     static Rights of(Collection<Permission> permissions) {
@@ -70,12 +70,12 @@ record Rights(Map<Use, List<KeyRange>> ranges) {
         return new KeyRange(first.start(), ends(first, second) ? first.end() : second.end());
     }
 
-    /** Does the first one reach at least as far as the second? */
+    /** Whether the first range extends at least as far as the second. */
     private static boolean ends(KeyRange first, KeyRange second) {
         return !first.hasEnd() || (second.hasEnd() && first.end().compareTo(second.end()) >= 0);
     }
 
-    /** A range in which there is no key is nobody's, so it is covered only where its start is. */
+    /** An empty range is covered only if its start is. */
     private static boolean covers(List<KeyRange> union, KeyRange range) {
         int low = 0;
         int high = union.size() - 1;

@@ -19,13 +19,13 @@ import meridian.base.Randomness;
 import meridian.base.Ticker;
 
 /**
- * Makes and reads the tokens that users get for their passwords. A token says whose it is and when it was given, signed
- * with a key that lies in the replicated state, so every node can read it and none has to write it down.
+ * Issues and verifies login tokens. A token contains its user and issue time, signed with a key in the replicated
+ * state, so every node can verify it and none has to store it.
  *
- * <p>A token ends when it was not used for a while. Only the node that served it knows when that was; another one counts
- * from when it was given, and a client that is refused there logs in again. To compare that moment with this node's
- * clock is safe: a clock that is wrong makes tokens live longer or shorter by as much as it is wrong, while a password
- * that was changed or a user who was deleted ends them at once, whatever the clocks say.
+ * <p>A token expires after an idle timeout. Only the node that served it knows its last use; another node counts from
+ * the issue time, and a client that is refused there logs in again. Using this node's clock is safe: clock error shifts
+ * expiry by the same amount, while a password change or user deletion invalidates tokens immediately, regardless of
+ * clocks.
  */
 public final class Tokens {
     private static final int VERSION = 1;
@@ -55,13 +55,13 @@ public final class Tokens {
         };
     }
 
-    /** What a token says. */
+    /** A token's claims. */
     private record Content(Caller.User caller, long givenMillis) {}
 
-    /** @param key the one whose signature was found to be right */
+    /** @param key the key that verified the signature */
     private record Use(Content content, Bytes key, long lastNanos) {}
 
-    /** What there is to say to a token. */
+    /** The result of verifying a token. */
     public sealed interface Reading {
         record Valid(Caller caller) implements Reading {}
 
@@ -88,7 +88,7 @@ public final class Tokens {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(token);
     }
 
-    /** Reads the token; if it is valid, that counts as a use of it. */
+    /** Verifies the token; if it is valid, resets its idle timeout. */
     public synchronized Reading read(String token, Access access) {
         if (revoked.containsKey(token)) {
             return new Reading.Ended();
@@ -135,7 +135,7 @@ public final class Tokens {
         try {
             byte[] whole = Base64.getUrlDecoder().decode(token);
             if (!spell(whole).equals(token)) {
-                // Base64 leaves bits of the last character unused: the same bytes in another spelling.
+                // Base64 leaves bits of the last character unused: the same bytes in a non-canonical encoding.
                 return Optional.empty();
             }
             int length = Math.max(0, whole.length - SIGNATURE_BYTES);
@@ -164,7 +164,7 @@ public final class Tokens {
             mac.init(new SecretKeySpec(key.array(), ALGORITHM));
             return mac.doFinal(content);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has " + ALGORITHM, e);
+            throw new IllegalStateException("every JDK has " + ALGORITHM, e);
         }
     }
 }

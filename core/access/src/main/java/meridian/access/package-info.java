@@ -1,7 +1,7 @@
 /**
- * Who may do what: users, roles, tokens and permissions as state and rules, logins, and what is taken down about them. The
- * state is replicated with the store's, which asks the {@link meridian.access.Authorizer} in the state in which a thing is
- * done.
+ * Access control: users, roles, tokens and permissions as state and rules, logins, and the audit log. The state is
+ * replicated with the store's, which calls the {@link meridian.access.Authorizer} in the state in which a request is
+ * executed.
  */
 @NullMarked
 package meridian.access;

@@ -27,7 +27,7 @@ class AuditLogTest {
     }
 
     @Test
-    void nobody_can_forge_a_line_with_a_name() {
+    void a_name_cannot_forge_a_line() {
         write(AuditConfig.DEFAULT, entry("an\"na\n{\"user\":\"root\"}\\", "\u0000ä\u2028"));
         assertThat(lines(AuditLog.FILE)).hasSize(1);
         assertThat(lines(AuditLog.FILE).getFirst())
@@ -36,7 +36,7 @@ class AuditLogTest {
     }
 
     @Test
-    void a_full_file_is_set_aside_and_only_so_many_are_kept() {
+    void a_full_file_is_rotated_and_old_files_are_limited() {
         AuditConfig small = new AuditConfig(false, 1, 2, 100);
         for (String user : List.of("one", "two", "three", "four")) {
             write(small, entry(user, "k"));
@@ -48,7 +48,7 @@ class AuditLogTest {
     }
 
     @Test
-    void what_strangers_are_refused_takes_no_room_from_what_users_did() {
+    void denials_of_unauthenticated_clients_do_not_displace_user_entries() {
         AuditConfig small = new AuditConfig(false, 100, 1, 100);
         write(small, entry("anna", "k"));
         for (int i = 0; i < 5; i++) {
@@ -73,14 +73,14 @@ class AuditLogTest {
     }
 
     @Test
-    void it_goes_on_after_a_restart() {
+    void it_continues_after_a_restart() {
         write(AuditConfig.DEFAULT, entry("one", "k"));
         write(AuditConfig.DEFAULT, entry("two", "k"));
         assertThat(lines(AuditLog.FILE)).hasSize(2);
     }
 
     @Test
-    void what_is_lost_is_counted() {
+    void lost_entries_are_counted() {
         int many = 20_000;
         try (AuditLog log = AuditLog.open(folder, new AuditConfig(false, 1L << 30, 1, 1), DISK, () -> TIME)) {
             for (int i = 0; i < many; i++) {

@@ -38,7 +38,7 @@ class AuthorizerTest {
     }
 
     @Test
-    void who_administers_may_do_everything_and_who_reads_and_writes_may_not_administer() {
+    void admin_includes_read_and_write_but_not_vice_versa() {
         Authorizer admin = with(Permission.on("topic", Action.ADMIN, name("orders")));
         for (Action action : Action.values()) {
             assertThat(admin.use("topic", action, name("orders"))).isEmpty();
@@ -50,7 +50,7 @@ class AuthorizerTest {
     }
 
     @Test
-    void an_open_end_covers_everything_behind_it() {
+    void an_open_end_covers_all_later_names() {
         Authorizer anna = with(new Permission(Action.READ, name("m"), Bytes.wrap(new byte[1])));
         assertThat(anna.use(Permission.KEYS, Action.READ, KeyRange.from(name("m"))))
                 .isEmpty();
@@ -64,7 +64,7 @@ class AuthorizerTest {
 
     @ParameterizedTest
     @EnumSource(Action.class)
-    void permissions_of_all_kinds_can_be_written_down(Action action) {
+    void permissions_of_all_kinds_round_trip(Action action) {
         Access.Role role = new Access.Role(
                 "role",
                 List.of(
@@ -79,7 +79,7 @@ class AuthorizerTest {
 
     /** Data folders hold such rows from before there were other resources than keys. */
     @Test
-    void permissions_on_keys_are_written_as_they_always_were() {
+    void key_permissions_keep_their_original_encoding() {
         ByteWriter writer = new ByteWriter(64);
         AccessCodec.writeRole(
                 writer, new Access.Role("role", List.of(new Permission(Action.WRITE, name("k"), Bytes.EMPTY))));

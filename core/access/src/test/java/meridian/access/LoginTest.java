@@ -18,7 +18,7 @@ import meridian.base.Limit;
 import meridian.base.Machine;
 import org.junit.jupiter.api.Test;
 
-/** Passwords, tokens, and what happens to those who guess. */
+/** Passwords, tokens and login throttling. */
 class LoginTest {
     private static final long TIMEOUT_SECONDS = 30;
     private static final AddressBlock CLIENT = AddressBlock.of("10.0.0.1");
@@ -51,7 +51,7 @@ class LoginTest {
         }
     }
 
-    /** Users who come with a snapshot of etcd. */
+    /** Users imported from an etcd snapshot. */
     @Test
     void a_hash_that_etcd_made_is_understood() throws Exception {
         String bcrypt = "$2a$10$VWWzekBV6T2GDD77GuZfQ.Ch3iG6ymZBUfXar7GcvI/msAy4plkw.";
@@ -72,7 +72,7 @@ class LoginTest {
     }
 
     @Test
-    void more_passwords_than_may_wait_are_refused() {
+    void password_checks_over_the_queue_limit_are_refused() {
         try (Passwords passwords = new Passwords(config, Machine.randomness())) {
             List<CompletableFuture<String>> hashes = new ArrayList<>();
             for (int i = 0; i < 20; i++) {
@@ -104,7 +104,7 @@ class LoginTest {
     }
 
     @Test
-    void a_forged_token_is_none() {
+    void a_forged_token_is_invalid() {
         Tokens tokens = tokens();
         String token = tokens.issue(access("key"), ANNA);
         assertThat(tokens.read(token, access("key"))).isInstanceOf(Tokens.Reading.Valid.class);
@@ -121,7 +121,7 @@ class LoginTest {
     }
 
     @Test
-    void a_token_has_one_spelling() {
+    void a_token_has_one_encoding() {
         String token = tokens().issue(access("key"), ANNA);
         String start = token.substring(0, token.length() - 1);
         for (char last : "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_=".toCharArray()) {
@@ -151,7 +151,7 @@ class LoginTest {
     }
 
     @Test
-    void a_forgotten_token_counts_from_when_it_was_given() {
+    void an_untracked_token_expires_from_its_issue_time() {
         Tokens tokens = tokens();
         String first = tokens.issue(access("key"), ANNA);
         pass(Duration.ofMinutes(4));
@@ -211,7 +211,7 @@ class LoginTest {
     }
 
     @Test
-    void who_tries_one_user_after_the_other_is_slowed_down_too() {
+    void a_client_that_tries_many_users_is_throttled_too() {
         FailedLogins failures = new FailedLogins(AccessConfig.DEFAULT, () -> nanos);
         for (int i = 0; i < 100; i++) {
             assertThat(failures.admits("user" + i, CLIENT)).isTrue();
@@ -221,7 +221,7 @@ class LoginTest {
     }
 
     @Test
-    void who_brings_much_work_keeps_nobody_else_waiting() throws Exception {
+    void a_busy_client_does_not_delay_others() throws Exception {
         Semaphore allowed = new Semaphore(0);
         List<String> done = new CopyOnWriteArrayList<>();
         try (FairExecutor threads = new FairExecutor(1, new Limit("a-limit", 4), Thread::new)) {

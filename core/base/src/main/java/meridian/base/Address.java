@@ -41,7 +41,7 @@ public record Address(String host, int port) {
         return new Address(host, portIfNone);
     }
 
-    /** Can only this machine reach it? A name that does not resolve is taken as reachable by others. */
+    /** Whether only this machine can reach it. A name that does not resolve counts as reachable by others. */
     public boolean isLoopback() {
         try {
             return InetAddress.getByName(host).isLoopbackAddress();

@@ -3,13 +3,13 @@ package meridian.base;
 import java.net.InetAddress;
 
 /**
- * Addresses that count as one client: each of IPv4 for itself; of IPv6 all that begin with the same half, because whoever
- * gets any of them gets at least these (RFC 6177).
+ * Addresses that count as one client: a single IPv4 address, or an IPv6 /64, the minimum that a site is assigned (RFC
+ * 6177).
  *
- * @param prefix no address in use begins with as many zeros as would make one of IPv6 look like one of IPv4
+ * @param prefix no IPv6 address in use has enough leading zeros to collide with an IPv4 address
  */
 public record AddressBlock(long prefix) {
-    /** For whoever came from nowhere that is known. */
+    /** For clients with an unknown address. */
     public static final AddressBlock UNKNOWN = new AddressBlock(0);
 
     public static AddressBlock of(InetAddress address) {
@@ -21,7 +21,7 @@ public record AddressBlock(long prefix) {
         return new AddressBlock(prefix);
     }
 
-    /** Of an address as it is written; never asks a name server. */
+    /** From an address literal; never queries DNS. */
     public static AddressBlock of(String literal) {
         try {
             return of(InetAddress.ofLiteral(literal));

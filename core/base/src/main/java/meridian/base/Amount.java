@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Reads what people write for a number and its unit, as in {@code 64MiB} or {@code 1.5s}. */
+/** Parses a number with a unit, such as {@code 64MiB} or {@code 1.5s}. */
 public final class Amount {
     private static final Pattern NUMBER_AND_UNIT = Pattern.compile("(\\d{1,12}(?:\\.\\d{1,6})?)\\s*([a-zA-Z]*)");
     private static final Map<String, Long> BYTES =
@@ -20,13 +20,13 @@ public final class Amount {
 
     private Amount() {}
 
-    /** @throws IllegalArgumentException when the text is no amount of bytes */
+    /** @throws IllegalArgumentException if the text is not a byte size */
     public static long bytes(String text) {
         Matcher amount = match(text);
         return (long) (Double.parseDouble(amount.group(1)) * unit(BYTES, amount.group(2), "bytes"));
     }
 
-    /** @throws IllegalArgumentException when the text is no duration */
+    /** @throws IllegalArgumentException if the text is not a duration */
     public static Duration duration(String text) {
         Matcher amount = match(text);
         Duration unit = unit(TIMES, amount.group(2), "time");

@@ -2,7 +2,7 @@ package meridian.base;
 
 import java.time.Duration;
 
-/** How long to wait before trying again: doubling, bounded, and different for each who waits. */
+/** Bounded exponential backoff with jitter. */
 public record Backoff(Duration min, Duration max, Randomness randomness) {
     private static final int DOUBLINGS_MAX = 20;
 

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.function.Supplier;
 
-/** Reads what {@link ByteWriter} wrote. Input that ends early or makes no sense throws {@link Malformed}. */
+/** Reads the output of {@link ByteWriter}. Truncated or invalid input throws {@link Malformed}. */
 public final class ByteReader {
     private final byte[] array;
     private final int end;
@@ -51,7 +51,7 @@ public final class ByteReader {
         throw new Malformed("a number of more than ten bytes at " + position);
     }
 
-    /** A number that counts bytes or items that are still to come, so it cannot exceed what is left. */
+    /** A count of following bytes or items, which cannot exceed the remaining input. */
     public int count() {
         long value = varint();
         if (value < 0 || value > end - position) {
@@ -60,7 +60,7 @@ public final class ByteReader {
         return (int) value;
     }
 
-    /** A small number that says nothing of how much follows. */
+    /** A small number that is not a length. */
     public int number() {
         long value = varint();
         if (value < 0 || value > Integer.MAX_VALUE) {
@@ -105,7 +105,7 @@ public final class ByteReader {
         }
     }
 
-    /** The bytes are not what they should be. */
+    /** The input is malformed. */
     public static final class Malformed extends RuntimeException {
         public Malformed(String message) {
             super("malformed data: " + message);

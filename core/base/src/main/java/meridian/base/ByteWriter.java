@@ -58,7 +58,7 @@ public final class ByteWriter {
         return bytes(Bytes.utf8(value));
     }
 
-    /** How many there are, then each. */
+    /** The count, then each item. */
     public <T> ByteWriter list(Collection<T> items, Consumer<T> write) {
         varint(items.size());
         items.forEach(write);

@@ -2,12 +2,12 @@ package meridian.base;
 
 import java.util.concurrent.TimeUnit;
 
-/** The time of day. It may jump; use {@link Ticker} to measure how long something takes. */
+/** The wall clock. It may jump; use {@link Ticker} to measure durations. */
 @FunctionalInterface
 public interface Clock {
     long unixMillis();
 
-    /** As fine as the clock knows it. */
+    /** At the clock's full resolution. */
     default long unixNanos() {
         return TimeUnit.MILLISECONDS.toNanos(unixMillis());
     }

@@ -10,19 +10,19 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Files that we write ourselves. What was not forced may be gone after a power loss, also names: a new, renamed or
- * deleted file is only certain after {@link #forceFolder} on its folder.
+ * File system port for our own files. Unsynced data may be lost in a power loss, including names: a created, renamed or
+ * deleted file is durable only after {@link #forceFolder} on its folder.
  *
- * <p>Every operation throws {@link UncheckedIOException} when the disk refuses.
+ * <p>Every operation throws {@link UncheckedIOException} on an I/O error.
  */
 public interface Disk {
-    /** What there is for whoever writes into the folder. */
+    /** Free and total space of the folder's file system. */
     Space space(Path folder);
 
-    /** Creates the file or empties it. */
+    /** Creates or truncates the file. */
     Appender create(Path file);
 
-    /** Opens the file for adding to its end; it must exist. */
+    /** Opens an existing file for appending. */
     Appender append(Path file);
 
     byte[] read(Path file);
@@ -34,35 +34,33 @@ public interface Disk {
 
     boolean exists(Path path);
 
-    /** What the path leads to, also through links; nothing if that is neither a plain file nor a folder. */
+    /** Resolves the path, following links; empty if it is neither a regular file nor a folder. */
     Optional<Found> find(Path path);
 
     /** The plain files of a folder, sorted by name; none if the folder does not exist. */
     List<Path> list(Path folder);
 
-    /** As above, with those in the folders below it. */
+    /** As above, recursively. */
     List<Path> walk(Path folder);
 
-    /**
-     * Writes over a part of a file, which does not grow by it. A crash may leave the old bytes, the new ones, or some of both.
-     */
+    /** Overwrites a part of a file without extending it. A crash may leave the old bytes, the new ones, or a mix. */
     void overwrite(Path file, long offset, byte[] bytes);
 
-    /** Makes the folder and those above it that are missing. Their names are certain when it returns. */
-    void makeFolders(Path folder);
+    /** Creates the folder and its missing parents. Their names are durable when it returns. */
+    void createFolders(Path folder);
 
-    /** Replaces {@code to} if it exists; nobody ever sees half of it. */
+    /** Atomically replaces {@code to} if it exists. */
     void rename(Path from, Path to);
 
-    /** Deletes a file, or a folder with all that is in it; does nothing if it does not exist. */
+    /** Deletes a file, or a folder recursively; does nothing if it does not exist. */
     void delete(Path path);
 
     void forceFolder(Path folder);
 
-    /** Lets nobody but its owner look into the file or folder, where the file system knows owners. */
+    /** Makes the file or folder owner-only, if the file system supports owners. */
     default void hide(Path path) {}
 
-    /** Piece by piece. */
+    /** In chunks. */
     default void copy(Path file, Consumer<byte[]> to) {
         int piece = 1 << 20;
         for (long at = 0; at < size(file); at += piece) {
@@ -70,15 +68,15 @@ public interface Disk {
         }
     }
 
-    /** Writes a small file so that after a crash either the old content or the whole new one is there. */
+    /** Atomically replaces a small file: a crash leaves either the old or the complete new content. */
     default void replace(Path file, byte[] content) {
         replace(Map.of(file, content));
     }
 
-    /** As above for each of them, and none changes before there is room for all. */
+    /** As above for each file; none changes until there is space for all. */
     default void replace(Map<Path, byte[]> contents) {
         contents.forEach((file, content) -> {
-            makeFolders(folder(file));
+            createFolders(folder(file));
             try (Appender appender = create(draft(file))) {
                 appender.write(content);
                 appender.force();
@@ -97,21 +95,21 @@ public interface Disk {
     }
 
     /**
-     * A plain file or a folder.
+     * A regular file or a folder.
      *
      * @param real its path without links
-     * @param size in bytes; of a folder it says nothing
+     * @param size in bytes; meaningless for a folder
      */
     record Found(Path real, boolean isFolder, long size, Instant modified) {}
 
-    /** Bytes of a file system, without what is kept for the machine's administrator. */
+    /** Bytes of a file system, excluding the space reserved for root. */
     record Space(long free, long total) {}
 
-    /** An open file that only grows. */
+    /** An append-only open file. */
     interface Appender extends AutoCloseable {
         void write(byte[] bytes);
 
-        /** Returns when all that was written is on the disk. */
+        /** Returns when all written data is on disk. */
         void force();
 
         @Override

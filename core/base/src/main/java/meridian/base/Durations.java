@@ -10,12 +10,12 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
-/** How often something took how long, counted in steps. Any thread adds to it, without a lock. */
+/** A latency histogram. Thread-safe and lock-free. */
 public final class Durations {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final int RECENT = 8;
 
-    /** In seconds: from what memory takes to what nobody waits for. */
+    /** Bucket bounds in seconds. */
     private static final double[] STEPS = {
         0.0001, 0.00025, 0.0005, 0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5
     };
@@ -24,7 +24,7 @@ public final class Durations {
             .mapToLong(step -> Math.round(step * NANOS_PER_SECOND))
             .toArray();
 
-    /** One more than there are steps: for what took longer than all of them. */
+    /** One more than there are bounds, for the overflow bucket. */
     private final AtomicLongArray counts = new AtomicLongArray(STEPS.length + 1);
 
     private final AtomicLong sumNanos = new AtomicLong();
@@ -35,7 +35,7 @@ public final class Durations {
     /** In a {@link Ticker}'s nanoseconds. */
     public record Interval(long begin, long end) {}
 
-    /** Also remembers it for a moment, for traces. */
+    /** Also keeps the interval briefly, for traces. */
     public void add(long begin, long end) {
         add(end - begin);
         recent.set(Math.floorMod(next.getAndIncrement(), RECENT), new Interval(begin, end));
@@ -62,14 +62,14 @@ public final class Durations {
         sumNanos.getAndAdd(nanos);
     }
 
-    /** The longest time that counts for each step, in seconds; without limit for the last. */
+    /** The upper bound of each bucket, in seconds; unbounded for the last. */
     public static double[] steps() {
         double[] all = Arrays.copyOf(STEPS, STEPS.length + 1);
         all[STEPS.length] = Double.POSITIVE_INFINITY;
         return all;
     }
 
-    /** How often it took as long as belongs to each step. */
+    /** The count in each bucket. */
     public long[] counts() {
         return LongStream.range(0, counts.length())
                 .map(step -> counts.get((int) step))

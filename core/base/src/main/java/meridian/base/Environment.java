@@ -1,6 +1,6 @@
 package meridian.base;
 
-/** All that a program asks the machine for: what tests replace. */
+/** The machine's clocks, randomness and disk, which tests replace. */
 public record Environment(Clock clock, Ticker ticker, Randomness randomness, Disk disk) {
     public static Environment ofMachine() {
         return new Environment(Machine.clock(), Machine.ticker(), Machine.randomness(), Machine.disk());

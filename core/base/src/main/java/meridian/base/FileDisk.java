@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 final class FileDisk implements Disk {
     @Override
     public Space space(Path folder) {
-        // Not by the file store, which cannot be found where the list of mounts is another one's, as after a chroot.
+        // Not through the file store, which cannot be found if the mount table does not match, as after a chroot.
         File there = folder.toFile();
         return new Space(there.getUsableSpace(), there.getTotalSpace());
     }
@@ -41,17 +41,17 @@ final class FileDisk implements Disk {
     }
 
     private static Appender open(Path file, OpenOption... options) {
-        return asking(() -> new ChannelAppender(FileChannel.open(file, options)));
+        return requesting(() -> new ChannelAppender(FileChannel.open(file, options)));
     }
 
     @Override
     public byte[] read(Path file) {
-        return asking(() -> Files.readAllBytes(file));
+        return requesting(() -> Files.readAllBytes(file));
     }
 
     @Override
     public byte[] read(Path file, long offset, int length) {
-        return asking(() -> {
+        return requesting(() -> {
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
                 long left = Math.max(0, channel.size() - offset);
                 ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(length, left));
@@ -63,7 +63,7 @@ final class FileDisk implements Disk {
 
     @Override
     public long size(Path file) {
-        return asking(() -> Files.size(file));
+        return requesting(() -> Files.size(file));
     }
 
     @Override
@@ -73,7 +73,7 @@ final class FileDisk implements Disk {
 
     @Override
     public Optional<Found> find(Path path) {
-        return Files.exists(path) ? asking(() -> stat(path)) : Optional.empty();
+        return Files.exists(path) ? requesting(() -> stat(path)) : Optional.empty();
     }
 
     private static Optional<Found> stat(Path path) throws IOException {
@@ -85,7 +85,7 @@ final class FileDisk implements Disk {
                     ? Optional.of(new Found(real, found.isDirectory(), found.size(), modified))
                     : Optional.empty();
         } catch (NoSuchFileException _) {
-            return Optional.empty(); // It went away meanwhile.
+            return Optional.empty(); // It was deleted concurrently.
         }
     }
 
@@ -103,7 +103,7 @@ final class FileDisk implements Disk {
         if (!Files.isDirectory(folder)) {
             return List.of();
         }
-        return asking(() -> {
+        return requesting(() -> {
             try (Stream<Path> paths = deep ? Files.walk(folder) : Files.list(folder)) {
                 return paths.filter(Files::isRegularFile).sorted().toList();
             }
@@ -112,7 +112,7 @@ final class FileDisk implements Disk {
 
     @Override
     public void overwrite(Path file, long offset, byte[] bytes) {
-        asking(() -> {
+        requesting(() -> {
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
                 if (offset + bytes.length > channel.size()) {
                     throw new EOFException(file + " ends before " + (offset + bytes.length));
@@ -127,15 +127,15 @@ final class FileDisk implements Disk {
     }
 
     @Override
-    public void makeFolders(Path folder) {
+    public void createFolders(Path folder) {
         if (Files.isDirectory(folder)) {
             return;
         }
         Path parent = folder.toAbsolutePath().getParent();
         if (parent != null) {
-            makeFolders(parent);
+            createFolders(parent);
         }
-        asking(() -> Files.createDirectories(folder));
+        requesting(() -> Files.createDirectories(folder));
         if (parent != null) {
             forceFolder(parent);
         }
@@ -145,13 +145,13 @@ final class FileDisk implements Disk {
     public void hide(Path path) {
         if (Files.getFileAttributeView(path, PosixFileAttributeView.class) != null) {
             String owners = Files.isDirectory(path) ? "rwx------" : "rw-------";
-            asking(() -> Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(owners)));
+            requesting(() -> Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(owners)));
         }
     }
 
     @Override
     public void rename(Path from, Path to) {
-        asking(() -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING));
+        requesting(() -> Files.move(from, to, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING));
     }
 
     @Override
@@ -159,7 +159,7 @@ final class FileDisk implements Disk {
         if (!Files.exists(path)) {
             return;
         }
-        asking(() -> {
+        requesting(() -> {
             try (Stream<Path> paths = Files.walk(path)) {
                 for (Path each : paths.sorted(Comparator.reverseOrder()).toList()) {
                     Files.deleteIfExists(each);
@@ -171,7 +171,7 @@ final class FileDisk implements Disk {
 
     @Override
     public void forceFolder(Path folder) {
-        asking(() -> {
+        requesting(() -> {
             try (FileChannel channel = FileChannel.open(folder, StandardOpenOption.READ)) {
                 channel.force(true);
             }
@@ -182,7 +182,7 @@ final class FileDisk implements Disk {
     private record ChannelAppender(FileChannel channel) implements Appender {
         @Override
         public void write(byte[] bytes) {
-            asking(() -> {
+            requesting(() -> {
                 ByteBuffer buffer = ByteBuffer.wrap(bytes);
                 while (buffer.hasRemaining()) {
                     channel.write(buffer);
@@ -193,7 +193,7 @@ final class FileDisk implements Disk {
 
         @Override
         public void force() {
-            asking(() -> {
+            requesting(() -> {
                 channel.force(false);
                 return channel;
             });
@@ -201,20 +201,20 @@ final class FileDisk implements Disk {
 
         @Override
         public void close() {
-            asking(() -> {
+            requesting(() -> {
                 channel.close();
                 return channel;
             });
         }
     }
 
-    private interface Question<T> {
-        T ask() throws IOException;
+    private interface Query<T> {
+        T request() throws IOException;
     }
 
-    private static <T> T asking(Question<T> question) {
+    private static <T> T requesting(Query<T> question) {
         try {
-            return question.ask();
+            return question.request();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

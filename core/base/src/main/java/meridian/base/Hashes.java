@@ -3,7 +3,7 @@ package meridian.base;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
-/** Digests that every Java has. */
+/** Digests that every JDK has. */
 public final class Hashes {
     private Hashes() {}
 
@@ -19,7 +19,7 @@ public final class Hashes {
         try {
             return MessageDigest.getInstance(algorithm);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has " + algorithm, e);
+            throw new IllegalStateException("every JDK has " + algorithm, e);
         }
     }
 }

@@ -3,8 +3,8 @@ package meridian.base;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Issues timestamps that strictly grow and follow the time of day: the larger of the clock and the last reading plus
- * one (Kulkarni et al., "Logical Physical Clocks", 2014).
+ * Hybrid logical clock: issues strictly increasing timestamps that follow the wall clock, each the larger of the clock
+ * and the last reading plus one (Kulkarni et al., "Logical Physical Clocks", 2014).
  */
 public final class HybridClock {
     private final Clock clock;
@@ -18,9 +18,9 @@ public final class HybridClock {
         return next(1);
     }
 
-    /** The first of {@code count} consecutive readings that are the caller's alone. */
+    /** The first of {@code count} consecutive readings reserved for the caller. */
     public Timestamp next(int count) {
-        Invariant.check(count > 0, "%d readings asked for", count);
+        Invariant.check(count > 0, "%d readings requested", count);
         long now = Timestamp.of(clock.unixMillis(), 0).bits();
         long lastIssued = last.updateAndGet(previous -> Math.max(previous, now - 1) + count);
         return new Timestamp(lastIssued - count + 1);

@@ -16,14 +16,14 @@ public final class Invariant {
         }
     }
 
-    /** As above, without boxing on the way that holds. */
+    /** As above, without boxing on the success path. */
     public static void check(boolean holds, String format, long argument) {
         if (!holds) {
             throw new BrokenInvariant(String.format(format, argument));
         }
     }
 
-    /** A promise of our own code does not hold. Nobody handles this one; whoever catches it stops. */
+    /** An invariant of our own code is violated. It is never handled: code that catches it stops. */
     public static final class BrokenInvariant extends IllegalStateException {
         BrokenInvariant(String message) {
             super(message);

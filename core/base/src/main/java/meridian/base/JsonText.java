@@ -2,11 +2,11 @@ package meridian.base;
 
 import java.util.Locale;
 
-/** Writes texts into lines of JSON, for logs. */
+/** Writes JSON strings for logs. */
 public final class JsonText {
     private JsonText() {}
 
-    /** In quotes. Everything is escaped that could end the text or the line, since much of it comes from outside. */
+    /** Quotes and escapes the text, which is often untrusted, so that it cannot end the string or the line. */
     public static void append(StringBuilder lines, String text) {
         lines.append('"');
         for (int i = 0; i < text.length(); i++) {

@@ -3,9 +3,9 @@ package meridian.base;
 import java.util.Arrays;
 
 /**
- * A run of keys: from {@code start} up to but not including {@code end}.
+ * A key range: from {@code start} inclusive to {@code end} exclusive.
  *
- * @param end {@link Bytes#EMPTY} means no upper end
+ * @param end {@link Bytes#EMPTY} means unbounded
  */
 public record KeyRange(Bytes start, Bytes end) {
     public static final KeyRange ALL = new KeyRange(Bytes.EMPTY, Bytes.EMPTY);

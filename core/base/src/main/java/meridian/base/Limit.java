@@ -1,6 +1,6 @@
 package meridian.base;
 
-/** A bound with the name it has in the configuration, so that whoever runs into it knows what to change. */
+/** A limit with its configuration name, so that an error shows which setting to change. */
 public record Limit(String name, long max) {
     public Limit {
         if (max <= 0) {
@@ -12,7 +12,7 @@ public record Limit(String name, long max) {
         return value <= max;
     }
 
-    /** The sentence for the caller who asked for more. */
+    /** The error message for a value over the limit. */
     public String exceeded(long value) {
         return value + " exceeds the limit " + name + " of " + max;
     }

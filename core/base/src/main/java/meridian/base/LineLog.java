@@ -12,12 +12,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Writes entries as lines into a file. A full file is set aside with {@code .1} behind its name, the one before with
- * {@code .2} and so on. Nobody waits for it: entries go through a bounded queue, and when that is full the file says how
- * many were lost. A crash of the process loses what was in the queue, one of the machine also what the operating system
- * had not yet written.
+ * Asynchronous line log with rotation. A full file gets the suffix {@code .1}, the previous one {@code .2} and so on.
+ * Entries go through a bounded queue, and when that is full the file records how many were lost. A process crash loses
+ * the queue, a machine crash also the unsynced data.
  *
- * @param <T> what an entry is
+ * @param <T> the entry type
  */
 public final class LineLog<T> implements AutoCloseable {
     private static final int WRITTEN_AT_ONCE = 256;
@@ -38,30 +37,30 @@ public final class LineLog<T> implements AutoCloseable {
     private final Thread writer;
     private volatile boolean closed;
 
-    // The writer's own.
+    // Confined to the writer thread.
     private Disk.Appender file;
     private long size;
-    /** With the lines before these, and with these. */
-    private boolean wasInTrouble;
+    /** Whether the previous and the current write failed. */
+    private boolean wasFailing;
 
-    private boolean isInTrouble;
+    private boolean isFailing;
 
-    /** Does the file end within a line? Nobody could read what is written behind it. */
+    /** Whether the file ends in a partial line, which would corrupt the next one. */
     private boolean torn;
 
     /**
-     * How much of it there may be.
+     * Size limits.
      *
-     * @param fileMax bytes at which a file is set aside and a new one begun
-     * @param filesKept files set aside that are kept
-     * @param waitingMax entries that wait to be written; of further ones only the number is kept
+     * @param fileMax bytes at which a file is rotated
+     * @param filesKept the number of rotated files to keep
+     * @param waitingMax maximum queued entries; further ones are dropped and counted
      */
     public record Bounds(long fileMax, int filesKept, int waitingMax) {}
 
     /**
-     * How entries are written; each line ends with a newline.
+     * Formats entries; each line ends with a newline.
      *
-     * @param <T> what an entry is
+     * @param <T> the entry type
      */
     public interface Format<T> {
         void append(StringBuilder lines, T entry);
@@ -77,7 +76,7 @@ public final class LineLog<T> implements AutoCloseable {
         this.format = format;
         this.error = error;
         this.waiting = new ArrayBlockingQueue<>(bounds.waitingMax());
-        disk.makeFolders(folder);
+        disk.createFolders(folder);
         this.size = disk.exists(path) ? disk.size(path) : 0;
         this.file = disk.exists(path) ? disk.append(path) : disk.create(path);
         this.torn = size > 0 && disk.read(path, size - 1, 1)[0] != '\n';
@@ -85,7 +84,7 @@ public final class LineLog<T> implements AutoCloseable {
                 Thread.ofPlatform().daemon().name("log-" + path.getFileName()).unstarted(this::run);
     }
 
-    /** @param error hears when entries could not be written, which are counted as lost */
+    /** @param error called when entries could not be written, which are counted as lost */
     public static <T> LineLog<T> open(
             Path path, Bounds bounds, Disk disk, Format<T> format, Consumer<RuntimeException> error) {
         LineLog<T> log = new LineLog<>(path, bounds, disk, format, error);
@@ -137,24 +136,21 @@ public final class LineLog<T> implements AutoCloseable {
             lost.addAndGet(missing + batch.size());
         }
         if (!lines.isEmpty()) {
-            wasInTrouble = isInTrouble;
-            isInTrouble = false;
+            wasFailing = isFailing;
+            isFailing = false;
         }
     }
 
-    /**
-     * What the disk refuses ends nothing: it may be well again for the next entries. It is told once, and not with each line
-     * that a full disk does not take.
-     */
+    /** An I/O error is not fatal: the disk may recover for the next entries. It is reported once, not for each line. */
     private boolean attempt(Runnable work) {
         try {
             work.run();
             return true;
         } catch (RuntimeException e) {
-            if (!wasInTrouble && !isInTrouble) {
+            if (!wasFailing && !isFailing) {
                 error.accept(e);
             }
-            isInTrouble = true;
+            isFailing = true;
             return false;
         }
     }
@@ -172,7 +168,7 @@ public final class LineLog<T> implements AutoCloseable {
         size += bytes.length;
     }
 
-    /** Whatever fails on the way, there is a file open to write to. */
+    /** Leaves a file open for writing, whichever step fails. */
     private void rotate() {
         if (disk.exists(path)) {
             setAside();
@@ -188,20 +184,20 @@ public final class LineLog<T> implements AutoCloseable {
 
     private void setAside() {
         for (int i = bounds.filesKept() - 1; i >= 1; i--) {
-            if (disk.exists(aside(i))) {
-                disk.rename(aside(i), aside(i + 1));
+            if (disk.exists(rotated(i))) {
+                disk.rename(rotated(i), rotated(i + 1));
             }
         }
-        disk.rename(path, aside(1));
-        // As little as possible more belongs there, even if no new file can be had now.
+        disk.rename(path, rotated(1));
+        // Treat it as full, even if no new file can be created now.
         size = bounds.fileMax();
     }
 
-    private Path aside(int number) {
+    private Path rotated(int number) {
         return path.resolveSibling(path.getFileName() + "." + number);
     }
 
-    /** Writes what waits. */
+    /** Flushes queued entries. */
     @Override
     public void close() {
         closed = true;

@@ -5,7 +5,7 @@ import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** The real ports. The one class that asks the machine for the time and for randomness. */
+/** The real ports. The only class that reads the system's time and randomness. */
 public final class Machine {
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -23,7 +23,7 @@ public final class Machine {
         return RANDOM::nextLong;
     }
 
-    /** What this process was given in its environment. */
+    /** An environment variable of this process. */
     public static Optional<String> variable(String name) {
         return Optional.ofNullable(System.getenv(name));
     }

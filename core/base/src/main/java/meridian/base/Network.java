@@ -5,9 +5,9 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 
-/** The addresses that begin with the same bits, as in {@code 10.0.0.0/8} or {@code fd00::/8}. */
+/** A CIDR block, such as {@code 10.0.0.0/8} or {@code fd00::/8}. */
 public record Network(InetAddress first, int bits) {
-    /** What cannot be a name, so that reading one never asks a name server. */
+    /** Matches only address literals, so that parsing never queries DNS. */
     private static final Pattern LITERAL = Pattern.compile("[0-9.]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
 
     public Network {
@@ -16,7 +16,7 @@ public record Network(InetAddress first, int bits) {
         }
     }
 
-    /** Reads an address, alone or with the number of its leading bits. */
+    /** Parses an address, with or without a prefix length. */
     public static Network parse(String text) {
         int slash = text.indexOf('/');
         String address = slash < 0 ? text : text.substring(0, slash);
@@ -33,15 +33,15 @@ public record Network(InetAddress first, int bits) {
     }
 
     public boolean contains(InetAddress address) {
-        byte[] ours = first.getAddress();
-        byte[] theirs = address.getAddress();
-        if (ours.length != theirs.length) {
+        byte[] local = first.getAddress();
+        byte[] remote = address.getAddress();
+        if (local.length != remote.length) {
             return false;
         }
         int whole = bits / Byte.SIZE;
         int mask = (0xff00 >> (bits % Byte.SIZE)) & 0xff;
-        return Arrays.equals(ours, 0, whole, theirs, 0, whole)
-                && (mask == 0 || (ours[whole] & mask) == (theirs[whole] & mask));
+        return Arrays.equals(local, 0, whole, remote, 0, whole)
+                && (mask == 0 || (local[whole] & mask) == (remote[whole] & mask));
     }
 
     @Override

@@ -2,7 +2,7 @@ package meridian.base;
 
 import java.util.regex.Pattern;
 
-/** The name of a node: what its operator calls it. */
+/** A node's operator-assigned name. */
 public record NodeId(String name) implements Comparable<NodeId> {
     private static final Pattern VALID = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9._-]{0,62}");
 

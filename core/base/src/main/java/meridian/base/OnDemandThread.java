@@ -5,13 +5,16 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** A single-thread executor whose thread ends when it is idle: for work that is rare, and too long in native code for a virtual one. */
+/**
+ * A single-thread executor whose thread exits when idle: for rare work that spends too long in native code for a
+ * virtual thread.
+ */
 public final class OnDemandThread {
     private static final long IDLE_SECONDS = 5;
 
     private OnDemandThread() {}
 
-    /** Its queue has no bound: whoever gives it work must have one. */
+    /** Its queue is unbounded: the caller must limit its submissions. */
     public static ExecutorService named(String name) {
         return new ThreadPoolExecutor(
                 0,

@@ -3,36 +3,35 @@ package meridian.base;
 import java.util.function.Function;
 
 /**
- * How a write ended. There is no fourth case and no exception for any of these: whoever holds an outcome knows whether
- * trying again is safe.
+ * The outcome of a write. There is no fourth case, and none is an exception: an outcome shows whether a retry is safe.
  */
 public sealed interface Outcome<T> {
-    /** It happened, on a majority's disks. */
+    /** Applied, on a majority's disks. */
     record Applied<T>(T value) implements Outcome<T> {}
 
-    /** It did not and will not happen: try again as you like. */
+    /** Not applied, and never will be: safe to retry. */
     record NotApplied<T>(Refusal refusal, String message) implements Outcome<T> {}
 
-    /** It may have happened, or may still: try again only with the same request id. */
+    /** It may have been applied, or may still be: retry only with the same request id. */
     record Unknown<T>(String message) implements Outcome<T> {}
 
     /** Why a write did not happen. */
     enum Refusal {
-        /** Nobody leads the group right now, or nobody that can be reached. */
+        /** The group has no reachable leader. */
         NO_LEADER,
-        /** The node that was asked no longer leads. */
+        /** The contacted node is no longer the leader. */
         LEADER_CHANGED,
         /** A queue is at its limit. */
         OVERLOADED,
         /** The write is larger than a log entry may be. */
         TOO_LARGE,
-        /** The session that the write belongs to is not known (any more): open a new one. */
+        /** The write's session is unknown or expired: open a new one. */
         SESSION_EXPIRED,
         /** The node is stopping. */
         STOPPED,
-        /** What was asked for makes no sense as things stand: trying again will not help. */
+        /** The request is invalid in the current state: a retry will not help. */
         INVALID,
-        /** Another request of the same client came in between: trying again helps. */
+        /** Another request of the same client came in between: a retry helps. */
         OVERTAKEN
     }
 

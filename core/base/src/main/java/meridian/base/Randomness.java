@@ -1,6 +1,6 @@
 package meridian.base;
 
-/** A source of random numbers. Tests seed it; state machines must never ask it. */
+/** A source of random numbers. Tests seed it; state machines must never use it. */
 @FunctionalInterface
 public interface Randomness {
     long nextLong();

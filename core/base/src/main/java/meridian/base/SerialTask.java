@@ -4,15 +4,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Runs turns of work after signals, never two at a time (a serial executor). What one turn writes, the next one sees. One
- * that finds that it has to block asks for the next one to run where that is allowed.
+ * Serial executor: runs turns of work after signals, never two at a time. Each turn sees the previous turn's writes. A
+ * turn that would have to block requests that the next one run on a blocking executor.
  */
 public final class SerialTask {
     private final Turn turn;
     private final Executor usual;
     private final Executor blocking;
 
-    /** Signals that no turn has answered yet; whoever makes it positive starts a turn. */
+    /** Signals not yet handled by a turn; the caller that makes it positive starts a turn. */
     private final AtomicInteger signals = new AtomicInteger();
 
     public SerialTask(Turn turn, Executor usual, Executor blocking) {
@@ -21,7 +21,7 @@ public final class SerialTask {
         this.blocking = blocking;
     }
 
-    /** For turns that all run in the same place. */
+    /** For turns that all run on the same executor. */
     public static SerialTask of(Runnable turn, Executor executor) {
         return new SerialTask(
                 _ -> {
@@ -32,13 +32,13 @@ public final class SerialTask {
                 executor);
     }
 
-    /** Does what there is to do. */
+    /** Does the pending work. */
     public interface Turn {
         /** @return whether the next turn has to block, and is due at once */
         boolean take(boolean mayBlock);
     }
 
-    /** There is something to do: a turn will begin after now. */
+    /** Signals work: a turn will start after this call. */
     public void signal() {
         if (signals.getAndIncrement() == 0) {
             usual.execute(this::runUsual);
@@ -54,12 +54,12 @@ public final class SerialTask {
     }
 
     private void run(boolean mayBlock) {
-        int answered = signals.get();
+        int responded = signals.get();
         if (turn.take(mayBlock)) {
-            // The signals stay: they keep others from starting a turn before this one.
+            // The signals are kept, so that no other turn starts before this one.
             blocking.execute(this::runBlocking);
-        } else if (mayBlock || signals.addAndGet(-answered) != 0) {
-            // A turn that blocked has left alone what needs no blocking, whenever that came.
+        } else if (mayBlock || signals.addAndGet(-responded) != 0) {
+            // A blocking turn skips all non-blocking work, whenever that arrived.
             usual.execute(this::runUsual);
         }
     }

@@ -4,21 +4,21 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Guesses what was meant by a word that nobody knows. */
+/** Suggests corrections for misspelled words. */
 public final class Spelling {
-    /** Farther away it is another word, not a slip. */
+    /** At a greater edit distance it is another word, not a typo. */
     private static final int SLIPS_MAX = 3;
 
     private Spelling() {}
 
-    /** The known word that differs least, if that can be a slip. */
+    /** The closest known word, if it is within typo distance. */
     public static Optional<String> closest(String word, Collection<String> known) {
         return known.stream()
                 .min(Comparator.comparingInt(other -> distance(word, other)))
                 .filter(other -> distance(word, other) <= Math.min(SLIPS_MAX, word.length() / 2));
     }
 
-    /** How many characters must be added, dropped or replaced to make one text the other (Levenshtein). */
+    /** The Levenshtein distance. */
     static int distance(String one, String other) {
         int[] previous = new int[other.length() + 1];
         for (int j = 0; j <= other.length(); j++) {

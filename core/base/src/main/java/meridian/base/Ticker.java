@@ -2,7 +2,7 @@ package meridian.base;
 
 import java.time.Duration;
 
-/** A count that never runs backwards, for intervals on this machine. Two machines' counts have nothing in common. */
+/** A monotonic clock, for intervals on this machine. Readings of different machines are not comparable. */
 @FunctionalInterface
 public interface Ticker {
     long nanos();

@@ -1,11 +1,11 @@
 package meridian.base;
 
-/** How soon a write has to be on its way. */
+/** How soon a write must be sent. */
 public enum Urgency {
     AT_ONCE,
     /**
-     * Nothing comes of it before others write something, as with a place in a long line. So it may wait a moment for their
-     * writes, to travel with them and cost next to nothing.
+     * It has no effect until others write, as with a place in a long queue. So it may wait briefly to share a batch
+     * with their writes at almost no cost.
      */
     WITH_OTHERS
 }

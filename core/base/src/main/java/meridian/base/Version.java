@@ -4,5 +4,8 @@ package meridian.base;
 public final class Version {
     public static final String MERIDIAN = "1.0.0-rc1";
 
+    /** The version of etcd whose API is served. */
+    public static final String ETCD_API = "3.5.16";
+
     private Version() {}
 }

@@ -1,4 +1,4 @@
-/** Words and ports that every other room shares. Nothing here knows a network. */
+/** Basic types and ports that all other modules share. Nothing here uses the network. */
 @NullMarked
 package meridian.base;
 

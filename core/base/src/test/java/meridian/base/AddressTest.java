@@ -25,7 +25,7 @@ class AddressTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "host:", "host:port", "host:65536", ":123"})
-    void what_is_no_address_is_refused(String text) {
+    void an_invalid_address_is_refused(String text) {
         assertThatThrownBy(() -> Address.parse(text, 123)).isInstanceOf(IllegalArgumentException.class);
     }
 }

@@ -22,7 +22,7 @@ class AmountTest {
     }
 
     @Test
-    void what_has_no_such_unit_is_refused() {
+    void an_unknown_unit_is_refused() {
         assertThatThrownBy(() -> Amount.bytes("3 apples")).hasMessage("no unit of bytes");
         assertThatThrownBy(() -> Amount.duration("10")).hasMessage("no unit of time");
         assertThatThrownBy(() -> Amount.duration("-1s")).hasMessage("not a number and a unit");

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ByteCodingTest {
     @Test
-    void what_was_written_is_read_in_the_same_order() {
+    void values_are_read_in_the_order_written() {
         byte[] array = new ByteWriter(0)
                 .u8(0xfe)
                 .bool(true)
@@ -36,7 +36,7 @@ class ByteCodingTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 127, 128, 16_383, 16_384, Long.MAX_VALUE, Long.MIN_VALUE, -1})
-    void every_number_comes_back(long value) {
+    void every_number_round_trips(long value) {
         byte[] array = new ByteWriter(0).varint(value).u64(value).toArray();
         ByteReader reader = new ByteReader(array);
         assertThat(reader.varint()).isEqualTo(value);
@@ -51,7 +51,7 @@ class ByteCodingTest {
     }
 
     @Test
-    void a_window_ends_where_it_was_told_to() {
+    void a_window_ends_at_its_limit() {
         ByteReader reader = new ByteReader(new byte[] {1, 2, 3, 4}, 1, 3);
         assertThat(reader.u8()).isEqualTo(2);
         assertThat(reader.u8()).isEqualTo(3);
@@ -59,7 +59,7 @@ class ByteCodingTest {
     }
 
     @Test
-    void a_number_that_never_ends_is_refused() {
+    void an_unterminated_number_is_refused() {
         byte[] array = new byte[11];
         Arrays.fill(array, (byte) 0x80);
         assertThatThrownBy(() -> new ByteReader(array).varint())

@@ -33,7 +33,7 @@ class BytesTest {
     }
 
     @Test
-    void a_prefix_is_where_it_begins() {
+    void a_prefix_matches_only_at_the_start() {
         assertThat(Bytes.utf8("abc").startsWith(Bytes.utf8("ab"))).isTrue();
         assertThat(Bytes.utf8("abc").startsWith(Bytes.EMPTY)).isTrue();
         assertThat(Bytes.utf8("abc").startsWith(Bytes.utf8("abc"))).isTrue();
@@ -49,7 +49,7 @@ class BytesTest {
     }
 
     @Test
-    void text_is_shown_as_text_and_the_rest_in_digits() {
+    void text_is_shown_as_text_and_binary_as_hex() {
         assertThat(Bytes.utf8("key/1 ~")).hasToString("key/1 ~");
         assertThat(of(0x61, 0x0a)).hasToString("0x610a");
         assertThat(of(0x80)).hasToString("0x80");

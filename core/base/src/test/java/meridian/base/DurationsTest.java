@@ -10,7 +10,7 @@ class DurationsTest {
     private final Durations durations = new Durations();
 
     @Test
-    void each_time_counts_for_the_first_step_that_is_not_shorter() {
+    void each_duration_counts_in_the_first_bucket_that_fits() {
         durations.add(1);
         durations.add(100_000);
         durations.add(100_001);

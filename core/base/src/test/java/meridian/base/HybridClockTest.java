@@ -16,7 +16,7 @@ class HybridClockTest {
     private final HybridClock clock = new HybridClock(millis::get);
 
     @Test
-    void it_follows_the_time_of_day() {
+    void it_follows_the_wall_clock() {
         assertThat(clock.next()).isEqualTo(Timestamp.of(1_000, 0));
         assertThat(clock.next()).isEqualTo(Timestamp.of(1_000, 1));
         millis.set(2_000);
@@ -24,7 +24,7 @@ class HybridClockTest {
     }
 
     @Test
-    void it_does_not_go_back_when_the_time_of_day_does() {
+    void it_does_not_go_back_when_the_wall_clock_does() {
         clock.next();
         millis.set(10);
         assertThat(clock.next()).isEqualTo(Timestamp.of(1_000, 1));
@@ -41,7 +41,7 @@ class HybridClockTest {
     }
 
     @Test
-    void what_was_seen_elsewhere_lies_in_the_past() {
+    void later_readings_exceed_an_observed_timestamp() {
         Timestamp seen = Timestamp.of(5_000, 7);
         clock.observe(seen);
         assertThat(clock.next()).isEqualTo(seen.next());

@@ -31,7 +31,7 @@ class LineLogTest {
     }
 
     @Test
-    void a_full_file_is_set_aside() {
+    void a_full_file_is_rotated() {
         write("long enough");
         write("second");
 
@@ -40,7 +40,7 @@ class LineLogTest {
     }
 
     @Test
-    void nothing_is_lost_when_a_full_file_cannot_be_set_aside() throws InterruptedException {
+    void nothing_is_lost_when_rotation_fails() throws InterruptedException {
         disk.replace(folder.resolve("log.1/in the way"), new byte[1]);
         disk.replace(folder.resolve("log.2/in the way"), new byte[1]);
         write("long enough");
@@ -56,7 +56,7 @@ class LineLogTest {
     }
 
     @Test
-    void a_line_that_was_torn_off_does_not_spoil_the_next() {
+    void a_torn_line_does_not_corrupt_the_next() {
         disk.replace(file, "tor".getBytes(StandardCharsets.UTF_8));
 
         write("next");

@@ -24,8 +24,7 @@ class NetworkTest {
         "fd00::/9, fd7f::1, true",
         "fd00::/9, fd80::1, false"
     })
-    void it_holds_the_addresses_that_begin_with_its_bits(String network, String address, boolean holds)
-            throws Exception {
+    void it_contains_the_addresses_with_its_prefix(String network, String address, boolean holds) throws Exception {
         assertThat(Network.parse(network).contains(InetAddress.getByName(address)))
                 .isEqualTo(holds);
     }
@@ -33,7 +32,7 @@ class NetworkTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"", "localhost", "10.0.0.0/33", "10.0.0.0/x", "10.0.0.0/-1", "::1/129", "example.org/8", "/8"})
-    void what_is_no_network_is_refused_and_no_name_is_looked_up(String text) {
+    void an_invalid_network_is_refused_without_a_dns_lookup(String text) {
         assertThatThrownBy(() -> Network.parse(text)).isInstanceOf(IllegalArgumentException.class);
     }
 }

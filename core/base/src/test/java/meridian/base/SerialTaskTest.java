@@ -21,7 +21,7 @@ class SerialTaskTest {
     }
 
     @Test
-    void many_signals_before_a_turn_are_answered_by_it() {
+    void many_signals_before_a_turn_are_handled_by_it() {
         turns.signal();
         turns.signal();
         loop.remove().run();
@@ -30,7 +30,7 @@ class SerialTaskTest {
     }
 
     @Test
-    void a_signal_that_comes_before_a_blocking_turn_is_answered_on_the_loop() {
+    void a_signal_before_a_blocking_turn_is_handled_on_the_loop() {
         hasToBlock = true;
         turns.signal();
         loop.remove().run();
@@ -44,7 +44,7 @@ class SerialTaskTest {
     }
 
     @Test
-    void a_turn_goes_on_blocking_until_nothing_blocks_any_more() {
+    void turns_stay_blocking_until_no_blocking_work_remains() {
         hasToBlock = true;
         turns.signal();
         loop.remove().run();

@@ -9,13 +9,13 @@ class SpellingTest {
     private static final List<String> KNOWN = List.of("address", "endpoints", "to");
 
     @Test
-    void a_slip_is_recognised() {
+    void a_typo_is_recognised() {
         assertThat(Spelling.closest("adress", KNOWN)).contains("address");
         assertThat(Spelling.closest("endpoint", KNOWN)).contains("endpoints");
     }
 
     @Test
-    void another_word_is_not() {
+    void another_word_is_not_a_typo() {
         assertThat(Spelling.closest("listeners", KNOWN)).isEmpty();
         assertThat(Spelling.closest("if", KNOWN)).isEmpty();
     }

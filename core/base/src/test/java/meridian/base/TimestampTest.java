@@ -25,7 +25,7 @@ class TimestampTest {
     }
 
     @Test
-    void its_parts_come_back() {
+    void its_parts_round_trip() {
         Timestamp timestamp = Timestamp.of(MILLIS, 7);
         assertThat(timestamp.unixMillis()).isEqualTo(MILLIS);
         assertThat(timestamp.counter()).isEqualTo(7);
@@ -34,7 +34,7 @@ class TimestampTest {
 
     @ParameterizedTest
     @ValueSource(longs = {0, 1, 65_535, 65_536, MILLIS << 16, Long.MAX_VALUE - 1, Long.MAX_VALUE})
-    void what_is_printed_can_be_read(long bits) {
+    void the_printed_form_can_be_parsed(long bits) {
         Timestamp timestamp = new Timestamp(bits);
         assertThat(Timestamp.parse(timestamp.toString())).isEqualTo(timestamp);
     }
@@ -61,7 +61,7 @@ class TimestampTest {
     }
 
     @Test
-    void what_does_not_fit_is_a_broken_invariant() {
+    void an_out_of_range_value_is_a_broken_invariant() {
         assertThatThrownBy(() -> new Timestamp(-1)).isInstanceOf(BrokenInvariant.class);
         assertThatThrownBy(() -> Timestamp.of(-1, 0)).isInstanceOf(BrokenInvariant.class);
         assertThatThrownBy(() -> Timestamp.of(1L << 47, 0)).isInstanceOf(BrokenInvariant.class);

@@ -23,7 +23,7 @@ class WordsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "host", ":80", "host:", "host:x", "host:-1", "host:65536", " :1", "host:99999999999"})
-    void what_is_no_address_is_refused_by_name(String text) {
+    void an_invalid_address_is_refused_by_name(String text) {
         assertThatThrownBy(() -> Address.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("'" + text + "' is not an address");
@@ -74,7 +74,7 @@ class WordsTest {
     }
 
     @Test
-    void mapping_an_outcome_changes_only_what_was_applied() {
+    void mapping_an_outcome_changes_only_an_applied_value() {
         assertThat(Outcome.applied(1).map(it -> it + 1)).isEqualTo(Outcome.applied(2));
         assertThat(Outcome.<Integer>notApplied(Refusal.OVERLOADED, "full").map(it -> it + 1))
                 .isEqualTo(Outcome.notApplied(Refusal.OVERLOADED, "full"));
@@ -82,7 +82,7 @@ class WordsTest {
     }
 
     @Test
-    void a_broken_invariant_says_what_is_broken() {
+    void a_broken_invariant_has_a_descriptive_message() {
         Invariant.check(true, "never shown %s", "here");
         assertThatThrownBy(() -> Invariant.check(false, "index %d after %d", 3, 4))
                 .isInstanceOf(Invariant.BrokenInvariant.class)

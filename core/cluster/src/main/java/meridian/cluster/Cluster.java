@@ -13,8 +13,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
-import meridian.base.NodeId;
 import meridian.base.Environment;
+import meridian.base.NodeId;
 import meridian.cluster.ClusterMember.Liveness;
 import meridian.net.LinkStatus;
 import meridian.net.Service;
@@ -25,7 +25,7 @@ import meridian.store.state.FeatureLevel;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The members of the cluster: where they are, whether they are alive, and whether they are draining. No method blocks, except {@link #drain}. */
+/** Membership and failure detector: each member's site, liveness and drain state. No method blocks, except {@link #drain}. */
 public final class Cluster implements AutoCloseable {
     /** Its name in the system state. */
     public static final String STATE = "cluster";
@@ -36,7 +36,7 @@ public final class Cluster implements AutoCloseable {
     private static final String SITES = "sites/";
     private static final String DRAINING = "draining/";
 
-    /** A drain ends by itself when the command that waits for it has ended. */
+    /** A drain expires once the command that waits for it has exited. */
     private static final Duration DRAIN_TTL = Duration.ofSeconds(30);
 
     private final Site self;
@@ -152,7 +152,7 @@ public final class Cluster implements AutoCloseable {
                 spec, handler, links, () -> nodes(member -> member.isAlive() || member.liveness() == Liveness.SUSPECT));
     }
 
-    /** Marks a member as draining, for half a minute. */
+    /** Marks a member as draining for 30 seconds. */
     public void drain(NodeId node) {
         long now = ports.clock().unixMillis();
         if (drainDeadline(node) - now < DRAIN_TTL.toMillis() * 2 / 3) {
@@ -184,7 +184,7 @@ public final class Cluster implements AutoCloseable {
                 });
     }
 
-    /** Announces this node's site, and ends the drains of removed members, whose names may be used again. */
+    /** Announces this node's site, and clears the drains of removed members, whose names may be reused. */
     private void publish() {
         // Release 1.0.0-rc1 would show these keys to clients.
         if (group.featureLevel() < FeatureLevel.SPACES

@@ -37,7 +37,7 @@ public final class Job implements AutoCloseable {
     private @Nullable Future<?> timer;
     private @Nullable Thread worker;
 
-    /** Of the run in progress. */
+    /** Leader term of the run in progress. */
     private OptionalLong term = OptionalLong.empty();
 
     private boolean triggered;
@@ -63,7 +63,7 @@ public final class Job implements AutoCloseable {
         this.failed = scheduler.runs(component, name, "failed");
     }
 
-    /** Makes a run begin as soon as possible, also if one is in progress. Does not block. */
+    /** Schedules a run as soon as possible, even if one is in progress. Does not block. */
     public synchronized void trigger() {
         triggered = true;
         if (term.isEmpty()) {
@@ -173,7 +173,7 @@ public final class Job implements AutoCloseable {
         return closed && term.isEmpty();
     }
 
-    /** Ends it without waiting for the run in progress. */
+    /** Cancels the job without waiting for the run in progress. */
     public synchronized void cancel() {
         closed = true;
         schedule(Duration.ZERO);

@@ -47,7 +47,7 @@ public final class JobScheduler implements AutoCloseable {
                 .register(meters);
     }
 
-    /** After all jobs. */
+    /** Call after all jobs are closed. */
     @Override
     public void close() {
         timer.shutdownNow();

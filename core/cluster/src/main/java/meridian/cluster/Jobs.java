@@ -25,7 +25,7 @@ public final class Jobs implements AutoCloseable {
         void run() throws InterruptedException, ExecutionException;
     }
 
-    /** As {@link Task}. A former leader may still be running it, so what it writes needs a condition or the term. */
+    /** As {@link Task}. A former leader may still be running it, so its writes need a condition or the term. */
     @FunctionalInterface
     public interface LeaderTask {
         /** @param term a fencing token: greater for each new leader */

@@ -11,9 +11,9 @@ public final class Placement {
     private Placement() {}
 
     /**
-     * @param existing stay, and come first in the result
-     * @param candidates in the order of preference, which decides between nodes that are equally far from the others
-     * @param count of replicas; the result has fewer if the candidates run out
+     * @param existing kept, and first in the result
+     * @param candidates in order of preference, which breaks ties
+     * @param count number of replicas; the result has fewer if the candidates run out
      */
     public static List<Site> spread(List<Site> existing, List<Site> candidates, int count) {
         List<Site> chosen = new ArrayList<>(existing);

@@ -57,7 +57,7 @@ public final class Rpc<Q, R> {
         }
     }
 
-    /** Runs on a virtual thread, and may block. The caller gets the message of what it throws. */
+    /** Runs on a virtual thread and may block. The caller receives the message of any exception. */
     @FunctionalInterface
     public interface Handler<Q, R> {
         R handle(Q request);
@@ -77,7 +77,7 @@ public final class Rpc<Q, R> {
                 Thread::startVirtualThread);
     }
 
-    /** Also for this node. It is never retried. */
+    /** The target may be this node. Never retried. */
     public CompletableFuture<R> call(NodeId node, Q request, Duration timeout) {
         byte[] bytes = spec.request.encode.apply(request);
         CompletableFuture<byte[]> response = node.equals(links.self())

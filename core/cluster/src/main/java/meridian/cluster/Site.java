@@ -3,9 +3,9 @@ package meridian.cluster;
 import meridian.base.NodeId;
 
 /**
- * Where a node is.
+ * A node's region and zone.
  *
- * @param zone {@code local} if none is configured: then the node is a failure domain of its own
+ * @param zone {@code local} if none is configured: then the node is its own failure domain
  */
 public record Site(NodeId node, String region, String zone) {
     public static final String NO_ZONE = "local";

@@ -12,7 +12,6 @@ import meridian.base.KeyRange;
 import meridian.base.Outcome;
 import meridian.store.Comparison;
 import meridian.store.GroupControl;
-import meridian.store.KeyRangeWatcher;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
 import meridian.store.RangeQuery;
@@ -22,6 +21,7 @@ import meridian.store.Store;
 import meridian.store.SystemKeys;
 import meridian.store.Transaction;
 import meridian.store.state.FeatureLevel;
+import meridian.store.watch.KeyRangeWatcher;
 
 /**
  * One component's keys in the default space, hidden from clients and included in backups.
@@ -46,7 +46,7 @@ public final class SystemState extends Table {
     private volatile boolean migrated;
     private CompletableFuture<?> migration = CompletableFuture.completedFuture(true);
 
-    /** The store did not do a request. */
+    /** A store request failed. */
     public static final class Unavailable extends RuntimeException {
         private Unavailable(Reply<?> reply) {
             super("A request to the system state failed: " + reply);
@@ -74,7 +74,7 @@ public final class SystemState extends Table {
                 .map(place -> KeyRange.prefix(place.concat(Bytes.utf8(name))));
     }
 
-    /** The values of the keys with this prefix, by the rest of their names. */
+    /** The values of the keys with this prefix, by key suffix. */
     public Map<String, String> texts(String name) {
         Map<String, String> texts = new TreeMap<>();
         all(KeyRange.prefix(Bytes.utf8(name)))
@@ -83,7 +83,10 @@ public final class SystemState extends Table {
         return texts;
     }
 
-    /** Calls the listener soon, and after each change of a key with this prefix. For few keys. Returns what ends that. */
+    /**
+     * Calls the listener soon, and after each change of a key with this prefix. For few keys. Returns the cancel
+     * action.
+     */
     public Runnable watch(String name, Runnable listener) {
         List<KeyRangeWatcher> watchers = (legacyNames.isEmpty() ? Stream.of(prefix) : Stream.of(prefix, legacyPrefix))
                 .map(place -> KeyRangeWatcher.follow(

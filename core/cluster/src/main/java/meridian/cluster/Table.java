@@ -21,7 +21,7 @@ import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.Transaction;
 
-/** Rows in a replicated store, for code that blocks. A request that fails throws; it never looks like an empty result. */
+/** Blocking access to rows in a replicated store. A failed request throws; it never looks like an empty result. */
 public abstract class Table {
     private static final int PAGE = 256;
     private static final int ATTEMPTS_MAX = 50;
@@ -33,10 +33,10 @@ public abstract class Table {
     /** For callers that must not block. */
     public abstract CompletableFuture<Reply<Store.TransactionResult>> submit(Transaction transaction);
 
-    /** The exception for a request that was not done. */
+    /** The exception for a failed request. */
     protected abstract RuntimeException failure(Reply<?> reply);
 
-    /** Reads are of this node's replica. From now on they see all that was acknowledged before. */
+    /** Read barrier: reads use the local replica, and afterwards see all previously acknowledged writes. */
     public final void catchUp() {
         await(read(RangeQuery.of(KeyRange.single(Bytes.utf8("any")))));
     }
@@ -62,7 +62,7 @@ public abstract class Table {
                 .flatMap(List::stream);
     }
 
-    /** Optimistic: the work is done again if a row that it has read has changed. An unknown outcome is never tried again. */
+    /** Optimistic transaction: retried if a row that it read has changed. An unknown outcome is never retried. */
     public final <T> T transact(Function<Txn, T> work) {
         for (int attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
             Txn txn = new Txn();
@@ -98,7 +98,7 @@ public abstract class Table {
             return row;
         }
 
-        /** Notices rows that are written in the range, but not all that are deleted. */
+        /** Detects conflicting writes in the range, but not all deletions. */
         public List<KeyValue> scan(KeyRange range, int limit) {
             List<KeyValue> rows = Table.this.scan(range, limit);
             require(

@@ -1,4 +1,4 @@
-/** What every distributed component needs: members and their liveness, placement, jobs, RPC and system state. */
+/** Shared services for distributed components: membership, liveness, placement, jobs, RPC and system state. */
 @NullMarked
 package meridian.cluster;
 

@@ -29,7 +29,7 @@ import meridian.protocol.OperationsGrpc;
 import meridian.protocol.RunRequest;
 import meridian.protocol.SpacesGrpc;
 
-/** A connection to a cluster, as the services that are spoken on it. */
+/** A connection to a cluster, with its gRPC service stubs. */
 public record ClusterConnection(Channel channel, Duration timeout) {
 
     private static final String NOT_ENABLED = "etcdserver: authentication is not enabled";
@@ -50,12 +50,12 @@ public record ClusterConnection(Channel channel, Duration timeout) {
         return limited(SpacesGrpc.newBlockingStub(channel));
     }
 
-    /** What each member says of itself, and what is wrong. */
+    /** Each member's status, and the detected problems. */
     public JsonNode inspect() {
         return report(limited(OperationsGrpc.newBlockingStub(channel))::inspect);
     }
 
-    /** Takes as long as there is data. */
+    /** No deadline: the duration depends on the data size. */
     public JsonNode backUp() {
         return report(OperationsGrpc.newBlockingStub(channel)::backUp);
     }
@@ -77,7 +77,7 @@ public record ClusterConnection(Channel channel, Duration timeout) {
         try {
             return Json.read(call.apply(OperationRequest.getDefaultInstance()).getJson());
         } catch (IOException e) {
-            throw new Failure("The answer is not JSON.", e);
+            throw new Failure("The response is not JSON.", e);
         }
     }
 
@@ -89,8 +89,8 @@ public record ClusterConnection(Channel channel, Duration timeout) {
         return limited(MaintenanceGrpc.newBlockingStub(channel));
     }
 
-    /** For what takes as long as there is data. */
-    public MaintenanceGrpc.MaintenanceBlockingStub unhurriedMaintenance() {
+    /** Without a deadline, for calls whose duration depends on the data size. */
+    public MaintenanceGrpc.MaintenanceBlockingStub maintenanceWithoutDeadline() {
         return MaintenanceGrpc.newBlockingStub(channel);
     }
 
@@ -102,17 +102,17 @@ public record ClusterConnection(Channel channel, Duration timeout) {
         return limited(CoordinationGrpc.newBlockingStub(channel));
     }
 
-    /** For what takes as long as others hold something. */
-    public CoordinationGrpc.CoordinationBlockingStub unhurriedCoordination() {
+    /** Without a deadline, for calls that wait for a lock or permit. */
+    public CoordinationGrpc.CoordinationBlockingStub coordinationWithoutDeadline() {
         return CoordinationGrpc.newBlockingStub(channel);
     }
 
-    /** A single renewal: says for how many seconds the lease lives on, or 0 when it has ended. */
+    /** A single keep-alive. Returns the remaining TTL in seconds, or 0 if the lease has expired. */
     public long renew(long lease) {
         LeaseKeepAliveRequest request =
                 LeaseKeepAliveRequest.newBuilder().setID(lease).build();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
-        // One request and one answer, whatever the method could do besides.
+        // Calls the streaming method as a unary one.
         return ClientCalls.blockingUnaryCall(
                         channel,
                         LeaseGrpc.getLeaseKeepAliveMethod().toBuilder()
@@ -127,7 +127,7 @@ public record ClusterConnection(Channel channel, Duration timeout) {
         return new ClusterConnection(channel, shorter.compareTo(timeout) < 0 ? shorter : timeout);
     }
 
-    /** The same connection for whoever has the password. While access control is off it does not matter. */
+    /** The same connection, authenticated by password. Has no effect while access control is off. */
     public ClusterConnection as(String user, String password) {
         AuthenticateRequest login = AuthenticateRequest.newBuilder()
                 .setName(user)
@@ -143,7 +143,7 @@ public record ClusterConnection(Channel channel, Duration timeout) {
         }
     }
 
-    /** The same connection for whoever has the token. */
+    /** The same connection, authenticated by token. */
     public ClusterConnection with(String token) {
         return with("token", token);
     }

@@ -3,7 +3,7 @@ package meridian.command;
 import java.io.InputStream;
 import meridian.base.Disk;
 
-/** What the command line lends a command. */
+/** Services that the CLI provides to a command. */
 public interface CommandContext {
     Screen screen();
 
@@ -11,7 +11,7 @@ public interface CommandContext {
 
     PasswordSource passwords();
 
-    /** What is typed or piped into it. */
+    /** Standard input. */
     InputStream input();
 
     /** A new one for each command, since it holds the command's options. */
@@ -23,10 +23,10 @@ public interface CommandContext {
     /** A new one for each command, since it holds the command's options. */
     RestoreTarget restoreTarget();
 
-    /** For commands that are servers: shows on the screen what they log, until it is closed. */
+    /** For server commands: prints the log to the terminal until closed. */
     Closing showLog();
 
-    /** Ends something without trouble. */
+    /** A closeable that throws no checked exception. */
     @FunctionalInterface
     interface Closing extends AutoCloseable {
         @Override

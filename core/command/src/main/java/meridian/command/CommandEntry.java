@@ -4,10 +4,10 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * A command by its name. To build them all takes longer than most of them run, so each is built when it is called.
+ * A named command, built lazily because building all takes longer than most of them run.
  *
- * @param command makes an object with picocli's annotations, or a command line
- * @param below the commands that it has itself
+ * @param command creates an object with picocli annotations, or a command line
+ * @param below its subcommands
  */
 public record CommandEntry(String name, Supplier<Object> command, Supplier<List<CommandEntry>> below) {
     public static CommandEntry of(String name, Supplier<Object> command) {

@@ -3,7 +3,7 @@ package meridian.command;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Times too short for hours and minutes, as a person reads them: three or four digits and the unit that fits. */
+/** Formats short durations with three or four digits and a suitable unit. */
 public final class Durations {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double THOUSAND = 1e3;
@@ -30,7 +30,7 @@ public final class Durations {
         return value < TEN ? 2 : value < HUNDRED ? 1 : 0;
     }
 
-    /** With the direction, also when it is forward. */
+    /** With a sign, even if positive. */
     public static String signed(Duration time) {
         return (time.isNegative() ? "" : "+") + of(time);
     }

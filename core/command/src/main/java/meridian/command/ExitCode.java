@@ -1,6 +1,6 @@
 package meridian.command;
 
-/** What the command tells the shell. */
+/** Process exit codes. */
 public final class ExitCode {
     public static final int OK = 0;
     public static final int FAILED = 1;

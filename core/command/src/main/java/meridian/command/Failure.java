@@ -1,6 +1,6 @@
 package meridian.command;
 
-/** The command could not do what it was asked; the message says why and what to do. */
+/** A command failure; the message gives the cause and the remedy. */
 public final class Failure extends RuntimeException {
     public Failure(String message) {
         super(message);

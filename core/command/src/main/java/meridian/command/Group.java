@@ -20,7 +20,7 @@ final class Group implements Callable<Integer> {
         CommandLine self = Objects.requireNonNull(spec, "picocli sets it").commandLine();
         throw new ParameterException(
                 self,
-                "Say which command: " + String.join(", ", self.getSubcommands().keySet()));
+                "Missing subcommand: " + String.join(", ", self.getSubcommands().keySet()));
     }
 
     static CommandLine of(String name, String description) {

@@ -11,11 +11,13 @@ import java.util.Optional;
 import javax.net.ssl.HttpsURLConnection;
 import javax.net.ssl.SSLContext;
 
-/** Asks nodes over HTTP. The JDK's older client: the newer one takes longer to load than the answer to come. */
+/**
+ * JSON over HTTP to nodes. Uses the JDK's older client, because loading the newer one takes longer than the request.
+ */
 public final class HttpJson {
     private HttpJson() {}
 
-    /** Returns whether it was taken. */
+    /** Returns whether the request was accepted. */
     public static boolean post(String url, JsonNode body, Duration timeout) {
         try {
             HttpURLConnection connection = open(url, timeout);
@@ -29,12 +31,12 @@ public final class HttpJson {
         }
     }
 
-    /** The JSON at the URL; empty if there is no good answer in time. */
+    /** The JSON at the URL; empty on error or timeout. */
     public static Optional<JsonNode> get(String url, Duration timeout) {
         return get(url, timeout, Optional.empty());
     }
 
-    /** @param tls for an URL with https: trusts none but who is asked, under whatever name */
+    /** @param tls for an https URL: trusts only the queried node, under any host name */
     public static Optional<JsonNode> get(String url, Duration timeout, Optional<SSLContext> tls) {
         try {
             HttpURLConnection connection = open(url, timeout);
@@ -43,8 +45,8 @@ public final class HttpJson {
                 secured.setHostnameVerifier((_, _) -> true);
             }
 
-            try (InputStream answer = connection.getInputStream()) {
-                return Optional.of(new ObjectMapper().readTree(answer));
+            try (InputStream response = connection.getInputStream()) {
+                return Optional.of(new ObjectMapper().readTree(response));
             }
         } catch (IOException e) {
             return Optional.empty();

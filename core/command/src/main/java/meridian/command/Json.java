@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 
-/** Answers for programs. Apart from the rest, because it takes a while to load and most answers are for people. */
+/** JSON output. A separate class, because it is slow to load and most output is text. */
 public final class Json {
     private static final ObjectMapper MAPPER = new ObjectMapper();
 

@@ -5,13 +5,13 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
-/** The nodes of this machine, to be mixed into a command: brings the options that say which ones. */
+/** Command mixin with the options that select local nodes. */
 public interface LocalNodes {
     /**
-     * Asks each for a page of its operators' port, such as {@code /status}.
+     * Fetches a page such as {@code /status} from each node's admin port.
      *
-     * @return by the nodes' ids what they say; nothing of those that do not run or do not answer in time
-     * @throws Failure when there are no nodes at all
+     * @return the responses by node ID; empty for nodes that are down or time out
+     * @throws Failure if there are no nodes
      */
-    Map<String, Optional<JsonNode>> ask(String page, Duration timeout);
+    Map<String, Optional<JsonNode>> request(String page, Duration timeout);
 }

@@ -1,6 +1,6 @@
 package meridian.command;
 
-/** How a command writes its answer. */
+/** Output format of a command. */
 public enum OutputFormat {
     text,
     json

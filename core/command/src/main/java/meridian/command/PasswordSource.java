@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Where passwords come from: the environment, or whoever sits at the terminal, or the next line of the input. Never from
- * the command line, which everybody on the machine can see.
+ * Reads passwords from the environment, a terminal prompt, or the next input line. Never from the command line, which
+ * all local users can see.
  */
 public record PasswordSource(Function<String, Optional<String>> environment, InputStream input) {
     /** For the user that a command runs as. */
@@ -32,15 +32,15 @@ public record PasswordSource(Function<String, Optional<String>> environment, Inp
     }
 
     public String own(String user) {
-        return environment.apply(OWN).orElseGet(() -> ask("Password of " + user + ": ", OWN));
+        return environment.apply(OWN).orElseGet(() -> request("Password of " + user + ": ", OWN));
     }
 
-    /** Asked for twice where somebody types it. */
+    /** Prompts twice on a terminal. */
     public String fresh(String user) {
         return environment.apply(NEW).orElseGet(() -> {
-            String first = ask("New password of " + user + ": ", NEW);
-            if (terminal().isPresent() && !first.equals(ask("Once more: ", NEW))) {
-                throw new Failure("These are two different passwords. Nothing was changed.");
+            String first = request("New password of " + user + ": ", NEW);
+            if (terminal().isPresent() && !first.equals(request("Repeat password: ", NEW))) {
+                throw new Failure("The passwords do not match. Nothing was changed.");
             }
             return first;
         });
@@ -50,12 +50,13 @@ public record PasswordSource(Function<String, Optional<String>> environment, Inp
         return Optional.ofNullable(System.console()).filter(Console::isTerminal);
     }
 
-    private String ask(String prompt, String variable) {
-        String answer = terminal().map(console -> fromTerminal(console, prompt)).orElseGet(this::fromInput);
-        if (answer.isEmpty()) {
-            throw new Failure("No password was given: set " + variable + ", or type it when asked.");
+    private String request(String prompt, String variable) {
+        String response =
+                terminal().map(console -> fromTerminal(console, prompt)).orElseGet(this::fromInput);
+        if (response.isEmpty()) {
+            throw new Failure("No password was given: set " + variable + ", or type it at the prompt.");
         }
-        return answer;
+        return response;
     }
 
     private static String fromTerminal(Console console, String prompt) {
@@ -68,7 +69,7 @@ public record PasswordSource(Function<String, Optional<String>> environment, Inp
         return password;
     }
 
-    /** Takes no more than the line: what follows belongs to whoever reads next. */
+    /** Reads only this line, leaving the rest for the next reader. */
     private String fromInput() {
         try {
             ByteArrayOutputStream line = new ByteArrayOutputStream();

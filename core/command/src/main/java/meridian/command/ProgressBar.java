@@ -2,7 +2,7 @@ package meridian.command;
 
 import java.io.PrintWriter;
 
-/** Shows how far something is, where a person watches: one line that is written over and over. */
+/** Progress bar for interactive terminals: one line, redrawn in place. */
 public final class ProgressBar implements AutoCloseable {
     private static final int WIDTH = 40;
 

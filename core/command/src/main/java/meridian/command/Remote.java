@@ -9,47 +9,49 @@ import java.util.function.Function;
 import meridian.base.Address;
 import org.jspecify.annotations.Nullable;
 
-/** A cluster to talk to, to be mixed into a command: brings the options that say which one, and who asks. */
+/** Command mixin with the options that select a cluster and the credentials. */
 public interface Remote {
     Duration STATUS_MAX = Duration.ofSeconds(2);
     String LOOPBACK = "127.0.0.1";
 
-    /** Connects, does the work and disconnects. What the cluster refuses becomes a {@link Failure}. */
+    /** Connects, runs the work and disconnects. An error response becomes a {@link Failure}. */
     default <T> T with(Function<ClusterConnection, T> work) {
         return with(0, work);
     }
 
-    /** As above, beginning with another node for each attempt: one may accept connections and do nothing more. */
+    /** As above, starting with another node for each attempt: a node may accept connections but hang. */
     <T> T with(int attempt, Function<ClusterConnection, T> work);
 
-    /** Who is said to ask. */
+    /** The configured user name. */
     Optional<String> user();
 
-    /** The space that was named. */
+    /** The selected space. */
     Optional<String> space();
 
-    /** The hosts of the nodes that somebody named; none for the cluster of this machine. */
+    /** The hosts of explicitly configured endpoints; empty for the local cluster. */
     List<String> hosts();
 
-    /** What to trust and to show; nothing for plain text. */
+    /** Client TLS settings; empty for plaintext. */
     Optional<ClientTls> tls();
 
     /** The nodes of this machine. */
     LocalNodes local();
 
-    /** Where a component listens: on its usual port of the nodes that somebody named, or where those of this machine say. */
+    /**
+     * A component's addresses: its default port on the configured hosts, or the addresses that the local nodes report.
+     */
     default List<Address> listening(String component, int port) {
         if (!hosts().isEmpty()) {
             return hosts().stream().map(host -> new Address(host, port)).toList();
         }
         try {
-            List<Address> told = local().ask("/status", STATUS_MAX).values().stream()
+            List<Address> reported = local().request("/status", STATUS_MAX).values().stream()
                     .flatMap(Optional::stream)
                     .map(status -> status.at("/components/" + component + "/details/listen"))
                     .filter(JsonNode::isTextual)
                     .map(listen -> Address.parse(listen.asText()))
                     .toList();
-            return told.isEmpty() ? List.of(new Address(LOOPBACK, port)) : told;
+            return reported.isEmpty() ? List.of(new Address(LOOPBACK, port)) : reported;
         } catch (Failure _) {
             // There are no nodes here.
             return List.of(new Address(LOOPBACK, port));

@@ -8,7 +8,7 @@ public interface RestoreTarget {
     /** Whether there are members that another call has to restore. */
     boolean isPartOfCluster();
 
-    /** A folder on the disk that the data go to. */
+    /** A scratch folder on the target disk. */
     Path scratch();
 
     /** @param spaces the other files of a backup */

@@ -7,19 +7,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a command writes: answers to standard output, remarks about the work to standard error.
+ * A command's output: results go to stdout, diagnostics to stderr.
  *
- * @param command what users type to call Meridian; remarks that tell what to do next say it
+ * @param command the command name that users type, for use in hints
  */
 public record Screen(PrintWriter out, PrintWriter err, String command) {
-    /** In a clone, as all texts have it. */
+    /** The name in a repository clone, as used in all messages. */
     public static final String COMMAND = "./meridian";
 
     public Screen(PrintWriter out, PrintWriter err) {
         this(out, err, COMMAND);
     }
 
-    public void say(String line) {
+    public void print(String line) {
         out.println(line);
         out.flush();
     }
@@ -29,7 +29,7 @@ public record Screen(PrintWriter out, PrintWriter err, String command) {
         err.flush();
     }
 
-    /** Moves only where a person watches, and never between lines of JSON. */
+    /** Animated only on an interactive terminal, and never with JSON output. */
     public ProgressBar progressBar(OutputFormat output) {
         boolean watched = Optional.ofNullable(System.console())
                 .filter(Console::isTerminal)
@@ -38,10 +38,10 @@ public record Screen(PrintWriter out, PrintWriter err, String command) {
     }
 
     public void json(JsonNode json) {
-        say(Json.write(json));
+        print(Json.write(json));
     }
 
-    /** Columns as wide as their widest cell, the first row being the heads. */
+    /** Prints aligned columns; the first row is the header. */
     public void table(List<List<String>> cells) {
         List<List<String>> rows = cells.stream()
                 .map(row -> row.stream().map(Text::printable).toList())

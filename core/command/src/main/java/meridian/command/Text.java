@@ -9,14 +9,13 @@ import java.util.regex.Pattern;
 
 /** How keys, values and headers are shown. */
 public final class Text {
-    /** Controls, and what turns the direction of writing. */
+    /** Control characters and bidirectional overrides. */
     private static final Pattern UNPRINTABLE = Pattern.compile("[\\p{Cc}\\p{Cf}\\u2028\\u2029]");
 
     private Text() {}
 
     /**
-     * Names, keys and reasons come from anywhere: what they hold must not command the terminal, which some do by characters
-     * behind those of ASCII too (ECMA-48, 5.3).
+     * Prevents terminal escape injection from untrusted names, keys and reasons, including C1 controls (ECMA-48, 5.3).
      */
     public static String printable(String text) {
         return UNPRINTABLE.matcher(text).replaceAll("?");
@@ -44,7 +43,7 @@ public final class Text {
                 .put("lease", pair.getLease());
     }
 
-    /** As text where it is text, else under another name in Base64. */
+    /** As text if it is text, otherwise in Base64 under another field name. */
     private static void put(ObjectNode json, String name, ByteString bytes) {
         if (bytes.isValidUtf8()) {
             json.put(name, bytes.toStringUtf8());

@@ -1,6 +1,6 @@
 /**
- * What commands of {@code meridian} are made of: where they write, whom they ask, and how they end. A command stands in the
- * room whose work it is about, in the folder {@code command}.
+ * Building blocks of {@code meridian} commands: output, connections and exit codes. A command lives in the {@code
+ * command} folder of the module that it concerns.
  */
 @NullMarked
 package meridian.command;

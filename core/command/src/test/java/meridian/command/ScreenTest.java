@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class ScreenTest {
     @Test
-    void names_in_a_table_do_not_command_the_terminal() {
+    void names_in_a_table_cannot_inject_terminal_escapes() {
         StringWriter out = new StringWriter();
         new Screen(new PrintWriter(out), new PrintWriter(new StringWriter()))
                 .table(List.of(List.of("NAME", "OF"), List.of("\u001b[2Jci", "\u009b31manna\u202e")));

@@ -78,7 +78,7 @@ public final class AccessControl {
         });
     }
 
-    /** Makes this node refuse a login token. Returns whether it was one. */
+    /** Revokes a login token on this node. Returns whether it was a login token. */
     public boolean logOut(String token) {
         return store.logOut(token);
     }

@@ -6,18 +6,18 @@ import meridian.access.AuditEntry;
 import meridian.access.AuditTrail;
 import meridian.access.Caller;
 import meridian.base.Address;
-import meridian.server.AdminResponse;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
 import meridian.store.NotPermitted;
 import meridian.store.Store;
 
 /**
- * Finds out for pages of the operators' port who asks, and tells in JSON why somebody does not get what they want. While access
- * control is off, everybody who reaches the port may ask; once it is on, only who has logged in.
+ * Authentication and authorization for admin port pages, with errors as JSON. While access control is off, any client
+ * that reaches the port is allowed; once it is on, a login is required.
  */
 public final class AdminAuth {
-    /** Other sites cannot make a browser send it, so whoever does is a page of ours or a program. */
+    /** CSRF protection: other sites cannot make a browser send this header. */
     private static final String SENT_BY_CONSOLE = "x-meridian-console";
 
     private final Callers callers;
@@ -32,75 +32,74 @@ public final class AdminAuth {
         this.audit = node.audit();
     }
 
-    /** What is answered to somebody in particular. */
+    /** A handler that receives the authenticated caller. */
     @FunctionalInterface
     public interface Page {
-        /** @throws HttpException with what is told instead */
-        AdminResponse answer(AdminRequest question, Caller caller);
+        /** @throws HttpException with the error response */
+        AdminResponse respond(AdminRequest question, Caller caller);
     }
 
-    /** A page for all users. What they may see of it is the page's matter: see {@link Store#as}. */
+    /** A page for all users. The page itself filters by permission: see {@link Store#as}. */
     public AdminHandler forUsers(Page page) {
-        return question -> answer(question, () -> {
+        return question -> respond(question, () -> {
             Caller caller = identify(question);
             requireLogin(caller);
-            return page.answer(question, caller);
+            return page.respond(question, caller);
         });
     }
 
-    /** As above, for one that is the same for all of them. */
+    /** As above, for a page that is the same for all users. */
     public AdminHandler forUsers(AdminHandler page) {
-        return forUsers((question, _) -> page.answer(question));
+        return forUsers((question, _) -> page.respond(question));
     }
 
-    /** A page for those who may do everything. */
+    /** A page for users with the root role. */
     public AdminHandler forRoot(AdminHandler page) {
         return forUsers((question, caller) -> {
             requireRoot(caller);
-            return page.answer(question);
+            return page.respond(question);
         });
     }
 
-    /** A page for everybody, that finds out by itself who asks. */
+    /** A public page that authenticates the caller itself. */
     public AdminHandler forAll(AdminHandler page) {
-        return question -> answer(question, () -> page.answer(question));
+        return question -> respond(question, () -> page.respond(question));
     }
 
     public Caller identify(AdminRequest question) {
-        // While access control is off tokens say nothing, and one of an earlier cluster must not keep anybody out.
-        Optional<String> token = asksWho() ? question.token() : Optional.empty();
+        // Tokens are ignored while access control is off, so that one from an earlier cluster locks no client out.
+        Optional<String> token = requiresLogin() ? question.token() : Optional.empty();
         return HttpException.unless(callers.identify(token, question.certified(), unknown(question)))
                 .value();
     }
 
     /**
-     * Who asks without proving who they are. The port may be open to other machines so that somebody can read metrics there; that
-     * lets nobody at the data who could not get at them on the port for clients.
+     * The caller of an unauthenticated request. The port may be exposed for metrics scraping; that must not grant data
+     * access that the client port would deny.
      */
     private Caller unknown(AdminRequest question) {
         boolean isHere = !question.from().isEmpty() && new Address(question.from(), 0).isLoopback();
         return isHere || isOpen ? Caller.ANONYMOUS : Caller.UNAUTHENTICATED;
     }
 
-    /** Also answers while the group has no leader, which is when people want to look. */
+    /** Also works without a leader, which is when operators need the console. */
     public void requireLogin(Caller caller) {
-        if (caller instanceof Caller.Unauthenticated && !asksWho()) {
+        if (caller instanceof Caller.Unauthenticated && !requiresLogin()) {
             throw new HttpException(
                     AdminResponse.FORBIDDEN,
-                    "Other machines see the console once access control is on, or with a certificate. Until then open it on"
-                            + " the node's own machine.");
+                    "Remote access to the console requires access control or a client certificate. Until then, open it on the node's own machine.");
         }
         store.as(caller).status();
     }
 
     public void requireRoot(Caller caller) {
-        if (asksWho()) {
+        if (requiresLogin()) {
             HttpException.unless(store.as(caller).accounts().status());
         }
     }
 
-    /** Is access control on, as far as this node knows? */
-    public boolean asksWho() {
+    /** Whether access control is on in this node's state. */
+    public boolean requiresLogin() {
         try {
             store.as(Caller.ANONYMOUS).status();
             return false;
@@ -109,7 +108,7 @@ public final class AdminAuth {
         }
     }
 
-    private AdminResponse answer(AdminRequest question, Supplier<AdminResponse> page) {
+    private AdminResponse respond(AdminRequest question, Supplier<AdminResponse> page) {
         try {
             if (!question.method().equals("GET")) {
                 requireOwnPage(question);
@@ -145,7 +144,7 @@ public final class AdminAuth {
                     AuditEntry.Outcome.REFUSED,
                     String.valueOf(problem.getMessage())));
         }
-        return problem.answer().with("cache-control", "no-store");
+        return problem.response().with("cache-control", "no-store");
     }
 
     private String nameOf(AdminRequest question) {

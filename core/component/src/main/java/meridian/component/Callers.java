@@ -6,13 +6,13 @@ import meridian.access.Caller;
 import meridian.store.Accounts;
 import meridian.store.Reply;
 
-/** Finds out who calls, whatever protocol they speak: each has its own place for a token, which counts the same. */
+/** Identifies the caller for all protocols: each carries the token differently, but it is validated the same way. */
 public record Callers(Accounts accounts) {
     /**
-     * Refused if the token is none; usually completed at once.
+     * Refused if the token is invalid; usually completes immediately.
      *
-     * @param certified the name in the certificate that was shown, if any; a token goes first
-     * @param otherwise who it is that proves nothing
+     * @param certified the name in the client certificate, if any; a token takes precedence
+     * @param otherwise the caller to use without credentials
      */
     public CompletableFuture<Reply<Caller>> identify(
             Optional<String> token, Optional<String> certified, Caller otherwise) {

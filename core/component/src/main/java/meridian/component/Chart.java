@@ -3,9 +3,9 @@ package meridian.component;
 /**
  * A chart in the console's overview. Each node records it from its metrics.
  *
- * @param name stays the same for ever: files have it
- * @param unit {@code /s}, {@code ms}, {@code B}, {@code %} or nothing
- * @param across what the figure of a cluster is made of
+ * @param name must never change: it is stored in files
+ * @param unit {@code /s}, {@code ms}, {@code B}, {@code %} or empty
+ * @param across the aggregation across nodes
  */
 public record Chart(String name, String title, String unit, Across across, Reading reading) {
     public static Chart rate(String name, String title, Meters meters) {
@@ -20,12 +20,12 @@ public record Chart(String name, String title, String unit, Across across, Readi
         return new Chart(name, title, "%", Across.MOST, new Reading.Share(part, whole));
     }
 
-    /** How the nodes' figures become that of the cluster. */
+    /** Aggregation of the nodes' values into the cluster's value. */
     public enum Across {
         SUM,
         MOST;
 
-        /** NaN is a node that says nothing. */
+        /** NaN means that a node has no value. */
         public double join(double one, double other) {
             if (Double.isNaN(one) || Double.isNaN(other)) {
                 return Double.isNaN(one) ? other : one;
@@ -34,18 +34,18 @@ public record Chart(String name, String title, String unit, Across across, Readi
         }
     }
 
-    /** How it is found out from the node's meters. */
+    /** How the value is computed from the node's meters. */
     public sealed interface Reading {
-        /** What the meters say, all together. */
+        /** The sum of the meters' current values. */
         record Now(Meters meters, double scale) implements Reading {}
 
-        /** How often a second something happened since the last look. */
+        /** Events per second since the last sample. */
         record Rate(Meters meters) implements Reading {}
 
-        /** How many of a hundred. */
+        /** A percentage. */
         record Share(Meters part, Meters whole) implements Reading {}
 
-        /** How long all but one of a hundred took, as exactly as the timers' buckets know. */
+        /** The 99th percentile, at the resolution of the timers' buckets. */
         record Slowest(Meters timers, double scale) implements Reading {}
     }
 }

@@ -5,12 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.command.HelpTopic;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
 
 /**
- * One capability of a node, such as locks or a gateway: all that the node, its configuration, its status and the command
- * line know of it. It has no state of its own, so that it can describe itself where no node runs.
+ * One capability of a node, such as locks or a gateway: the only interface through which the node, its configuration,
+ * its status and the CLI know it. Stateless, so that it can describe itself without a running node.
  *
  * @param <C> its configuration
  */
@@ -18,21 +19,24 @@ public interface Component<C> {
     /** Its section in the configuration, the prefix of its metrics, its line in {@code meridian status}. */
     String name();
 
-    /** What its section of the configuration is about, for the guide. */
+    /** The description of its configuration section, for the guide. */
     String meaning();
 
     /** Reads its section. Defaults, checks, guide and schema come from this code. */
     C configure(Fields section);
 
-    /** Does the store need it? Then it starts before there is one. */
+    /** Whether the store depends on it, so that it must start first. */
     default boolean startsBeforeStore() {
         return false;
     }
 
-    /** @throws Refusal with what the operator has to change */
+    /** @throws Refusal with the change that the operator has to make */
     RunningComponent start(C config, NodeContext node) throws InterruptedException;
 
-    /** What {@code role grant --on} accepts for it. A kind that ends with a colon is followed by a name. */
+    /**
+     * The resource kinds that {@code role grant --on} accepts for it. A kind that ends with a colon is followed by a
+     * name.
+     */
     default List<String> resourceKinds() {
         return List.of();
     }
@@ -55,10 +59,18 @@ public interface Component<C> {
         return List.of();
     }
 
+    /** The heading under which {@code meridian --help} lists its commands. */
+    default HelpTopic helpTopic() {
+        return HelpTopic.DATA;
+    }
+
     /** Creates the AOT caches of its child processes in the folder of a build. */
     default void trainAot(Path build) throws InterruptedException {}
 
-    /** Prefixes of its {@link NodeContext#state} that describe these very nodes. A restored cluster begins without them. */
+    /**
+     * Prefixes of its {@link NodeContext#state} that are specific to the current nodes. A restored cluster starts
+     * without them.
+     */
     default List<String> stateNotRestored() {
         return List.of();
     }

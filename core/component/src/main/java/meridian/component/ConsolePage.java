@@ -13,8 +13,8 @@ import java.util.function.Function;
  */
 public record ConsolePage(
         String name, String title, List<String> visibleWith, Function<List<JsonNode>, Headline> headline) {
-    /** @param figure such as "12 partitions" */
-    public record Headline(String figure, String text) {
+    /** @param metric such as "12 partitions" */
+    public record Headline(String metric, String text) {
         public static final Headline NONE = new Headline("", "");
     }
 

@@ -15,9 +15,9 @@ import meridian.net.Service;
 import meridian.net.Transport;
 
 /**
- * Tells components when to refuse writes. A node at its disk reserve refuses its own clients. It cannot refuse what is replicated
- * to it, so once half of its reserve is used it raises an alarm, and all nodes refuse. The alarm ends when the node has space
- * again or stops.
+ * Disk space alarm: signals components to refuse writes. A node at its disk reserve refuses its own clients. It cannot
+ * refuse replicated data, so once half of its reserve is used it raises an alarm, and all nodes refuse. The alarm
+ * clears when the node has space again or stops.
  */
 public final class DiskAlarm implements RunningComponent {
     private static final Service SERVICE = Service.named("disk-alarm", Service.Lane.URGENT);
@@ -55,7 +55,7 @@ public final class DiskAlarm implements RunningComponent {
         return reserve;
     }
 
-    /** This node's disk, at most a second ago. */
+    /** Whether this node's disk was at its reserve, at most a second ago. */
     public boolean wasAtReserve() {
         return atReserve;
     }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 
-/** Numbers, times and lists as they stand in sentences. */
+/** Formats numbers, durations and lists for messages. */
 public final class Formats {
     private static final List<String> UNITS = List.of("B", "KiB", "MiB", "GiB", "TiB");
     private static final int UNIT = 1024;

@@ -7,9 +7,9 @@ import meridian.access.Access;
 import meridian.access.Permission;
 
 /**
- * What a user may do by one of their roles.
+ * A permission that a user has through a role.
  *
- * @param permission nothing for those who may do everything
+ * @param permission empty for users with all permissions
  */
 public record Grant(String user, Optional<Permission> permission) {
     public static List<Grant> all(Access access) {

@@ -16,7 +16,7 @@ import meridian.store.Reply;
 import meridian.store.Result;
 import meridian.store.Store;
 
-/** Healthy is who can read what is newest, as every client can, and has no alarm. */
+/** Health check: a node is healthy if it can serve a linearizable read and has no alarm. */
 public final class HealthCheck {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final RangeQuery QUERY = RangeQuery.of(KeyRange.single(Bytes.utf8("health")));
@@ -32,7 +32,7 @@ public final class HealthCheck {
         return error(Set.of(), false);
     }
 
-    /** @param local whether it is enough that this node can read what it has, without asking the leader */
+    /** @param local whether a serializable read, without the leader, is enough */
     public CompletableFuture<Optional<String>> error(Set<String> alarmsIgnored, boolean local) {
         List<String> alarms = store.status().alarms().stream()
                 .map(alarm -> alarm.kind().name())
@@ -52,10 +52,9 @@ public final class HealthCheck {
     }
 
     private static String reason(Throwable error) {
-        Throwable cause =
-                error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
+        Throwable cause = error instanceof CompletionException && error.getCause() != null ? error.getCause() : error;
         return cause instanceof TimeoutException
-                ? "no answer from a leader within " + TIMEOUT.toSeconds() + " s"
+                ? "no response from a leader within " + TIMEOUT.toSeconds() + " s"
                 : String.valueOf(cause.getMessage());
     }
 }

@@ -12,7 +12,7 @@ import meridian.store.NotPermitted;
 import meridian.store.Reply;
 import meridian.store.StoreError;
 
-/** Why somebody does not get what they ask a page for: an HTTP status, and a sentence for people. */
+/** An HTTP error response: a status and a human-readable message. */
 public final class HttpException extends RuntimeException {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int GONE = 410;
@@ -31,31 +31,31 @@ public final class HttpException extends RuntimeException {
         return status;
     }
 
-    AdminResponse answer() {
+    AdminResponse response() {
         return AdminResponse.json(status, JsonNodeFactory.instance.objectNode().put("error", getMessage()));
     }
 
-    /** Waits for what the store was asked for. */
-    public static <T> Reply.Done<T> unless(CompletableFuture<Reply<T>> asked) {
+    /** Waits for a store request. */
+    public static <T> Reply.Done<T> unless(CompletableFuture<Reply<T>> requested) {
         try {
-            return switch (asked.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
+            return switch (requested.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 case Reply.Done<T> done -> done;
                 case Reply.Refused<T>(StoreError error) -> throw of(error);
                 case Reply.NotApplied<T>(var _, String message) ->
                     throw new HttpException(
-                            AdminResponse.UNAVAILABLE, "It was not done, and can be tried again: " + message);
+                            AdminResponse.UNAVAILABLE, "The request was not applied and can be retried: " + message);
                 case Reply.Unknown<T>(String message) ->
-                    throw new HttpException(TIMED_OUT, "Nobody knows whether it was done: " + message);
+                    throw new HttpException(TIMED_OUT, "The outcome of the request is unknown: " + message);
             };
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
         } catch (TimeoutException _) {
-            throw new HttpException(TIMED_OUT, "The store did not answer within " + TIMEOUT.toSeconds() + " s.");
+            throw new HttpException(TIMED_OUT, "The store did not respond within " + TIMEOUT.toSeconds() + " s.");
         } catch (ExecutionException e) {
             throw e.getCause() instanceof NotPermitted refused
                     ? of(refused.error())
-                    : new HttpException(AdminResponse.UNAVAILABLE, "The store does not answer: " + e.getCause());
+                    : new HttpException(AdminResponse.UNAVAILABLE, "The store does not respond: " + e.getCause());
         }
     }
 
@@ -63,23 +63,24 @@ public final class HttpException extends RuntimeException {
         return switch (error) {
             case StoreError.AccessRefused(AccessProblem problem) -> of(problem);
             case StoreError.Compacted(long revision) ->
-                new HttpException(GONE, "That is forgotten: history begins at revision " + revision + ".");
+                new HttpException(
+                        GONE, "That revision has been compacted: history starts at revision " + revision + ".");
             case StoreError.TooManyRequests(var limit) ->
-                new HttpException(TOO_MANY, "The node has too much to do (" + limit.name() + "): try again.");
+                new HttpException(TOO_MANY, "The node is overloaded (" + limit.name() + "): try again.");
             case StoreError.NoSpace(long used, long quota) ->
                 new HttpException(
                         AdminResponse.UNAVAILABLE,
                         "The store is full, " + used + " of " + quota + " bytes: compact and defragment it first.");
             case StoreError.TooLarge(long bytes, long max) ->
-                new HttpException(AdminResponse.BAD_REQUEST, bytes + " bytes are more than the " + max + " that may be.");
-            case StoreError.LeaseNotFound _ -> new HttpException(AdminResponse.NOT_FOUND, "The lease has ended.");
-            case StoreError.KeyNotFound _ -> new HttpException(AdminResponse.CONFLICT, "The key is not there any more.");
+                new HttpException(AdminResponse.BAD_REQUEST, bytes + " bytes exceed the limit of " + max + " bytes.");
+            case StoreError.LeaseNotFound _ -> new HttpException(AdminResponse.NOT_FOUND, "The lease has expired.");
+            case StoreError.KeyNotFound _ -> new HttpException(AdminResponse.CONFLICT, "The key no longer exists.");
             case StoreError.Corrupt _ ->
-                new HttpException(AdminResponse.UNAVAILABLE, "The nodes' data differ, so nothing may be written.");
+                new HttpException(AdminResponse.UNAVAILABLE, "The nodes' data differ, so writes are refused.");
             case StoreError.FeatureLevelTooLow _ ->
                 new HttpException(
                         AdminResponse.UNAVAILABLE,
-                        "Not all nodes know this yet: upgrade all of them, then run meridian upgrade finish.");
+                        "Not all nodes support this yet: upgrade all of them, then run meridian upgrade finish.");
             case StoreError.FutureRevision _,
                     StoreError.LeaseExists _,
                     StoreError.LeaseTooLong _,
@@ -93,9 +94,9 @@ public final class HttpException extends RuntimeException {
     private static HttpException of(AccessProblem problem) {
         return switch (problem) {
             case LOGIN_REQUIRED -> new HttpException(AdminResponse.UNAUTHORIZED, "Log in first.");
-            case INVALID_TOKEN -> new HttpException(AdminResponse.UNAUTHORIZED, "Your login has ended: log in again.");
-            case LOGIN_FAILED ->
-                new HttpException(AdminResponse.UNAUTHORIZED, "There is no such user, or the password is another.");
+            case INVALID_TOKEN ->
+                new HttpException(AdminResponse.UNAUTHORIZED, "Your login has expired: log in again.");
+            case LOGIN_FAILED -> new HttpException(AdminResponse.UNAUTHORIZED, "Invalid user name or password.");
             case LOCKED_OUT ->
                 new HttpException(TOO_MANY, "Too many logins from your address failed: wait a minute and try again.");
             case PERMISSION_DENIED -> new HttpException(AdminResponse.FORBIDDEN, "Your roles do not allow this.");

@@ -10,10 +10,10 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Optional;
 import meridian.base.Bytes;
-import meridian.server.AdminResponse;
 import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
 
-/** Keys and values in JSON: as text where they are text, else in Base64, which a field beside them says. */
+/** Keys and values in JSON: as text if they are text, otherwise in Base64, marked by an additional field. */
 public final class KeyJson {
     private static final int PREVIEW_LENGTH = 160;
     private static final int PREVIEW_BYTES = 24;
@@ -69,7 +69,7 @@ public final class KeyJson {
 
     private static Bytes require(Bytes key) {
         if (key.isEmpty()) {
-            throw new HttpException(AdminResponse.BAD_REQUEST, "Say which key.");
+            throw new HttpException(AdminResponse.BAD_REQUEST, "A key is required.");
         }
         return key;
     }
@@ -82,7 +82,7 @@ public final class KeyJson {
         return isText.equals("false") ? Bytes.wrap(Base64.getDecoder().decode(text)) : Bytes.utf8(text);
     }
 
-    /** Where a list goes on, which is nobody's business but ours. */
+    /** An opaque pagination cursor. */
     public static String cursor(Bytes place) {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(place.array());
     }
@@ -97,7 +97,8 @@ public final class KeyJson {
         String limit =
                 question.parameter("limit").filter(text -> !text.isEmpty()).orElse("50");
         if (!limit.matches("\\d{1,6}")) {
-            throw new HttpException(AdminResponse.BAD_REQUEST, "limit is '" + limit + "': give a number from 1 to 500.");
+            throw new HttpException(
+                    AdminResponse.BAD_REQUEST, "limit is '" + limit + "': give a number from 1 to 500.");
         }
         return Math.clamp(Integer.parseInt(limit), 1, 500);
     }

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Some meters of a registry.
+ * Selects meters of a registry.
  *
- * @param tag only those that have one of the values under this name; empty for all
+ * @param tag only meters with one of the values for this tag; empty for all
  */
 public record Meters(List<String> names, String tag, List<String> values) {
     public static Meters of(String name) {
@@ -37,7 +37,7 @@ public record Meters(List<String> names, String tag, List<String> values) {
                         || values.contains(String.valueOf(meter.getId().getTag(tag))));
     }
 
-    /** How often it happened since the start; 0 if there is no such meter yet. */
+    /** The total count since startup; 0 if there is no such meter yet. */
     public double count(MeterRegistry registry) {
         return in(registry).mapToDouble(Meters::count).sum();
     }

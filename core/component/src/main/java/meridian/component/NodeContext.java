@@ -26,8 +26,8 @@ import meridian.store.Store;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node lends its components. A component that does something for others offers it here, and those that start after it
- * find it by its type.
+ * Services that a node provides to its components. A component registers its own services here, and later components
+ * look them up by type.
  */
 public final class NodeContext {
     private final String cluster;
@@ -46,8 +46,8 @@ public final class NodeContext {
     private final List<Listener> listeners = new CopyOnWriteArrayList<>();
 
     /**
-     * @param ports of the machine
-     * @param fatal called with what happened when the node cannot go on
+     * @param ports the machine's environment
+     * @param fatal called with the cause when the node cannot continue
      */
     public NodeContext(
             String cluster,
@@ -110,11 +110,11 @@ public final class NodeContext {
         return state;
     }
 
-    /** The component's own status, and what the node knows about its threads, jobs and ports. */
+    /** The component's own status, combined with the state of its threads, jobs and ports. */
     public Optional<ComponentStatus> statusOf(RunningComponent running) {
         String stuck = watchdog().errors().get(component);
         if (stuck != null) {
-            // The component is not asked: it might block.
+            // Does not call the component, which might block.
             return Optional.of(new ComponentStatus(ComponentStatus.State.FAILED, stuck));
         }
         Optional<ComponentStatus> own = running.status().map(this::withJobErrors);
@@ -140,17 +140,17 @@ public final class NodeContext {
         return cluster;
     }
 
-    /** The node's data folder. What a component keeps lies in a folder of its name below it. */
+    /** The node's data folder. Each component stores its data in a subfolder of its name. */
     public Path folder() {
         return folder;
     }
 
-    /** The machine's, but for the clock: that is the node's, which may know better, once there is one. */
+    /** The machine's environment, with the node's clock once that is available. */
     public Environment ports() {
         return offers.get(Clock.class) instanceof Clock clock ? ports.with(clock) : ports;
     }
 
-    /** Those of the process, for a server's {@link Sockets}. */
+    /** The process's event loops, for a server's {@link Sockets}. */
     public EventLoops loops() {
         return loops;
     }
@@ -204,7 +204,7 @@ public final class NodeContext {
         return use(AuditTrail.class);
     }
 
-    /** Tells the node that it cannot go on without what has failed. */
+    /** Reports a fatal failure to the node. */
     public void fail(String what, Throwable failure) {
         fatal.accept(what, failure);
     }
@@ -215,7 +215,7 @@ public final class NodeContext {
         }
     }
 
-    /** For what is offered only where it is configured. */
+    /** For optional services. */
     public <T> Optional<T> find(Class<T> type) {
         return Optional.ofNullable(offers.get(type)).map(type::cast);
     }
@@ -224,7 +224,7 @@ public final class NodeContext {
         Object found = offers.get(type);
         if (found == null) {
             throw new IllegalStateException(
-                    "nothing that has started offers a " + type.getSimpleName() + ": the order of components is wrong");
+                    "no started component offers a " + type.getSimpleName() + ": the order of components is wrong");
         }
         return type.cast(found);
     }

@@ -1,11 +1,11 @@
 package meridian.component;
 
 /**
- * Which node this is, for components that stand beside those of other nodes.
+ * This node's identity and location, for distributed components.
  *
  * @param id its name
- * @param region where it stands
- * @param zone within that
- * @param host under which other nodes reach it
+ * @param region its region
+ * @param zone its zone within the region
+ * @param host the host at which other nodes reach it
  */
 public record NodeLocality(String id, String region, String zone, String host) {}

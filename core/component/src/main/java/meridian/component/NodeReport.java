@@ -4,12 +4,12 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.List;
 import java.util.Optional;
 
-/** What the node knows of itself, for components that tell others. */
+/** Information about this node, for components that report it. */
 public interface NodeReport {
-    /** What {@code meridian status} is made of. */
+    /** The data behind {@code meridian status}. */
     ObjectNode status();
 
-    /** Can other machines do at its port for clients what this one can, without a login? */
+    /** Whether remote clients get the same access on the client port as local ones, without a login. */
     boolean isOpen();
 
     /** In the order in which they start. */
@@ -18,18 +18,18 @@ public interface NodeReport {
     /** Its configuration, key by key in the order of the guide. */
     List<Setting> settings();
 
-    /** The certificates it shows. */
+    /** The certificates that it presents. */
     List<Certificate> certificates();
 
     /**
      * @param key with its sections, such as {@code raft.heartbeat}
-     * @param given as it stands in the file, if it does
-     * @param fallback what holds otherwise, as it would stand there
+     * @param given the value in the file, if any
+     * @param fallback the default, in file syntax
      */
     record Setting(String key, Optional<Given> given, String fallback, String meaning) {}
 
     /** @param line of the file, from 1 */
     record Given(String text, int line) {}
 
-    record Certificate(String file, String subject, long endsMillis) {}
+    record Certificate(String file, String subject, long expiresMillis) {}
 }

@@ -9,7 +9,7 @@ import java.util.concurrent.Semaphore;
 import meridian.command.Json;
 import meridian.server.Refusal;
 
-/** What operators can ask of a node on its port for clients. Whoever does one of these says so when it starts. */
+/** Registry of operator operations on the client port. Components register their handlers at startup. */
 public final class Operations {
     private static final int AT_ONCE = 16;
 
@@ -20,7 +20,7 @@ public final class Operations {
     public static final String BACK_UP = "back-up";
     public static final String FINISH_UPGRADE = "finish-upgrade";
 
-    /** May block. The operator is told the message of what it throws. */
+    /** May block. The operator receives the message of any exception. */
     @FunctionalInterface
     public interface Handler {
         JsonNode handle(JsonNode request) throws InterruptedException, ExecutionException;

@@ -7,16 +7,16 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Something that {@code meridian doctor} and the console tell the operator.
+ * A problem that {@code meridian doctor} and the console report.
  *
- * @param component what it is about; the console fills this and {@code page} in for a component's problems
- * @param title a sentence that says what is wrong
- * @param text the consequence, and what helps
- * @param page of the console
+ * @param component the affected component; the console fills in this and {@code page} for a component's problems
+ * @param title one sentence that states the fault
+ * @param text the impact and the remedy
+ * @param page the related console page
  */
 public record Problem(
         Severity severity, String component, String title, String text, Optional<Remedy> remedy, String page) {
-    /** From worst to least. */
+    /** From most to least severe. */
     public enum Severity {
         /** Something does not work, or is about to be lost. */
         CRITICAL("bad"),

@@ -36,24 +36,24 @@ public interface RunningComponent extends AutoCloseable {
     default void requireRemovable(NodeId member) throws InterruptedException, ExecutionException {}
 
     /**
-     * What this node still has to do before a draining member can be removed, in a line each. It is polled on all nodes, and may
-     * block. The work itself begins when {@link meridian.cluster.Cluster} shows the member as draining.
+     * This node's pending work before a draining member can be removed, one line each. Polled on all nodes; may block.
+     * The work itself begins when {@link meridian.cluster.Cluster} shows the member as draining.
      */
     default List<String> pendingHandover(NodeId member) throws InterruptedException, ExecutionException {
         return List.of();
     }
 
-    /** Answers on the operators' port, by method and path below {@code /api/NAME}, such as {@code GET /history}. */
+    /** Admin port handlers, by method and path below {@code /api/NAME}, such as {@code GET /history}. */
     default Map<String, AdminHandler> pages() {
         return Map.of();
     }
 
-    /** As above by the whole path, for what has a place of its own on the port, such as {@code GET /console/*}. */
+    /** As above by full path, for handlers outside that prefix, such as {@code GET /console/*}. */
     default Map<String, AdminHandler> pagesByPath() {
         return Map.of();
     }
 
-    /** Ends what it does for others first, then itself. Called once, also when the node did not start to the end. */
+    /** Stops serving, then shuts down. Called once, even if the node did not finish starting. */
     @Override
     void close();
 }

@@ -1,4 +1,7 @@
-/** What one capability adds to a node, and what the node lends it. Start with {@link meridian.component.Component}. */
+/**
+ * The component API: what a component adds to a node, and what the node provides. Start with {@link
+ * meridian.component.Component}.
+ */
 @NullMarked
 package meridian.component;
 

@@ -4,7 +4,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.Limit;
 
-/** How much of something there is, and how much there may be. Any thread may ask; nobody waits. */
+/** A counter with an upper limit. Thread-safe and non-blocking. */
 final class BoundedCounter {
     private final Limit limit;
     private final AtomicLong level = new AtomicLong();
@@ -13,7 +13,7 @@ final class BoundedCounter {
         this.limit = limit;
     }
 
-    /** Makes room for more, or says why there is none. */
+    /** Increments the counter, or returns why the limit prevents it. */
     Optional<String> raise(long amount) {
         long raised = level.addAndGet(amount);
         if (limit.allows(raised)) {

@@ -4,9 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import meridian.base.NodeId;
 import meridian.net.TransportException.Delivery;
 
-/** What this node waits for: the reply to one request. */
+/** A pending call: one request that waits for its reply. */
 final class Call {
-    /** How much of a request has left; only a request that left whole can be handled by the peer. */
+    /** How much of a request was sent; the peer can handle only a fully sent request. */
     enum Progress {
         QUEUED,
         STARTED,
@@ -51,12 +51,12 @@ final class Call {
         future.complete(reply);
     }
 
-    /** The connection is gone. A request that has not left whole can never be put together by the peer. */
+    /** The connection is lost. The peer can never reassemble a partially sent request. */
     void interrupt(String reason) {
         fail(progress == Progress.SENT ? Delivery.UNKNOWN : Delivery.NONE, reason);
     }
 
-    /** There was no reply in time. A request of which a part has left goes on leaving, and may be handled then. */
+    /** The call timed out. A partially sent request is still completed, and may then be handled. */
     void expire() {
         if (progress == Progress.QUEUED) {
             fail(Delivery.NONE, "it could not be sent within its timeout");

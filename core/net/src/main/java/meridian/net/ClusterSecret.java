@@ -8,10 +8,7 @@ import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.Randomness;
 
-/**
- * What the nodes of a cluster know and nobody else does. It is never sent: each side proves that it has it by what it makes of
- * a random number of the other side.
- */
+/** The cluster's shared secret. It is never sent: each side proves possession by challenge-response. */
 final class ClusterSecret {
     static final int NONCE_BYTES = 16;
     private static final String ALGORITHM = "HmacSHA256";
@@ -23,7 +20,7 @@ final class ClusterSecret {
         this.key = new SecretKeySpec(secret.array(), ALGORITHM);
     }
 
-    /** Which side proves something. What one side said is of no use to the other. */
+    /** The proving side. One side's proof cannot be replayed by the other. */
     enum Side {
         DIALLED,
         ACCEPTED
@@ -37,9 +34,9 @@ final class ClusterSecret {
     }
 
     /**
-     * @param hello what the connection began with, so that a proof is good for it alone
-     * @param accepted the random number of whoever accepted the connection
-     * @param dialled that of whoever dialled
+     * @param hello the connection's hello, which binds the proof to it
+     * @param accepted the acceptor's nonce
+     * @param dialled the dialer's nonce
      */
     byte[] proof(Side side, Hello hello, byte[] accepted, byte[] dialled) {
         byte[] head = new ByteWriter(MESSAGE_BYTES)

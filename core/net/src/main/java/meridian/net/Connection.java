@@ -11,8 +11,8 @@ import java.util.concurrent.TimeUnit;
 import meridian.net.WarningLimiter.Cause;
 
 /**
- * A connection to a peer that has said who it is. Lives on the link's event loop. Turns what arrives into calls of the
- * link, measures the round trip, and ends when the peer falls silent.
+ * An established connection to an identified peer, confined to the link's event loop. Passes incoming messages to the
+ * link, measures the round-trip time, and closes on an idle timeout.
  */
 final class Connection extends SimpleChannelInboundHandler<Message> {
     private final Link link;
@@ -35,7 +35,7 @@ final class Connection extends SimpleChannelInboundHandler<Message> {
         this.heartbeat = channel.eventLoop().scheduleWithFixedDelay(this::beat, 0, pingNanos, TimeUnit.NANOSECONDS);
     }
 
-    /** What the peer said when the connection began. */
+    /** The peer's hello. */
     Hello peer() {
         return peer;
     }
@@ -70,7 +70,7 @@ final class Connection extends SimpleChannelInboundHandler<Message> {
             case REQUEST -> link.requested(this, message);
             case REPLY -> link.replied(message.id(), message.payload());
             case FAILURE -> link.failed(message.id(), Failure.decode(message.payload()));
-            case PING -> link.answer(this, message.pong());
+            case PING -> link.respond(this, message.pong());
             case PONG -> link.traffic().measured(link.ticker().nanos() - message.id());
             case HELLO, REFUSAL, CHALLENGE, PROOF -> throw new ProtocolViolation("a second handshake");
         }
@@ -100,12 +100,12 @@ final class Connection extends SimpleChannelInboundHandler<Message> {
     public void exceptionCaught(ChannelHandlerContext context, Throwable failure) {
         String reason = Failures.describe(failure);
         if (!(failure instanceof IOException)) {
-            link.complain(Cause.MISBEHAVIOUR, reason);
+            link.reportError(Cause.MISBEHAVIOUR, reason);
         }
         close(reason);
     }
 
-    /** Silence is counted in beats: a node that was stopped for a while itself has heard nothing only for one of them. */
+    /** Idle time is counted in beats, so that a pause of this node itself counts as only one. */
     private void beat() {
         long received = decoder.bytesReceived();
         silentBeats = received == bytesAtLastBeat ? silentBeats + 1 : 0;
@@ -114,7 +114,7 @@ final class Connection extends SimpleChannelInboundHandler<Message> {
         if (silence.compareTo(link.limits().silenceMax()) >= 0) {
             close("nothing arrived for " + silence.toMillis() + " ms");
         } else {
-            link.answer(this, Message.ping(link.ticker().nanos()));
+            link.respond(this, Message.ping(link.ticker().nanos()));
         }
     }
 }

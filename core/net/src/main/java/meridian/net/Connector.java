@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides which connection a link uses. Either side may dial. When both do at the same time, the one that the node with
- * the smaller id dialled is kept: that node lets the other's attempt wait until its own has succeeded or failed, while
- * the other gives up its own attempt as soon as it sees the first. No request is sent before a connection is agreed
- * upon, so none is lost by this. Owned by the link's event loop.
+ * Selects the connection that a link uses. Either side may dial. On a simultaneous dial, the connection of the node
+ * with the smaller id is kept: that node holds the other's attempt until its own has succeeded or failed, while the
+ * other abandons its own attempt as soon as it sees the first. No request is sent before a connection is agreed, so
+ * none is lost. Owned by the link's event loop.
  */
 final class Connector {
     private static final Logger LOG = LoggerFactory.getLogger(Connector.class);
@@ -52,7 +52,7 @@ final class Connector {
         return connection != null;
     }
 
-    /** Any thread. Did nobody listen at the peer's address when it was last tried? */
+    /** Any thread. Whether the last connection attempt was refused. */
     boolean isConnectionRefused() {
         return connectionRefused;
     }
@@ -77,7 +77,7 @@ final class Connector {
         refuseHeld("it is connected already");
     }
 
-    /** @param nobodyThere whether nobody listens at the address */
+    /** @param nobodyThere whether the connection was refused */
     void dialFailed(String reason, boolean nobodyThere) {
         dial = null;
         connectionRefused = nobodyThere;
@@ -87,12 +87,12 @@ final class Connector {
             accept(offer);
             return;
         }
-        link.complain(Cause.UNREACHABLE, reason);
+        link.reportError(Cause.UNREACHABLE, reason);
         failures++;
         dialAfterPause();
     }
 
-    /** The peer has dialled, said who it is, and waits for an answer. */
+    /** The peer has dialed, sent its hello, and waits for a response. */
     void offered(InboundHandshake offer) {
         Connection current = connection;
         if (!offer.isOpen()) {
@@ -102,7 +102,7 @@ final class Connector {
             offer.refuse("this node has forgotten it");
         } else if (isCut()
                 || (current == null && dial != null && context.config().self().compareTo(link.peer()) < 0)) {
-            refuseHeld("it has dialled anew");
+            refuseHeld("it has reconnected");
             held = offer;
         } else if (current != null && !offer.peer().supersedes(current.peer())) {
             offer.refuse("it is connected already");
@@ -121,7 +121,7 @@ final class Connector {
         }
     }
 
-    /** What left this node was lost for a while: begins anew, as after a real cut. */
+    /** Outbound traffic was dropped for a while: reconnects, as after a real partition. */
     void healed() {
         refuseHeld("the link was cut");
         Connection current = connection;
@@ -151,9 +151,9 @@ final class Connector {
         abandonDial();
         Connection old = connection;
         if (old != null) {
-            old.close("the peer has connected anew");
+            old.close("the peer has reconnected");
             connection = null;
-            link.interrupt("the peer has connected anew");
+            link.interrupt("the peer has reconnected");
         }
         shape(offer.channel());
         offer.accept(context.hello(link.peer(), latestDial));
@@ -173,7 +173,7 @@ final class Connector {
         link.wake();
     }
 
-    /** Puts what delays and swallows frames into a new channel, if this node was configured for it. */
+    /** Adds the shaper, which delays and drops frames, to a new channel if shaping is allowed. */
     void shape(Channel channel) {
         if (context.config().shapingAllowed()) {
             String decoder = channel.pipeline().context(FrameDecoder.class).name();

@@ -4,9 +4,9 @@ import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.net.TransportException.Delivery;
 
-/** Why a request has no reply, as the peer tells it. */
+/** The peer's error response to a request. */
 record Failure(Delivery delivery, String text) {
-    /** A handler's message may be as long as it likes; what crosses the wire is not. */
+    /** Limit on the length of a handler's error message on the wire. */
     private static final int TEXT_LENGTH_MAX = 4_096;
 
     Failure {
@@ -34,7 +34,7 @@ record Failure(Delivery delivery, String text) {
         return switch (number) {
             case 0 -> Delivery.NONE;
             case 2 -> Delivery.FAILED;
-            // A number of a later version: claiming nothing is always right.
+            // A code from a newer version: UNKNOWN is always safe.
             default -> Delivery.UNKNOWN;
         };
     }

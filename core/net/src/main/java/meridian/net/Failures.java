@@ -5,14 +5,14 @@ import io.netty.handler.ssl.NotSslRecordException;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
-/** Sentences for what went wrong below or above the transport. */
+/** Error messages for failures below or above the transport. */
 final class Failures {
     private Failures() {}
 
     static String describe(Throwable failure) {
         Throwable cause = unwrap(failure);
         if (cause instanceof NotSslRecordException) {
-            return "it does not speak TLS, which this node demands";
+            return "it does not use TLS, which this node requires";
         }
         return Optional.ofNullable(cause.getMessage()).orElse(cause.getClass().getSimpleName());
     }

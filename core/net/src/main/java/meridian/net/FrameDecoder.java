@@ -9,8 +9,8 @@ import meridian.net.Service.Lane;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Puts messages together from frames. A payload is copied to where it belongs as it arrives, so that no more is held
- * than one unfinished message per lane. Before the handshake is over only small handshake messages are let in.
+ * Reassembles messages from frames. Payloads are copied into place as they arrive, so at most one incomplete message
+ * per lane is held. Until the handshake completes, only small handshake messages are accepted.
  */
 final class FrameDecoder extends ByteToMessageDecoder {
     static final int HANDSHAKE_BYTES_MAX = 1_024;
@@ -30,7 +30,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
         this.limits = limits;
     }
 
-    /** The peer is known from here on: lets in every kind of message. */
+    /** The peer is identified: accepts all message kinds from now on. */
     void handshakeOver() {
         handshaking = false;
     }
@@ -66,7 +66,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
         }
     }
 
-    /** Reads what stands before a frame's payload, or nothing if it has not all arrived. */
+    /** Reads a frame header, or nothing if it is incomplete. */
     private boolean readHead(ByteBuf in) {
         if (in.readableBytes() < FrameFormat.PIECE_HEAD_BYTES) {
             return false;
@@ -95,7 +95,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
     private Assembly continued(Lane lane) {
         Assembly assembly = assemblies[FrameFormat.number(lane)];
         if (assembly == null) {
-            throw new ProtocolViolation("a piece of a message that has not begun");
+            throw new ProtocolViolation("a continuation frame of a message that has not begun");
         }
         return assembly;
     }
@@ -126,7 +126,7 @@ final class FrameDecoder extends ByteToMessageDecoder {
         }
     }
 
-    /** A message that is still arriving. */
+    /** A partially received message. */
     private static final class Assembly {
         final Lane lane;
         private final Kind kind;

@@ -20,7 +20,7 @@ final class FrameFormat {
     static final int PIECE_HEAD_BYTES = LENGTH_BYTES + 2;
     static final int PIECE_KIND = 8;
 
-    /** Payload of one frame: what an urgent message may have to wait for. */
+    /** Maximum frame payload, which bounds how long an urgent message waits. */
     static final int PIECE_BYTES_MAX = 64 * 1024;
 
     private FrameFormat() {}
@@ -28,8 +28,8 @@ final class FrameFormat {
     /**
      * Writes the next frame of a message.
      *
-     * @param from how many bytes of the payload went before; negative if not even the first frame did
-     * @return how many bytes of the payload this frame took
+     * @param from the payload bytes already written; negative before the first frame
+     * @return the payload bytes in this frame
      */
     static int write(Message message, int from, ByteBuf out) {
         int start = Math.max(0, from);
@@ -45,7 +45,7 @@ final class FrameFormat {
         return size;
     }
 
-    /** A message of one frame, alone. */
+    /** Writes a single-frame message. */
     static void writeWhole(Message message, ByteBuf out) {
         write(message, -1, out);
     }

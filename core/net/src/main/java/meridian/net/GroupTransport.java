@@ -8,7 +8,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import meridian.base.Address;
 import meridian.base.NodeId;
 
-/** The links of a node as one of its further groups sees them: the same connections, and service numbers of its own. */
+/** A secondary group's view of the node's transport: the same connections, with its own service numbers. */
 public final class GroupTransport implements Transport {
     private static final int SERVICES_PER_GROUP = 256;
 
@@ -44,7 +44,7 @@ public final class GroupTransport implements Transport {
 
     @Override
     public void meet(NodeId peer, Address address) {
-        // The first group knows where nodes are. This one may remember where they were.
+        // The system group has the current addresses; this group's may be stale.
     }
 
     @Override
@@ -67,7 +67,7 @@ public final class GroupTransport implements Transport {
         return links.onDisconnect(listener);
     }
 
-    /** Only this group is answered no more. */
+    /** Stops serving only this group. */
     @Override
     public void close() {
         served.forEach(service -> links.serve(

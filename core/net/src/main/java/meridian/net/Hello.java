@@ -7,12 +7,12 @@ import meridian.base.NodeId;
 import meridian.net.Message.Kind;
 
 /**
- * Who a node says it is when a connection begins.
+ * The handshake message that identifies a node.
  *
- * @param to whom it means to speak to; an address may have gone to another node meanwhile
+ * @param to the intended peer; its address may now belong to another node
  * @param incarnation a random number for each start of the node
- * @param latestDial the number of the node's latest attempt to connect to the one it speaks to. They grow while a node
- *     runs, so that a connection it has given up can be told from the one it made instead
+ * @param latestDial the number of the node's latest attempt to connect to this peer. It increases while a node runs, so
+ *     that an abandoned connection can be distinguished from its replacement
  */
 record Hello(String cluster, NodeId node, NodeId to, long incarnation, long latestDial) {
     static final int VERSION = 1;
@@ -47,18 +47,18 @@ record Hello(String cluster, NodeId node, NodeId to, long incarnation, long late
             return new Hello(
                     reader.text(), new NodeId(reader.text()), new NodeId(reader.text()), reader.u64(), reader.u64());
         } catch (ByteReader.Malformed | IllegalArgumentException e) {
-            throw new ProtocolViolation("its hello makes no sense: " + e.getMessage());
+            throw new ProtocolViolation("its hello is malformed: " + e.getMessage());
         }
     }
 
-    /** Why a node cannot be the peer of the one that says this. */
-    Optional<String> objectionOf(NodeId self, String itsCluster) {
+    /** Why the given node must reject the sender of this hello. */
+    Optional<String> rejectionOf(NodeId self, String itsCluster) {
         if (!cluster.equals(itsCluster)) {
             return Optional.of("node " + node + " belongs to the cluster '" + cluster + "', node " + self + " to '"
                     + itsCluster + "'");
         }
         if (node.equals(self)) {
-            return Optional.of("both ends call themselves " + self + ": every node needs an id of its own");
+            return Optional.of("both nodes have the id " + self + ": every node needs a unique id");
         }
         if (!to.equals(self)) {
             return Optional.of("node " + node + " looks for " + to + " at the address of " + self);
@@ -66,7 +66,7 @@ record Hello(String cluster, NodeId node, NodeId to, long incarnation, long late
         return Optional.empty();
     }
 
-    /** Did the same node say this after it had given up the connection on which it said the other? */
+    /** Whether the same node sent this hello after abandoning the other hello's connection. */
     boolean supersedes(Hello other) {
         return incarnation != other.incarnation || latestDial > other.latestDial;
     }

@@ -12,16 +12,15 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Bytes;
-import meridian.net.WarningLimiter.Cause;
 import meridian.net.Message.Kind;
+import meridian.net.WarningLimiter.Cause;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An incoming connection until it is known whose it is. Whatever is wrong with it ends it, with a logged reason, and
- * touches nobody else.
+ * The handshake of an incoming connection. Any error closes it with a logged reason, and affects no other connection.
  */
 final class InboundHandshake extends SimpleChannelInboundHandler<Message> {
-    /** In characters; a refusal must fit into what a handshake may take. */
+    /** In characters; a refusal must fit the handshake size limit. */
     private static final int REFUSAL_LENGTH_MAX = 300;
 
     private final LinkContext context;
@@ -35,7 +34,7 @@ final class InboundHandshake extends SimpleChannelInboundHandler<Message> {
     private byte[] proof = {};
     private boolean ended;
 
-    /** @param whenOver runs once, when the handshake is over in whatever way */
+    /** @param whenOver runs once when the handshake succeeds or fails */
     InboundHandshake(LinkContext context, Peers peers, Channel channel, Runnable whenOver) {
         this.context = context;
         this.peers = peers;
@@ -51,7 +50,7 @@ final class InboundHandshake extends SimpleChannelInboundHandler<Message> {
         return channel.isActive();
     }
 
-    /** What the peer said, once it is offered to a link. */
+    /** The peer's hello, once it is offered to a link. */
     Hello peer() {
         return Objects.requireNonNull(peer, "a handshake was offered before its hello");
     }
@@ -63,14 +62,14 @@ final class InboundHandshake extends SimpleChannelInboundHandler<Message> {
         channel.writeAndFlush(SocketSetup.encode(channel, self.encode()));
     }
 
-    /** Tells the peer why, and closes. */
+    /** Sends the reason to the peer, and closes. */
     void refuse(String reason) {
         String text = reason.length() <= REFUSAL_LENGTH_MAX ? reason : reason.substring(0, REFUSAL_LENGTH_MAX);
         Message refusal = Message.handshake(Kind.REFUSAL, Bytes.utf8(text).array());
         channel.writeAndFlush(SocketSetup.encode(channel, refusal)).addListener(ChannelFutureListener.CLOSE);
     }
 
-    /** What the peer wrote, fit to be logged. */
+    /** The peer's text, sanitized for logging. */
     static String refusalText(Message refusal) {
         return Bytes.wrap(refusal.payload()).toUtf8().replaceAll("\\p{Cntrl}", "?");
     }
@@ -96,7 +95,7 @@ final class InboundHandshake extends SimpleChannelInboundHandler<Message> {
     @Override
     protected void channelRead0(ChannelHandlerContext handler, Message message) {
         switch (message.kind()) {
-            case HELLO -> hear(message);
+            case HELLO -> receive(message);
             case PROOF -> check(message);
             case CHALLENGE, REFUSAL, REQUEST, REPLY, FAILURE, PING, PONG ->
                 throw new ProtocolViolation("it sent no hello");
@@ -108,23 +107,23 @@ final class InboundHandshake extends SimpleChannelInboundHandler<Message> {
         end(Cause.BROKEN_HANDSHAKE, Failures.describe(failure));
     }
 
-    private void hear(Message hello) {
+    private void receive(Message hello) {
         if (peer != null) {
             throw new ProtocolViolation("it sent a second hello");
         }
         try {
-            Hello said = Hello.decode(hello.payload());
-            peer = said;
-            Optional<String> objection =
-                    context.objectionTo(said).or(() -> context.wire().misnamed(channel, said.node()));
-            if (objection.isPresent()) {
-                throw new ProtocolViolation(objection.get());
+            Hello reported = Hello.decode(hello.payload());
+            peer = reported;
+            Optional<String> rejection =
+                    context.rejectionFor(reported).or(() -> context.wire().misnamed(channel, reported.node()));
+            if (rejection.isPresent()) {
+                throw new ProtocolViolation(rejection.get());
             }
             if (context.secret().isPresent()) {
                 challenge = ClusterSecret.nonce(context.randomness());
                 channel.writeAndFlush(SocketSetup.encode(channel, Message.handshake(Kind.CHALLENGE, challenge)));
             } else {
-                admit(said);
+                admit(reported);
             }
         } catch (ProtocolViolation e) {
             turnAway(e);
@@ -137,35 +136,35 @@ final class InboundHandshake extends SimpleChannelInboundHandler<Message> {
     }
 
     private void check(Message message) {
-        Hello said = peer;
+        Hello reported = peer;
         ClusterSecret secret = context.secret().orElse(null);
         byte[] given = message.payload();
-        if (said == null || secret == null || challenge.length == 0 || given.length <= ClusterSecret.NONCE_BYTES) {
-            throw new ProtocolViolation("it sent a proof that nobody asked for");
+        if (reported == null || secret == null || challenge.length == 0 || given.length <= ClusterSecret.NONCE_BYTES) {
+            throw new ProtocolViolation("it sent an unrequested proof");
         }
-        byte[] asked = challenge;
+        byte[] requested = challenge;
         challenge = new byte[0];
         byte[] nonce = Arrays.copyOf(given, ClusterSecret.NONCE_BYTES);
         byte[] its = Arrays.copyOfRange(given, ClusterSecret.NONCE_BYTES, given.length);
         try {
-            if (!secret.isProof(its, ClusterSecret.Side.DIALLED, said, asked, nonce)) {
+            if (!secret.isProof(its, ClusterSecret.Side.DIALLED, reported, requested, nonce)) {
                 throw new ProtocolViolation("it does not know the secret of the cluster");
             }
-            proof = secret.proof(ClusterSecret.Side.ACCEPTED, said, asked, nonce);
-            admit(said);
+            proof = secret.proof(ClusterSecret.Side.ACCEPTED, reported, requested, nonce);
+            admit(reported);
         } catch (ProtocolViolation e) {
             turnAway(e);
         }
     }
 
-    private void admit(Hello said) {
-        peers.offered(said.node()).ifPresentOrElse(this::offer, () -> {
+    private void admit(Hello reported) {
+        peers.offered(reported.node()).ifPresentOrElse(this::offer, () -> {
             throw new ProtocolViolation(
                     context.limits().peers().exceeded(context.limits().peersMax() + 1L));
         });
     }
 
-    /** Brings the connection to the event loop of its link. The peer sends nothing until it is answered. */
+    /** Moves the connection to its link's event loop. The peer sends nothing until it gets a response. */
     private void offer(Link link) {
         EventLoop owner = link.loop();
         if (owner.inEventLoop()) {
@@ -190,7 +189,7 @@ final class InboundHandshake extends SimpleChannelInboundHandler<Message> {
         }
     }
 
-    /** Where a connection comes from, without the port that differs each time. */
+    /** The remote host, without the ephemeral port. */
     static String host(Channel channel) {
         return channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getHostString() : "unknown";
     }

@@ -8,8 +8,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Hands what any thread wants sent over to the link's event loop. However much arrives, only one turn of the link waits
- * in the loop, so that everything that came meanwhile leaves in one write.
+ * Hands outgoing messages from any thread to the link's event loop. At most one link task is scheduled at a time, so
+ * that all accumulated messages leave in one write.
  */
 final class Inbox {
     private final Queue<Outgoing> arrivals = new ConcurrentLinkedQueue<>();
@@ -18,7 +18,9 @@ final class Inbox {
     private final Runnable turn;
     private final Consumer<Outgoing> whenStopped;
 
-    /** @param whenStopped takes what cannot be handed over because the loop has ended; runs on any thread */
+    /**
+     * @param whenStopped receives messages that cannot be handed over because the loop has stopped; runs on any thread
+     */
     Inbox(Executor loop, Runnable turn, Consumer<Outgoing> whenStopped) {
         this.loop = loop;
         this.turn = turn;
@@ -30,7 +32,7 @@ final class Inbox {
         wake();
     }
 
-    /** Makes sure that a turn comes. */
+    /** Ensures that a turn is scheduled. */
     void wake() {
         if (turnWaits.get() || !turnWaits.compareAndSet(false, true)) {
             return;
@@ -42,7 +44,7 @@ final class Inbox {
         }
     }
 
-    /** The first thing in a turn: what arrives from now on asks for the next one. */
+    /** The first step of a turn: later messages schedule the next one. */
     void drain(Consumer<Outgoing> taker) {
         turnWaits.set(false);
         for (Outgoing next = arrivals.poll(); next != null; next = arrivals.poll()) {

@@ -14,21 +14,21 @@ import java.util.function.Consumer;
 import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.base.Ticker;
-import meridian.net.WarningLimiter.Cause;
 import meridian.net.Message.Kind;
 import meridian.net.TransportException.Delivery;
+import meridian.net.WarningLimiter.Cause;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All that is between this node and one peer: the calls without a reply, what is to be sent, and the connection. One
- * event loop owns it; a method that any thread may call says so.
+ * The state between this node and one peer: pending calls, the send queue and the connection. Owned by one event loop;
+ * thread-safe methods are marked.
  */
 final class Link {
     private static final Logger LOG = LoggerFactory.getLogger(Link.class);
 
-    /** What goes to the socket in one write. More would only make urgent messages wait. */
+    /** Bytes per socket write. More would only delay urgent messages. */
     private static final int BATCH_BYTES = FrameFormat.PIECE_BYTES_MAX;
 
     /** How late a timeout may be noticed. */
@@ -97,14 +97,14 @@ final class Link {
         return call.future();
     }
 
-    /** Any thread. Sends on this connection only: when it is gone, so is whoever waits for the message. */
-    void answer(Connection connection, Message message) {
+    /** Any thread. Sends on this connection only: if it is lost, the caller has failed too. */
+    void respond(Connection connection, Message message) {
         Optional<String> refusal = budget.admit(message);
         if (refusal.isEmpty()) {
             inbox.add(new Outgoing.Bound(connection, message));
         } else if (message.kind() == Kind.REPLY) {
-            String reason = "the peer handled it, but its reply found no place: " + refusal.get();
-            answer(connection, message.failure(new Failure(Delivery.UNKNOWN, reason)));
+            String reason = "the peer handled it, but could not queue its reply: " + refusal.get();
+            respond(connection, message.failure(new Failure(Delivery.UNKNOWN, reason)));
         } else {
             connection.close("the peer does not read what it is sent: " + refusal.get());
         }
@@ -130,7 +130,7 @@ final class Link {
         inbox.wake();
     }
 
-    /** Any thread. Does something on the event loop; nothing if that has ended, because there is no link then. */
+    /** Any thread. Runs a task on the event loop; does nothing if the loop has stopped. */
     void run(Runnable task) {
         try {
             loop.execute(task);
@@ -139,7 +139,7 @@ final class Link {
         }
     }
 
-    /** Any thread. Fails what is under way, and what comes later, and ends the connection, for good. */
+    /** Any thread. Fails pending and future calls, and closes the connection permanently. */
     CompletableFuture<?> retire(String reason) {
         CompletableFuture<?> over = new CompletableFuture<>();
         run(() -> {
@@ -151,12 +151,12 @@ final class Link {
         return over;
     }
 
-    void complain(Cause cause, String reason) {
+    void reportError(Cause cause, String reason) {
         context.complaints().warn(cause, peer.name(), reason);
     }
 
     void requested(Connection connection, Message request) {
-        responder.respond(request).thenAccept(answer -> answer(connection, answer));
+        responder.respond(request).thenAccept(response -> respond(connection, response));
     }
 
     void replied(long id, byte[] reply) {
@@ -167,7 +167,7 @@ final class Link {
         settle(id, call -> call.fail(failure.delivery(), failure.text()));
     }
 
-    /** The connection in use is gone, and everything with it that relied on it. */
+    /** The current connection is lost, with everything that relied on it. */
     void interrupt(String reason) {
         outbox.clear(budget::unqueued);
         for (Call call : pending.removeAll()) {
@@ -208,7 +208,7 @@ final class Link {
         }
     }
 
-    /** Takes as much to the socket as it wants, and flushes once. */
+    /** Writes while the socket is writable, and flushes once. */
     private void write(Connection connection) {
         boolean written = false;
         while (!outbox.isEmpty() && connection.isWritable()) {
@@ -231,7 +231,7 @@ final class Link {
     }
 
     private void settle(long id, Consumer<Call> how) {
-        // Whoever is not found has been failed already; a reply that comes after that changes nothing.
+        // A missing call has already failed; a late reply is ignored.
         pending.remove(id).ifPresent(call -> {
             budget.requestOver();
             how.accept(call);
@@ -259,7 +259,7 @@ final class Link {
                     outgoing -> outgoing instanceof Outgoing.Request request && overdue.contains(request.call()),
                     budget::unqueued);
         }
-        // Only now, when what they held is free: whoever is told may come back at once.
+        // Only after their budget is released: a notified caller may retry immediately.
         for (Call call : overdue) {
             budget.requestOver();
             call.expire();

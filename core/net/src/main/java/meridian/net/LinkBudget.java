@@ -4,11 +4,11 @@ import java.util.Optional;
 import meridian.base.Limit;
 
 /**
- * Counts what a link holds against its limits. Requests and replies are counted apart: however much this node asks of a
- * peer, there is room to answer it. Any thread.
+ * Tracks a link's usage against its limits. Requests and replies are counted separately, so that this node's own
+ * requests never block its replies. Any thread.
  */
 final class LinkBudget {
-    /** Pings and pongs that may wait besides one failure for each request of the peer. */
+    /** Pings and pongs that may be queued, besides one failure for each request of the peer. */
     private static final int SIGNS_MAX = 16;
 
     private final LinkLimits limits;
@@ -26,7 +26,7 @@ final class LinkBudget {
         this.signs = new BoundedCounter(new Limit(perRequest.name(), perRequest.max() + SIGNS_MAX));
     }
 
-    /** Lets a request in, or says which limit it would break. */
+    /** Admits a request, or returns the limit that it would exceed. */
     Optional<String> admitRequest(Message request) {
         int size = request.payload().length;
         if (size > limits.messageBytesMax()) {
@@ -43,12 +43,12 @@ final class LinkBudget {
         return refusal;
     }
 
-    /** Lets a message into the queue, or says which limit it would break. */
+    /** Admits a message to the queue, or returns the limit that it would exceed. */
     Optional<String> admit(Message message) {
         return gauge(message).raise(amount(message));
     }
 
-    /** The message has left, or is not going to. */
+    /** The message was sent or dropped. */
     void unqueued(Outgoing outgoing) {
         Message message = outgoing.message();
         gauge(message).lower(amount(message));

@@ -10,10 +10,10 @@ import meridian.base.Randomness;
 import meridian.base.Ticker;
 
 /**
- * What all links of a transport share.
+ * State shared by all links of a transport.
  *
  * @param incarnation a random number for this start of the node
- * @param dials the number of the latest attempt to connect to anybody
+ * @param dials the number of the latest connection attempt to any peer
  */
 record LinkContext(
         TransportConfig config,
@@ -30,21 +30,21 @@ record LinkContext(
         return config.limits();
     }
 
-    /** What peers have to know, where they do not show certificates. */
+    /** The shared secret, if peers do not use certificates. */
     Optional<ClusterSecret> secret() {
         return config.security() instanceof TransportSecurity.SharedSecret(Bytes secret)
                 ? Optional.of(new ClusterSecret(secret))
                 : Optional.empty();
     }
 
-    /** What this node says to a peer. */
+    /** This node's hello to a peer. */
     Hello hello(NodeId to, long latestDial) {
         return new Hello(config.cluster(), config.self(), to, incarnation, latestDial);
     }
 
-    /** Why nobody who says this can be a peer of this node. */
-    Optional<String> objectionTo(Hello hello) {
-        return hello.objectionOf(config.self(), config.cluster());
+    /** Why the sender of this hello cannot be a peer of this node. */
+    Optional<String> rejectionFor(Hello hello) {
+        return hello.rejectionOf(config.self(), config.cluster());
     }
 
     LinkShape shapeTowards(NodeId peer) {

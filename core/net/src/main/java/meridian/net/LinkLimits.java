@@ -7,7 +7,7 @@ import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
-/** Bounds of everything a link may hold or wait for. */
+/** Size limits and timeouts of a link. */
 public record LinkLimits(
         int messageBytesMax,
         long queuedBytesMax,
@@ -30,41 +30,34 @@ public record LinkLimits(
                         "queued-bytes-max",
                         Kinds.BYTES,
                         "256MiB",
-                        "What may wait to be sent to one node; beyond it, requests to it fail at once."),
+                        "Maximum bytes queued for one node; beyond it, requests to it fail immediately."),
                 fields.value(
                         "requests-in-flight-max",
                         Kinds.COUNT,
                         "16384",
-                        "Requests to one node without a reply. Also how many of one node are handled at a time."),
-                fields.value("peers-max", Kinds.COUNT, "1024", "Nodes that are known at a time."),
+                        "Maximum pending requests to one node, and concurrently handled requests from one node."),
+                fields.value("peers-max", Kinds.COUNT, "1024", "Maximum number of known peers."),
                 fields.value(
                         "handshakes-max",
                         Kinds.COUNT,
                         "256",
                         "Incoming connections whose handshake is not complete; more are closed."),
-                fields.value(
-                        "connect-timeout",
-                        Kinds.PERIOD,
-                        "2s",
-                        "How long another machine may take to accept a connection."),
+                fields.value("connect-timeout", Kinds.PERIOD, "2s", "TCP connect timeout."),
                 fields.value("handshake-timeout", Kinds.PERIOD, "3s", "Timeout of the handshake with another node."),
                 fields.value(
                         "reconnect-pause-min",
                         Kinds.PERIOD,
                         "20ms",
-                        "The pause after the first failed attempt to connect; it doubles with each further one."),
+                        "Backoff after the first failed connection attempt; it doubles with each further one."),
                 fields.value(
-                        "reconnect-pause-max",
-                        Kinds.PERIOD,
-                        "1s",
-                        "The longest pause between two attempts to connect."),
+                        "reconnect-pause-max", Kinds.PERIOD, "1s", "Maximum backoff between two connection attempts."),
                 fields.value(
                         "ping-interval", Kinds.PERIOD, "500ms", "How often the round trip to each node is measured."),
                 fields.value(
                         "silence-max",
                         Kinds.PERIOD,
                         "4s",
-                        "A connection on which nothing arrived for so long is taken for dead and made anew."));
+                        "Idle timeout: a connection that receives nothing for this long is closed and reopened."));
     }
 
     public LinkLimits {

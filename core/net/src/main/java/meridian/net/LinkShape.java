@@ -3,14 +3,14 @@ package meridian.net;
 import java.time.Duration;
 
 /**
- * How what leaves this node towards one peer is made to travel, to try regions on one machine and to test faults.
+ * Traffic shaping of this node's outbound traffic to one peer, to simulate regions on one machine and to test faults.
  *
- * @param delay added to the way of every frame
- * @param jitter up to so much more, at random; the order is kept
- * @param cut nothing arrives at the peer, while what the peer sends still arrives here
+ * @param delay added to every frame
+ * @param jitter maximum additional random delay; order is preserved
+ * @param cut drops all outbound traffic, while inbound traffic still arrives
  */
 public record LinkShape(Duration delay, Duration jitter, boolean cut) {
-    /** As the network is. */
+    /** No shaping. */
     public static final LinkShape NONE = new LinkShape(Duration.ZERO, Duration.ZERO, false);
 
     public LinkShape {

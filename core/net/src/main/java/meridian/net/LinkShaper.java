@@ -11,9 +11,9 @@ import java.util.function.Supplier;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
 
-/** Makes what leaves through a channel travel as its link's shape says. Lives on the channel's event loop. */
+/** Applies the link's shape to a channel's outbound traffic. Confined to the channel's event loop. */
 final class LinkShaper extends ChannelOutboundHandlerAdapter {
-    /** What may be under way on a slow link; beyond that the link waits, as it would for a full socket. */
+    /** Maximum in-flight bytes on a slow link; beyond that the link waits, as for a full socket. */
     private static final long DELAYED_BYTES_MAX = 8L << 20;
 
     private static final int WRITABILITY_INDEX = 1;
@@ -58,7 +58,7 @@ final class LinkShaper extends ChannelOutboundHandlerAdapter {
     private void delay(ChannelHandlerContext context, LinkShape now, ByteBuf frames, ChannelPromise promise) {
         long nanos = now.delay().toNanos()
                 + (long) (randomness.nextDouble() * now.jitter().toNanos());
-        // Nothing overtakes: differences, because a ticker's readings may wrap.
+        // Preserves order. Uses differences, because ticker readings may wrap.
         long afterLast = Math.max(0, ticker.nanos() + nanos - lastArrivalNanos);
         lastArrivalNanos += afterLast;
         underWay.add(new Delayed(frames, promise, lastArrivalNanos));

@@ -6,10 +6,10 @@ import meridian.base.Address;
 import meridian.base.NodeId;
 
 /**
- * One peer as seen from here.
+ * The status of the link to one peer.
  *
- * @param connectionRefused whether nobody listened at its address when this node last tried to connect: its process has ended
- * @param shape how the link is delayed or cut for a drill
+ * @param connectionRefused whether the last connection attempt was refused: its process has exited
+ * @param shape the simulated delay or cut
  */
 public record LinkStatus(
         NodeId peer,

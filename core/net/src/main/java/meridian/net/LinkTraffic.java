@@ -5,11 +5,11 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 
-/** What a link has carried and how fast it is. The link's event loop writes, any thread reads. */
+/** A link's traffic counters and round-trip time. The link's event loop writes, any thread reads. */
 final class LinkTraffic {
     private static final long UNKNOWN = -1;
 
-    /** A new reading counts for an eighth, as in TCP (RFC 6298). */
+    /** A new sample has a weight of 1/8, as in TCP (RFC 6298). */
     private static final int SMOOTHING = 8;
 
     private final LongAdder bytesSent = new LongAdder();
@@ -25,7 +25,7 @@ final class LinkTraffic {
         bytesReceived.add(bytes);
     }
 
-    /** The way to the peer may be another one from now on. */
+    /** The route to the peer may have changed. */
     void connected() {
         connections.increment();
         roundTripNanos.set(UNKNOWN);

@@ -2,24 +2,24 @@ package meridian.net;
 
 import meridian.net.Service.Lane;
 
-/** One thing a node says to another, whole. On the wire it is one frame, or several if it is large. */
+/** A message between nodes. On the wire it is one frame, or several if it is large. */
 final class Message {
     private static final byte[] NOTHING = new byte[0];
 
-    /** What a message is. The number goes over the wire. */
+    /** The message type. The number is sent on the wire. */
     enum Kind {
-        /** Who somebody is: the first message each way. */
+        /** Identifies the sender: the first message in each direction. */
         HELLO(1),
-        /** Why a hello was not liked: the last message. */
+        /** Why a hello was rejected: the last message. */
         REFUSAL(2),
         REQUEST(3),
         REPLY(4),
         /** In place of a reply; the payload is a {@link Failure}. */
         FAILURE(5),
-        /** Asks for a pong with the same id, which is the sender's ticker reading. */
+        /** Requests a pong with the same id, which is the sender's ticker reading. */
         PING(6),
         PONG(7),
-        /** In answer to a hello: a random number, for a proof that who sent it knows the secret of the cluster. */
+        /** Response to a hello: a nonce, for the sender to prove that it knows the cluster secret. */
         CHALLENGE(9),
         /** That proof, with a random number for the other side; and then the other side's. */
         PROOF(10);
@@ -36,7 +36,7 @@ final class Message {
             return number;
         }
 
-        /** Is it said before both sides know each other, and only then? */
+        /** Whether it is valid only during the handshake. */
         boolean isOfHandshake() {
             return switch (this) {
                 case HELLO, REFUSAL, CHALLENGE, PROOF -> true;
@@ -108,7 +108,7 @@ final class Message {
         return new Message(Kind.FAILURE, lane, service, id, failure.encode());
     }
 
-    /** What the message takes on the wire if it fits into one frame; near enough to count queues by. */
+    /** The wire size as a single frame; accurate enough for queue accounting. */
     int weight() {
         return FrameFormat.HEAD_BYTES + payload.length;
     }

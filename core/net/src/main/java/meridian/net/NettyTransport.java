@@ -18,8 +18,8 @@ import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
-import meridian.net.WarningLimiter.Cause;
 import meridian.net.TransportException.Delivery;
+import meridian.net.WarningLimiter.Cause;
 import meridian.server.Sockets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -69,7 +69,7 @@ public final class NettyTransport implements Transport {
     /**
      * As above.
      *
-     * @param sockets end with it
+     * @param sockets closed with it
      */
     public static NettyTransport start(Sockets sockets, TransportConfig config, Ticker ticker, Randomness randomness) {
         SocketSetup wire = wire(sockets, config);
@@ -146,8 +146,8 @@ public final class NettyTransport implements Transport {
     }
 
     /**
-     * Makes what leaves this node towards a peer travel differently, for tests and demonstrations. When a cut heals, the
-     * connection is made anew and what was under way fails, as after a real cut.
+     * Shapes this node's outbound traffic to a peer, for tests and demos. When a cut heals, the link reconnects and
+     * in-flight calls fail, as after a real partition.
      *
      * @throws IllegalStateException if the configuration does not allow it
      */
@@ -172,7 +172,7 @@ public final class NettyTransport implements Transport {
         shapeListeners.add(shapeListener);
     }
 
-    /** As promised by the port; returns when all has ended, so it must not be called on an event loop. */
+    /** Blocks until everything is closed, so it must not be called on an event loop. */
     @Override
     public void close() {
         if (closed.getAndSet(true)) {
@@ -187,7 +187,7 @@ public final class NettyTransport implements Transport {
         context.wire().close();
     }
 
-    /** Decides who deals with a new connection: nobody, if too many strangers are at the door. */
+    /** Chooses the handler of a new connection; rejects it if too many handshakes are pending. */
     private ChannelHandler welcome(Channel channel) {
         int open = handshakes.incrementAndGet();
         if (open > context.limits().handshakesMax()) {

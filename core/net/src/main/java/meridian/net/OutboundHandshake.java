@@ -18,8 +18,8 @@ import meridian.base.Address;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One attempt to connect to a peer: finds the address, connects, says hello, hears hello. Tells the connector once how
- * it ended, unless the connector abandons it. Lives on the link's event loop.
+ * One connection attempt to a peer: resolves the address, connects, and exchanges hellos. Reports the outcome to the
+ * connector once, unless the connector abandons it. Confined to the link's event loop.
  */
 final class OutboundHandshake extends SimpleChannelInboundHandler<Message> {
     private final Link link;
@@ -46,13 +46,13 @@ final class OutboundHandshake extends SimpleChannelInboundHandler<Message> {
                         () -> fail(target + " did not finish a handshake within " + most.toMillis() + " ms"),
                         most.toMillis(),
                         TimeUnit.MILLISECONDS);
-        // Looking up a name blocks, and no event loop may.
+        // Name resolution blocks, so it must not run on an event loop.
         CompletableFuture.supplyAsync(
                         () -> new InetSocketAddress(target.host(), target.port()), Thread::startVirtualThread)
                 .thenAcceptAsync(found -> connect(target, found), link.loop());
     }
 
-    /** Ends the attempt without a word to the connector. */
+    /** Aborts the attempt without notifying the connector. */
     void abandon() {
         over = true;
         if (deadline != null) {
@@ -87,7 +87,7 @@ final class OutboundHandshake extends SimpleChannelInboundHandler<Message> {
             return;
         }
         switch (message.kind()) {
-            case HELLO -> hear(handler.channel(), Hello.decode(message.payload()));
+            case HELLO -> receive(handler.channel(), Hello.decode(message.payload()));
             case CHALLENGE -> prove(handler.channel(), message.payload());
             case PROOF -> check(message.payload());
             case REFUSAL -> fail("it refuses: " + InboundHandshake.refusalText(message));
@@ -95,13 +95,13 @@ final class OutboundHandshake extends SimpleChannelInboundHandler<Message> {
         }
     }
 
-    private void prove(Channel open, byte[] asked) {
+    private void prove(Channel open, byte[] requested) {
         Optional<ClusterSecret> secret = context.secret();
         if (secret.isEmpty()) {
-            fail("it takes only nodes that know the secret of the cluster, and this one was given none");
+            fail("it requires the cluster secret, and this node has none");
             return;
         }
-        challenge = asked;
+        challenge = requested;
         nonce = ClusterSecret.nonce(context.randomness());
         byte[] proof = secret.get().proof(ClusterSecret.Side.DIALLED, self, challenge, nonce);
         byte[] payload = Arrays.copyOf(nonce, nonce.length + proof.length);
@@ -143,7 +143,7 @@ final class OutboundHandshake extends SimpleChannelInboundHandler<Message> {
         });
     }
 
-    /** The machine itself says that it has no such port open; a connection that takes too long may mean anything. */
+    /** Only a refused connection proves that the port is closed; a timeout may mean anything. */
     private static boolean isRefusal(Throwable failure) {
         return failure instanceof ConnectException && !(failure instanceof ConnectTimeoutException);
     }
@@ -155,13 +155,13 @@ final class OutboundHandshake extends SimpleChannelInboundHandler<Message> {
         }
     }
 
-    private void hear(Channel open, Hello peer) {
-        Optional<String> objection = context.objectionTo(peer)
+    private void receive(Channel open, Hello peer) {
+        Optional<String> rejection = context.rejectionFor(peer)
                 .or(this::unproven)
                 .or(() -> stranger(peer))
                 .or(() -> context.wire().misnamed(open, peer.node()));
-        if (objection.isPresent()) {
-            fail(objection.get());
+        if (rejection.isPresent()) {
+            fail(rejection.get());
             return;
         }
         over = true;
@@ -171,11 +171,11 @@ final class OutboundHandshake extends SimpleChannelInboundHandler<Message> {
         link.connector().dialed(open, this, peer);
     }
 
-    /** Whoever listens there may have come after the node that we look for. */
+    /** Another process may have taken over the peer's port. */
     private Optional<String> unproven() {
         return proven || context.secret().isEmpty()
                 ? Optional.empty()
-                : Optional.of("whoever listens there does not know the secret of the cluster");
+                : Optional.of("the listener there does not know the secret of the cluster");
     }
 
     private Optional<String> stranger(Hello peer) {
@@ -188,10 +188,10 @@ final class OutboundHandshake extends SimpleChannelInboundHandler<Message> {
         fail(reason, false);
     }
 
-    private void fail(String reason, boolean nobodyThere) {
+    private void fail(String reason, boolean connectionRefused) {
         if (!over) {
             abandon();
-            link.connector().dialFailed(reason, nobodyThere);
+            link.connector().dialFailed(reason, connectionRefused);
         }
     }
 }

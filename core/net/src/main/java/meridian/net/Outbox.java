@@ -8,8 +8,8 @@ import meridian.net.Service.Lane;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What waits to be sent to a peer, in two queues. The urgent one goes first, between any two frames of the other. Owned
- * by the link's event loop.
+ * The send queues for a peer. The urgent queue has priority, between any two frames of the other. Owned by the link's
+ * event loop.
  */
 final class Outbox {
     private final Queue urgent = new Queue();
@@ -25,12 +25,12 @@ final class Outbox {
         return urgent.waiting.isEmpty() && bulk.waiting.isEmpty();
     }
 
-    /** Roughly what is still to be written. */
+    /** Approximate bytes still to write. */
     long bytes() {
         return bytes;
     }
 
-    /** Writes frames, the most pressing first, until nothing is left or the buffer holds enough. */
+    /** Writes frames in priority order, until the queues are empty or the buffer holds enough. */
     void fill(ByteBuf out, int enough, Consumer<Outgoing> whenSent) {
         while (out.readableBytes() < enough && !isEmpty()) {
             Queue queue = urgent.waiting.isEmpty() ? bulk : urgent;
@@ -42,7 +42,7 @@ final class Outbox {
         }
     }
 
-    /** Takes out what has not begun to leave and is not wanted any more. */
+    /** Removes unwanted messages whose sending has not begun. */
     void removeIf(Predicate<Outgoing> unwanted, Consumer<Outgoing> whenRemoved) {
         urgent.removeIf(unwanted, outgoing -> removed(outgoing, whenRemoved));
         bulk.removeIf(unwanted, outgoing -> removed(outgoing, whenRemoved));
@@ -66,14 +66,14 @@ final class Outbox {
         };
     }
 
-    /** One lane. Only its first message can have left in part. */
+    /** One lane. Only its first message can be partially sent. */
     private static final class Queue {
         private static final int NOT_BEGUN = -1;
 
         final ArrayDeque<Outgoing> waiting = new ArrayDeque<>();
         private int written = NOT_BEGUN;
 
-        /** The message of which this was the last frame, if it was. */
+        /** Returns the message if this was its last frame. */
         @Nullable
         Outgoing writeFrame(ByteBuf out) {
             Outgoing first = waiting.getFirst();

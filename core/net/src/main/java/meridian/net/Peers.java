@@ -9,7 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import meridian.base.Address;
 import meridian.base.NodeId;
 
-/** The links of a transport: to peers that were met, and to those that came by themselves. Any thread. */
+/** The links of a transport: to registered peers, and to peers that dialed in. Any thread. */
 final class Peers {
     private final LinkContext context;
     private final Map<NodeId, Link> links = new ConcurrentHashMap<>();

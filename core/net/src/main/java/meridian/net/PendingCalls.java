@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
-/** The calls of a link that have no reply yet, by their number. Owned by the link's event loop. */
+/** A link's pending calls, by number. Owned by the link's event loop. */
 final class PendingCalls {
     private final LongObjectMap<Call> calls = new LongObjectHashMap<>();
 

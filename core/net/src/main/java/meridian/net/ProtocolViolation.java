@@ -1,9 +1,9 @@
 package meridian.net;
 
-/** A peer, or something that is none, sent what must not be sent. The connection ends; the message says why. */
+/** The remote side violated the protocol. The connection is closed; the message gives the reason. */
 final class ProtocolViolation extends RuntimeException {
     ProtocolViolation(String message) {
-        // A flood of these must stay cheap, and where in the decoder one was thrown tells nobody anything.
+        // No stack trace: a flood of these must stay cheap, and the trace has no useful information.
         super(message, null, false, false);
     }
 }

@@ -7,7 +7,7 @@ import meridian.base.NodeId;
 import meridian.net.TransportException.Delivery;
 import org.jspecify.annotations.Nullable;
 
-/** Answers one peer's requests: finds the handler, and turns whatever it does into one message back. */
+/** Serves one peer's requests: finds the handler, and turns its outcome into one response message. */
 final class Responder {
     private final NodeId peer;
     private final Services services;
@@ -20,7 +20,7 @@ final class Responder {
         this.limits = limits;
     }
 
-    /** The answer, once there is one; never fails. */
+    /** The response; the future never fails. */
     CompletableFuture<Message> respond(Message request) {
         Optional<Transport.Handler> handler = services.find(request.service());
         if (handler.isEmpty()) {
@@ -34,7 +34,7 @@ final class Responder {
         }
         return handle(handler.get(), request).handle((reply, failure) -> {
             handling.decrementAndGet();
-            return answer(request, reply, failure);
+            return reply(request, reply, failure);
         });
     }
 
@@ -46,7 +46,7 @@ final class Responder {
         }
     }
 
-    private Message answer(Message request, byte @Nullable [] reply, @Nullable Throwable failure) {
+    private Message reply(Message request, byte @Nullable [] reply, @Nullable Throwable failure) {
         if (failure != null) {
             return request.failure(new Failure(Delivery.FAILED, Failures.describe(failure)));
         }

@@ -10,9 +10,11 @@ public record Service(int number, String name, Lane lane) {
         return new Service(FIRST_NAMED + Math.floorMod(name.hashCode(), FIRST_NAMED), name, lane);
     }
 
-    /** Which queue of a connection a request and its reply wait in. */
+    /** The connection queue that a request and its reply use. */
     public enum Lane {
-        /** Small and pressing (heartbeats, votes, read indexes): overtakes bulk between any two of its frames. */
+        /**
+         * Small, high-priority messages (heartbeats, votes, read indexes): overtake bulk between any two of its frames.
+         */
         URGENT,
         BULK
     }

@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** What this node answers to. */
+/** The registry of this node's request handlers. */
 final class Services {
     private final Map<Integer, Transport.Handler> handlers = new ConcurrentHashMap<>();
 

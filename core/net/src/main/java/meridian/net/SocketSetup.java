@@ -18,9 +18,9 @@ import meridian.server.Sockets;
 import meridian.server.TlsFiles;
 import org.jspecify.annotations.Nullable;
 
-/** Everything that is a socket: options, TLS, and the pipeline up to where messages come out. */
+/** Socket setup: options, TLS, and the pipeline up to the message decoder. */
 final class SocketSetup {
-    /** What may wait below the outbox. Little, because nothing overtakes it any more. */
+    /** Buffering below the outbox. Small, because it can no longer be overtaken. */
     private static final WriteBufferWaterMark WATER_MARKS =
             new WriteBufferWaterMark(FrameFormat.PIECE_BYTES_MAX, 2 * FrameFormat.PIECE_BYTES_MAX);
 
@@ -40,7 +40,7 @@ final class SocketSetup {
         return tls != null;
     }
 
-    /** Why the peer cannot be who it claims to be. */
+    /** Why the peer's certificate does not match its claimed identity. */
     Optional<String> misnamed(Channel channel, NodeId claimed) {
         return tls == null ? Optional.empty() : tls.misnamed(channel, claimed);
     }
@@ -69,7 +69,7 @@ final class SocketSetup {
         return frame;
     }
 
-    /** Ends all connections. Must not be called on an event loop. */
+    /** Closes all connections. Must not be called on an event loop. */
     void close() {
         sockets.close();
         if (tls != null) {
@@ -82,8 +82,7 @@ final class SocketSetup {
             @Override
             protected void initChannel(Channel channel) {
                 channel.config().setOption(ChannelOption.TCP_NODELAY, true);
-                // What the kernel has taken and not yet sent cannot be overtaken, so it takes little, where it can be
-                // told.
+                // Unsent data in the kernel cannot be overtaken, so limit it where supported.
                 channel.config().setOption(EpollChannelOption.TCP_NOTSENT_LOWAT, (long) UNSENT_BYTES);
                 channel.config().setWriteBufferWaterMark(WATER_MARKS);
                 if (tls != null) {

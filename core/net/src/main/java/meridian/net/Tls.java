@@ -23,7 +23,7 @@ import meridian.server.CertifiedKey;
 import meridian.server.ReloadedFiles;
 import meridian.server.TlsFiles;
 
-/** Mutual TLS: both ends show a certificate of the cluster's authorities, made out to the node they claim to be. */
+/** Mutual TLS: both ends present a certificate from the cluster's CAs, issued to the node that they claim to be. */
 final class Tls {
     private static final String PROTOCOL = "TLSv1.3";
 
@@ -37,10 +37,10 @@ final class Tls {
 
     /** Throws {@link IllegalArgumentException} if the files cannot be used. */
     static Tls open(TlsFiles files) {
-        return new Tls(files.open("peer.tls", Machine.disk(), Tls::make));
+        return new Tls(files.open("peer.tls", Machine.disk(), Tls::create));
     }
 
-    private static Contexts make(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
+    private static Contexts create(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
         SslContext server = SslContextBuilder.forServer(identity.key(), identity.chain())
                 .sslProvider(SslProvider.JDK)
                 .protocols(PROTOCOL)
@@ -65,7 +65,7 @@ final class Tls {
         return handler;
     }
 
-    /** Why the other end cannot be who it claims to be. */
+    /** Why the other end's certificate does not match its claimed identity. */
     Optional<String> misnamed(Channel channel, NodeId claimed) {
         try {
             Certificate[] chain = channel.pipeline()
@@ -76,7 +76,7 @@ final class Tls {
             Set<String> names = CertificateNames.all((X509Certificate) chain[0]);
             return names.contains(claimed.name())
                     ? Optional.empty()
-                    : Optional.of("the certificate is made out to " + names + ", not to node " + claimed
+                    : Optional.of("the certificate is issued to " + names + ", not to node " + claimed
                             + ": put the node's id into its certificate as common name or DNS name");
         } catch (SSLPeerUnverifiedException | CertificateParsingException e) {
             return Optional.of("the certificate of node " + claimed + " cannot be read: " + e.getMessage());

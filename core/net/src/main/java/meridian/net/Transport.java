@@ -7,8 +7,8 @@ import meridian.base.Address;
 import meridian.base.NodeId;
 
 /**
- * Requests and replies between nodes. All services share one TCP connection per pair of nodes; it is made when the
- * first request needs it and made again, after a pause with jitter, when it breaks.
+ * Requests and replies between nodes. All services share one TCP connection per pair of nodes; it is opened on the
+ * first request and reopened, after a backoff with jitter, when it breaks.
  *
  * <p>Implementations never block the caller, never deliver a request twice, and never retry one. Any thread may call
  * any method, except that {@link #close()} must not be called on an event loop.
@@ -19,41 +19,44 @@ public interface Transport extends AutoCloseable {
     /** Where this node listens; with port 0 in the configuration this is the port that was free. */
     Address address();
 
-    /** Answers requests for a service from now on. Until then they fail at the caller as not delivered. */
+    /** Registers the handler of a service. Until then its requests fail at the caller as not delivered. */
     void serve(Service service, Handler handler);
 
-    /** Says where a node can be reached. A new address takes effect with the next connection. */
+    /** Registers a peer's address. A new address takes effect with the next connection. */
     void meet(NodeId peer, Address address);
 
-    /** Ends the connection to a peer and fails what is under way to it. Nothing can be sent to it until it is met again. */
+    /**
+     * Closes the connection to a peer and fails its in-flight calls. Nothing can be sent to it until it is registered
+     * again.
+     */
     void forget(NodeId peer);
 
     /**
-     * Sends a request; the arrays belong to the transport from here on and must not change. Requests of one service to
-     * one peer arrive in the order of the calls. While there is no connection a request waits for one, as long as its
-     * timeout allows and the queue to the peer has room.
+     * Sends a request; the transport takes ownership of the arrays, which must not change. Requests of one service to
+     * one peer arrive in call order. Without a connection a request waits for one, within its timeout and the peer's
+     * queue limit.
      *
-     * @return the reply, or a {@link TransportException} that says whether the request may have been delivered. It is
-     *     completed on an event loop: what depends on it must not block, or must go on elsewhere.
+     * @return the reply, or a {@link TransportException} that reports whether the request may have been delivered. It
+     *     is completed on an event loop: dependent stages must not block, or must run elsewhere.
      */
     CompletableFuture<byte[]> call(NodeId peer, Service service, byte[] request, Duration timeout);
 
-    /** What is known about each peer that was met. */
+    /** The link status of each registered peer. */
     List<LinkStatus> links();
 
     /**
      * @param listener is called on an event loop whenever a connection to a peer is lost
-     * @return what removes the listener
+     * @return an action that removes the listener
      */
     Runnable onDisconnect(Runnable listener);
 
-    /** Stops listening, fails what is under way, closes all connections. */
+    /** Stops listening, fails in-flight calls, closes all connections. */
     @Override
     void close();
 
     /**
-     * Answers a request. Called on an event loop: it must not block. Both arrays belong to whoever receives them. The
-     * future may be completed on any thread; a failed one is sent back as its message.
+     * Handles a request. Called on an event loop: it must not block. Both arrays belong to their receiver. The future
+     * may be completed on any thread; a failure is sent back as its message.
      */
     @FunctionalInterface
     interface Handler {

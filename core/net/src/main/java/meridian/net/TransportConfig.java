@@ -4,11 +4,11 @@ import meridian.base.Address;
 import meridian.base.NodeId;
 
 /**
- * What a transport needs to know before it starts.
+ * The transport's configuration.
  *
  * @param cluster nodes of different clusters refuse each other
  * @param listen port 0 takes a free one
- * @param shapingAllowed whether links may be told to be slow or to lose what they carry
+ * @param shapingAllowed whether links may be delayed or cut
  */
 public record TransportConfig(
         NodeId self,

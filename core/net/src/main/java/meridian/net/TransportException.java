@@ -2,7 +2,7 @@ package meridian.net;
 
 /** A request without a reply. */
 public final class TransportException extends RuntimeException {
-    /** What is certain about the request. */
+    /** The request's delivery guarantee. */
     public enum Delivery {
         /** The peer has not handled the request and never will. */
         NONE,

@@ -7,15 +7,15 @@ import meridian.base.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns of what goes wrong with peers and strangers: once a minute per cause and origin, however often it happens. */
+/** Rate-limits warnings about peers and unauthenticated clients: once a minute per cause and origin. */
 final class WarningLimiter {
-    /** What went wrong, as the beginning of a sentence about its origin. */
+    /** The cause, as a message prefix that the origin follows. */
     enum Cause {
         UNREACHABLE("cannot connect to"),
         UNWELCOME("refused a connection from"),
         BROKEN_HANDSHAKE("closed a connection without a proper handshake from"),
         SLOW_HANDSHAKE("closed a connection that took too long from"),
-        TOO_MANY_HANDSHAKES("closed a connection that is one too many from"),
+        TOO_MANY_HANDSHAKES("closed a connection over the limit from"),
         MISBEHAVIOUR("closed the connection with");
 
         private final String text;
@@ -30,7 +30,7 @@ final class WarningLimiter {
     private static final int REMEMBERED_MAX = 1_024;
 
     private final Ticker ticker;
-    private final Map<Complaint, Long> lastNanos = new LinkedHashMap<>();
+    private final Map<Warning, Long> lastNanos = new LinkedHashMap<>();
 
     WarningLimiter(Ticker ticker) {
         this.ticker = ticker;
@@ -38,25 +38,25 @@ final class WarningLimiter {
 
     /** @param origin a peer or a host, without anything that changes from one attempt to the next */
     void warn(Cause cause, String origin, String reason) {
-        if (isNews(new Complaint(cause, origin))) {
+        if (isNews(new Warning(cause, origin))) {
             LOG.warn("{} {}: {}", cause.text, origin, reason);
         } else {
             LOG.debug("{} {}: {}", cause.text, origin, reason);
         }
     }
 
-    private synchronized boolean isNews(Complaint complaint) {
+    private synchronized boolean isNews(Warning errorMessage) {
         long now = ticker.nanos();
-        Long last = lastNanos.get(complaint);
+        Long last = lastNanos.get(errorMessage);
         if (last != null && now - last < PAUSE.toNanos()) {
             return false;
         }
-        lastNanos.put(complaint, now);
+        lastNanos.put(errorMessage, now);
         if (lastNanos.size() > REMEMBERED_MAX) {
             lastNanos.remove(lastNanos.keySet().iterator().next());
         }
         return true;
     }
 
-    private record Complaint(Cause cause, String origin) {}
+    private record Warning(Cause cause, String origin) {}
 }

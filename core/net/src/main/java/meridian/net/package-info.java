@@ -1,4 +1,4 @@
-/** How nodes talk to each other: one connection per pair, many services on it. */
+/** Node-to-node transport: one connection per pair, multiplexing many services. */
 @NullMarked
 package meridian.net;
 

@@ -26,7 +26,7 @@ import meridian.net.TransportException.Delivery;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What callers learn when peers go away, come back, or don't keep up. */
+/** Call outcomes when peers disconnect, reconnect, or fall behind. */
 class BrokenLinkTest {
     private static final NodeId C = new NodeId("c");
 
@@ -86,7 +86,7 @@ class BrokenLinkTest {
     }
 
     @Test
-    void a_request_that_was_not_sent_whole_when_the_connection_broke_is_not_delivered() throws IOException {
+    void a_request_partially_sent_when_the_connection_broke_is_not_delivered() throws IOException {
         NettyTransport a = nodes.start("a");
         try (ServerSocket server = RawPeer.listen()) {
             a.meet(C, new Address("127.0.0.1", server.getLocalPort()));
@@ -105,7 +105,7 @@ class BrokenLinkTest {
     }
 
     @Test
-    void a_silent_peer_is_given_up() throws IOException {
+    void an_idle_peer_times_out() throws IOException {
         NettyTransport a = nodes.start("a");
         try (ServerSocket server = RawPeer.listen()) {
             a.meet(C, new Address("127.0.0.1", server.getLocalPort()));
@@ -121,21 +121,21 @@ class BrokenLinkTest {
     }
 
     @Test
-    void a_peer_that_dials_anew_replaces_the_connection_it_has_given_up() {
+    void a_peer_that_redials_replaces_its_abandoned_connection() {
         NettyTransport a = nodes.start("a");
         a.serve(URGENT, echo());
         try (RawPeer old = RawPeer.dial(a.address());
                 RawPeer late = RawPeer.dial(a.address());
-                RawPeer anew = RawPeer.dial(a.address())) {
+                RawPeer reset = RawPeer.dial(a.address())) {
             old.send(RawPeer.hello("c", "a", 2).encode());
             assertThat(old.read().orElseThrow().kind()).isEqualTo(Kind.HELLO);
             late.send(RawPeer.hello("c", "a", 1).encode());
             assertThat(late.read().orElseThrow().kind()).isEqualTo(Kind.REFUSAL);
-            anew.send(RawPeer.hello("c", "a", 3).encode());
-            assertThat(anew.read().orElseThrow().kind()).isEqualTo(Kind.HELLO);
+            reset.send(RawPeer.hello("c", "a", 3).encode());
+            assertThat(reset.read().orElseThrow().kind()).isEqualTo(Kind.HELLO);
             old.awaitEnd();
-            anew.send(RawPeer.request(URGENT, 1, bytes(9)));
-            assertThat(anew.read().orElseThrow().payload()).isEqualTo(bytes(9));
+            reset.send(RawPeer.request(URGENT, 1, bytes(9)));
+            assertThat(reset.read().orElseThrow().payload()).isEqualTo(bytes(9));
         }
     }
 
@@ -193,10 +193,10 @@ class BrokenLinkTest {
             await("all are handled", () -> handled.get() == requests);
             int failures = 0;
             for (int i = 0; i < requests; i++) {
-                Message answer = c.read().orElseThrow();
-                if (answer.kind() == Kind.FAILURE) {
+                Message response = c.read().orElseThrow();
+                if (response.kind() == Kind.FAILURE) {
                     failures++;
-                    Failure failure = Failure.decode(answer.payload());
+                    Failure failure = Failure.decode(response.payload());
                     assertThat(failure.delivery()).isEqualTo(Delivery.UNKNOWN);
                     assertThat(failure.text()).contains("net.queued-bytes-max");
                 }
@@ -222,7 +222,7 @@ class BrokenLinkTest {
     }
 
     @Test
-    void a_full_queue_of_requests_leaves_room_for_answers() throws IOException {
+    void a_full_request_queue_does_not_block_replies() throws IOException {
         NettyTransport a = nodes.start("a", Nodes.limits(4 << 20, 8 << 20, 1_000));
         a.serve(URGENT, echo());
         try (ServerSocket server = RawPeer.listen()) {
@@ -236,17 +236,17 @@ class BrokenLinkTest {
                 }
                 assertRefused(calls.getLast(), "net.queued-bytes-max");
                 c.send(RawPeer.request(URGENT, 77, bytes(5)));
-                Message answer = c.read().orElseThrow();
-                while (answer.kind() != Kind.REPLY) {
-                    answer = c.read().orElseThrow();
+                Message response = c.read().orElseThrow();
+                while (response.kind() != Kind.REPLY) {
+                    response = c.read().orElseThrow();
                 }
-                assertThat(answer.id()).isEqualTo(77);
+                assertThat(response.id()).isEqualTo(77);
             }
         }
     }
 
     @Test
-    void a_peer_that_was_forgotten_can_be_met_again() {
+    void a_forgotten_peer_can_be_registered_again() {
         NettyTransport a = nodes.start("a");
         NettyTransport b = nodes.start("b");
         introduce(a, b);
@@ -274,7 +274,7 @@ class BrokenLinkTest {
     }
 
     @Test
-    void closing_fails_whatever_is_under_way() {
+    void closing_fails_all_pending_calls() {
         NettyTransport a = nodes.start("a");
         NettyTransport b = nodes.start("b");
         introduce(a, b);

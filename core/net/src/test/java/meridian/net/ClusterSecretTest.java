@@ -19,7 +19,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Who does not know the secret of a cluster on loopback is nobody's peer, whichever side begins. */
+/** On loopback, a node without the cluster secret is rejected, whichever side dials. */
 class ClusterSecretTest {
     private static final Duration MOMENT = Duration.ofMillis(500);
 
@@ -46,7 +46,7 @@ class ClusterSecretTest {
     }
 
     @Test
-    void who_knows_it_is_let_in() {
+    void a_node_with_the_secret_is_accepted() {
         NettyTransport b = nodes.start(config("b", knows("the secret of them all")));
         b.serve(URGENT, echo());
         introduce(a, b);
@@ -55,7 +55,7 @@ class ClusterSecretTest {
     }
 
     @Test
-    void who_has_another_or_none_is_not() {
+    void a_node_with_a_wrong_secret_or_none_is_rejected() {
         for (TransportSecurity other :
                 new TransportSecurity[] {knows("another secret of others"), new TransportSecurity.PlainText()}) {
             NettyTransport b = nodes.start(config("b", other));
@@ -70,7 +70,7 @@ class ClusterSecretTest {
     }
 
     @Test
-    void a_hello_alone_is_answered_with_a_question() {
+    void a_hello_gets_a_challenge() {
         try (RawPeer stranger = RawPeer.dial(a.address())) {
             stranger.send(RawPeer.hello("b", "a").encode());
             assertThat(stranger.read().orElseThrow().kind()).isEqualTo(Kind.CHALLENGE);
@@ -80,9 +80,9 @@ class ClusterSecretTest {
         }
     }
 
-    /** The port of a node that is down is free for anybody. */
+    /** Any process can bind the port of a node that is down. */
     @Test
-    void who_listens_in_place_of_a_node_is_sent_nothing() throws Exception {
+    void an_impostor_on_the_port_of_a_node_is_sent_nothing() throws Exception {
         try (ServerSocket server = RawPeer.listen()) {
             a.meet(new NodeId("b"), new Address("127.0.0.1", server.getLocalPort()));
             var call = a.call(new NodeId("b"), URGENT, bytes(7), LONG);
@@ -96,7 +96,7 @@ class ClusterSecretTest {
     }
 
     @Test
-    void one_that_can_be_guessed_is_refused() {
+    void a_guessable_secret_is_refused() {
         assertThatThrownBy(() -> knows("secret")).hasMessageContaining("can be guessed");
         assertThat(knows("the secret of them all").toString()).doesNotContain("all");
     }

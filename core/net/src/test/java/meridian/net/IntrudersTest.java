@@ -28,7 +28,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Whoever connects and is not a peer is sent away, and the peers don't notice. */
+/** Connections from non-peers are rejected without affecting the peers. */
 @Isolated("It counts lines in the log of the whole process.")
 class IntrudersTest {
     private final Nodes nodes = new Nodes();
@@ -45,7 +45,7 @@ class IntrudersTest {
     }
 
     @AfterEach
-    void the_peers_did_not_notice() {
+    void the_peers_are_unaffected() {
         assertThat(reply(a.call(b.self(), URGENT, bytes(1), LONG))).isEqualTo(bytes(1));
         assertThat(Nodes.link(a, b).reconnects()).isZero();
         log.close();
@@ -71,7 +71,7 @@ class IntrudersTest {
     }
 
     @Test
-    void a_complaint_is_logged_once_a_minute_per_cause_and_origin() {
+    void a_warning_is_logged_once_a_minute_per_cause_and_origin() {
         for (int round = 0; round < 5; round++) {
             assertRefused(new Hello("other", new NodeId("c"), new NodeId("b"), 7, 1), "belongs to the cluster 'other'");
         }
@@ -87,7 +87,7 @@ class IntrudersTest {
 
     @Test
     void a_node_with_our_own_id_is_refused() {
-        assertRefused(RawPeer.hello("b", "b"), "both ends call themselves b");
+        assertRefused(RawPeer.hello("b", "b"), "both nodes have the id b");
     }
 
     @Test
@@ -123,7 +123,7 @@ class IntrudersTest {
     }
 
     @Test
-    void who_says_nothing_is_closed_after_a_while() {
+    void a_silent_connection_is_closed_after_the_handshake_timeout() {
         try (RawPeer silent = RawPeer.dial(b.address())) {
             silent.awaitEnd();
         }
@@ -135,7 +135,7 @@ class IntrudersTest {
     }
 
     @Test
-    void only_so_many_may_be_at_the_door() {
+    void pending_handshakes_are_limited() {
         List<RawPeer> crowd = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
             crowd.add(RawPeer.dial(b.address()));
@@ -146,7 +146,7 @@ class IntrudersTest {
     }
 
     @Test
-    void an_oversized_message_ends_the_connection_before_it_is_stored() {
+    void an_oversized_message_closes_the_connection_before_it_is_stored() {
         try (RawPeer c = connected("c")) {
             ByteBuf head = Unpooled.buffer()
                     .writeInt(FrameFormat.HEAD_BYTES - FrameFormat.LENGTH_BYTES)
@@ -162,7 +162,7 @@ class IntrudersTest {
     }
 
     @Test
-    void an_oversized_frame_ends_the_connection() {
+    void an_oversized_frame_closes_the_connection() {
         try (RawPeer c = connected("c")) {
             c.send(bytes(0x7f, 0, 0, 0, 3, 1, 1, 1));
             c.awaitEnd();
@@ -171,7 +171,7 @@ class IntrudersTest {
     }
 
     @Test
-    void a_piece_of_nothing_ends_the_connection() {
+    void a_stray_continuation_frame_closes_the_connection() {
         try (RawPeer c = connected("c")) {
             c.send(bytes(0, 0, 0, 3, FrameFormat.PIECE_KIND, 1, 42));
             c.awaitEnd();
@@ -179,7 +179,7 @@ class IntrudersTest {
     }
 
     @Test
-    void an_address_where_another_node_answers_is_not_taken_for_the_peer() {
+    void another_node_at_the_address_is_not_mistaken_for_the_peer() {
         a.meet(new NodeId("c"), b.address());
         TransportException failed = Nodes.failure(a.call(new NodeId("c"), URGENT, bytes(), Duration.ofMillis(200)));
         assertThat(failed.delivery()).isEqualTo(TransportException.Delivery.NONE);
@@ -188,7 +188,7 @@ class IntrudersTest {
     }
 
     @Test
-    void a_peer_that_answers_garbage_is_given_up_and_tried_again() throws Exception {
+    void a_peer_that_responds_with_garbage_is_dropped_and_retried() throws Exception {
         try (ServerSocket server = RawPeer.listen()) {
             a.meet(new NodeId("c"), new Address("127.0.0.1", server.getLocalPort()));
             var call = a.call(new NodeId("c"), URGENT, bytes(3), LONG);

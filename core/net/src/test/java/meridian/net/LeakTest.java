@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Netty's buffers are counted by hand; Netty can tell which were lost, once the garbage collector has found them. */
+/** Netty's buffers are reference-counted; its leak detector reports leaks after garbage collection. */
 class LeakTest {
     private final Level usual = ResourceLeakDetector.getLevel();
     private final Logged leaks = Logged.by(ResourceLeakDetector.class);
@@ -38,7 +38,7 @@ class LeakTest {
     }
 
     @Test
-    void no_buffer_is_lost_whichever_way_a_connection_ends() {
+    void no_buffer_leaks_however_a_connection_closes() {
         try (Nodes nodes = new Nodes()) {
             NettyTransport a = nodes.start("a");
             NettyTransport b = nodes.start("b");
@@ -68,7 +68,7 @@ class LeakTest {
         assertThat(leaks.lines()).singleElement().asString().contains("loseOneOnPurpose");
     }
 
-    /** Shows that a loss would be seen. */
+    /** Proves that a leak would be detected. */
     private static void loseOneOnPurpose() {
         ByteBufAllocator.DEFAULT.directBuffer(8).writeByte(1);
     }

@@ -92,7 +92,7 @@ class LinkShapeTest {
     }
 
     @Test
-    void a_cut_loses_what_leaves_and_not_what_arrives() {
+    void a_cut_drops_outbound_but_not_inbound_traffic() {
         reply(a.call(b.self(), URGENT, bytes(1), LONG));
         a.shape(b.self(), LinkShape.severed());
         int before = handledAtA.get();
@@ -117,7 +117,7 @@ class LinkShapeTest {
     }
 
     @Test
-    void a_healed_link_begins_anew_and_what_was_under_way_may_have_been_delivered() {
+    void a_healed_link_reconnects_and_in_flight_requests_may_have_been_delivered() {
         reply(a.call(b.self(), URGENT, bytes(1), LONG));
         a.shape(b.self(), LinkShape.severed());
         long sent = link(a, b).bytesSent();
@@ -131,7 +131,7 @@ class LinkShapeTest {
     }
 
     @Test
-    void the_side_that_hears_nothing_gives_the_link_up() {
+    void the_side_that_receives_nothing_closes_the_connection() {
         reply(a.call(b.self(), URGENT, bytes(1), LONG));
         a.shape(b.self(), LinkShape.severed());
         await("b hears nothing", () -> !link(b, a).connected());

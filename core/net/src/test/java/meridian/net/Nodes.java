@@ -17,7 +17,7 @@ import meridian.base.NodeId;
 import meridian.base.Ticker;
 import meridian.net.Service.Lane;
 
-/** Transports on this machine's loopback, and ways to wait for what they do. */
+/** Transports on loopback, with helpers to wait for them. */
 final class Nodes implements AutoCloseable {
     static final String CLUSTER = "test";
     static final Service URGENT = new Service(1, "urgent", Lane.URGENT);
@@ -57,7 +57,7 @@ final class Nodes implements AutoCloseable {
         started.forEach(NettyTransport::close);
     }
 
-    /** As in production, but quick to notice and to try again. */
+    /** As in production, but with short timeouts and backoffs. */
     static LinkLimits quick() {
         return limits(64 << 20, 256 << 20, 16_384);
     }

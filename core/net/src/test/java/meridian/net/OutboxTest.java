@@ -15,7 +15,7 @@ import meridian.net.Message.Kind;
 import meridian.net.TransportException.Delivery;
 import org.junit.jupiter.api.Test;
 
-/** What goes into the outbox comes out of the decoder, whole and in the right order. */
+/** Messages written by the outbox are decoded complete and in order. */
 class OutboxTest {
     private static final int BATCH = FrameFormat.PIECE_BYTES_MAX;
 
@@ -44,7 +44,7 @@ class OutboxTest {
     }
 
     @Test
-    void frames_may_arrive_in_pieces_of_any_size() {
+    void frames_may_arrive_in_chunks_of_any_size() {
         Random random = new Random(11);
         List<byte[]> payloads = new ArrayList<>();
         for (int size : new int[] {0, 1, BATCH - 1, BATCH, BATCH + 1, 0, 3 * BATCH, 7}) {
@@ -65,7 +65,7 @@ class OutboxTest {
     }
 
     @Test
-    void only_what_left_whole_can_have_been_delivered() {
+    void only_a_fully_sent_message_can_have_been_delivered() {
         Call whole = request(URGENT, 5);
         Call partly = request(BULK, 2 * BATCH);
         Call waiting = request(BULK, 5);
@@ -79,7 +79,7 @@ class OutboxTest {
     }
 
     @Test
-    void what_has_begun_to_leave_is_not_taken_back() {
+    void a_partially_sent_message_is_not_removed() {
         add(BULK, 2 * BATCH);
         add(BULK, 5);
         EmbeddedChannel channel = decoder();
@@ -94,7 +94,7 @@ class OutboxTest {
     }
 
     @Test
-    void what_is_cleared_is_handed_back() {
+    void cleared_messages_are_returned() {
         add(URGENT, 5);
         add(BULK, 5);
         outbox.clear(outgoing -> sent.add(outgoing.message().id()));

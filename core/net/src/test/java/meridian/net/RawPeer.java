@@ -17,7 +17,7 @@ import meridian.base.NodeId;
 import meridian.net.Message.Kind;
 import meridian.net.Service.Lane;
 
-/** The other end of a connection, made by hand: does right only what a test wants it to. */
+/** A hand-written peer that follows the protocol only as far as a test wants. */
 final class RawPeer implements AutoCloseable {
     private final Socket socket;
     private final DataInputStream in;
@@ -81,7 +81,10 @@ final class RawPeer implements AutoCloseable {
         send(ByteBufUtil.getBytes(frames));
     }
 
-    /** The next message, pings aside and cut off after its first frame, or nothing if the other end has closed the connection. */
+    /**
+     * The next message other than a ping, truncated after its first frame; empty if the other end has closed the
+     * connection.
+     */
     Optional<Message> read() {
         try {
             Message message = readFrame();
@@ -96,7 +99,7 @@ final class RawPeer implements AutoCloseable {
         }
     }
 
-    /** Waits until the other end has closed the connection; whatever it still says is read and forgotten. */
+    /** Waits until the other end has closed the connection, discarding any further data. */
     void awaitEnd() {
         try {
             in.skipNBytes(Long.MAX_VALUE);

@@ -17,7 +17,7 @@ import java.util.Base64;
 import java.util.Optional;
 import meridian.server.TlsFiles;
 
-/** Makes certificates (RFC 5280) for tests, byte by byte, because the JDK has no public way to. */
+/** Creates test certificates (RFC 5280) byte by byte, because the JDK has no public API for it. */
 final class TestAuthority {
     private static final int INTEGER = 0x02;
     private static final int BIT_STRING = 0x03;
@@ -50,7 +50,7 @@ final class TestAuthority {
         this.certificate = pem(name + ".crt", "CERTIFICATE", signed(name, keys.getPublic(), constraints));
     }
 
-    /** The files of a node whose certificate names it so, in both places a name can stand in. */
+    /** The TLS files of a node with this common name and DNS name. */
     TlsFiles issue(String commonName, String dnsName) {
         KeyPair nodeKeys = newKeys();
         byte[] names = der(SEQUENCE, der(DNS_NAME, dnsName.getBytes(StandardCharsets.US_ASCII)));
@@ -62,7 +62,7 @@ final class TestAuthority {
                 Optional.of(certificate));
     }
 
-    /** What is needed to trust this authority. */
+    /** The CA certificate. */
     Path certificate() {
         return certificate;
     }

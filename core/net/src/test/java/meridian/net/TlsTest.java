@@ -108,7 +108,7 @@ class TlsTest {
     }
 
     @Test
-    void a_node_whose_certificate_we_do_not_trust_is_not_talked_to() {
+    void a_node_with_an_untrusted_certificate_is_rejected() {
         NettyTransport b = nodes.start(config("b", otherAuthority.issue("b", "b")));
         introduce(a, b);
         assertUndelivered(a.call(b.self(), URGENT, bytes(1), Duration.ofMillis(500)));
@@ -124,23 +124,22 @@ class TlsTest {
     }
 
     @Test
-    void a_node_that_answers_with_the_certificate_of_another_is_not_talked_to() {
+    void a_server_with_the_certificate_of_another_node_is_rejected() {
         NettyTransport b = nodes.start(config("b", authority.issue("c", "c")));
         a.meet(b.self(), b.address());
         assertUndelivered(a.call(b.self(), URGENT, bytes(1), Duration.ofMillis(500)));
-        assertThat(log.lines())
-                .anyMatch(line -> line.startsWith("cannot connect to b: the certificate is made out to"));
+        assertThat(log.lines()).anyMatch(line -> line.startsWith("cannot connect to b: the certificate is issued to"));
     }
 
     @Test
     void plain_text_is_refused() {
         NettyTransport b = nodes.start("b");
         assertCannotCall(b);
-        await("it is logged", () -> log.count("it does not speak TLS, which this node demands") == 1);
+        await("it is logged", () -> log.count("it does not use TLS, which this node requires") == 1);
     }
 
     @Test
-    void what_listens_beyond_loopback_demands_tls() {
+    void listening_beyond_loopback_requires_tls() {
         assertThatThrownBy(() -> TransportConfig.of(
                         new NodeId("n"), CLUSTER, new Address("0.0.0.0", 0), new TransportSecurity.PlainText()))
                 .isInstanceOf(IllegalArgumentException.class)

@@ -132,7 +132,7 @@ class TransportTest {
     }
 
     @Test
-    void a_failed_handler_is_told_to_the_caller() {
+    void a_handler_failure_is_reported_to_the_caller() {
         NettyTransport a = nodes.start("a");
         NettyTransport b = nodes.start("b");
         introduce(a, b);
@@ -147,7 +147,7 @@ class TransportTest {
     }
 
     @Test
-    void what_nobody_serves_is_not_delivered() {
+    void a_request_without_a_handler_is_not_delivered() {
         NettyTransport a = nodes.start("a");
         NettyTransport b = nodes.start("b");
         introduce(a, b);

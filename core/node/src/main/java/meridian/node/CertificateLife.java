@@ -16,20 +16,20 @@ import meridian.server.CertifiedKey;
 import meridian.server.TlsFiles;
 
 /**
- * How long a certificate of the node is still good.
+ * Remaining validity of a node certificate.
  *
- * @param left negative when it has ended
+ * @param left negative if it has expired
  */
 record CertificateLife(Path file, Duration left) {
-    /** Of the one that ends first. It is read anew, because files may be renewed while the node runs. */
+    /** The certificate that expires first. Files are reread, because they may be renewed while the node runs. */
     static Optional<CertificateLife> shortest(NodeConfig config, Disk disk, long unixMillis) {
         return shown(config, disk).stream()
-                .min(Comparator.comparingLong(NodeReport.Certificate::endsMillis))
-                .map(first ->
-                        new CertificateLife(Path.of(first.file()), Duration.ofMillis(first.endsMillis() - unixMillis)));
+                .min(Comparator.comparingLong(NodeReport.Certificate::expiresMillis))
+                .map(first -> new CertificateLife(
+                        Path.of(first.file()), Duration.ofMillis(first.expiresMillis() - unixMillis)));
     }
 
-    /** All that the node shows to others. */
+    /** All certificates that the node presents. */
     static List<NodeReport.Certificate> shown(NodeConfig config, Disk disk) {
         return Stream.of(config.peer().port().tls(), config.client().tls())
                 .flatMap(Optional::stream)
@@ -48,7 +48,7 @@ record CertificateLife(Path file, Duration left) {
                     own.getSubjectX500Principal().getName(),
                     own.getNotAfter().toInstant().toEpochMilli()));
         } catch (GeneralSecurityException | UncheckedIOException _) {
-            // It is just being replaced.
+            // The file is being replaced.
             return Optional.empty();
         }
     }

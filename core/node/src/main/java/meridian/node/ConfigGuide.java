@@ -11,7 +11,7 @@ import meridian.component.NodeReport;
 import meridian.server.config.Description;
 import meridian.server.config.RawSettings;
 
-/** The guide to the configuration file, written from the same definitions that the file is read with. */
+/** Generates the configuration guide from the definitions that also parse the file. */
 public final class ConfigGuide {
     private static final String INTRODUCTION = """
             # Configuration
@@ -81,7 +81,7 @@ public final class ConfigGuide {
         return Description.of(new ConfigSections(components, "")::read, "Configuration of a node");
     }
 
-    /** What holds on a node that has read the file, key by key. */
+    /** The effective settings, key by key. */
     static List<NodeReport.Setting> settings(NodeConfig config) {
         List<NodeReport.Setting> settings = new ArrayList<>();
         collect("", schema(config.componentTypes()), RawSettings.in(config.text()), settings);

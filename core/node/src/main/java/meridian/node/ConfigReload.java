@@ -17,7 +17,7 @@ import meridian.store.GroupControl;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Follows the node's configuration file: applies what can change while it runs, and says what waits for a restart. */
+/** Watches the node's configuration file: applies reloadable changes, and reports those that need a restart. */
 final class ConfigReload implements RunningComponent {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigReload.class);
     private static final List<String> LIVE = List.of("log.level", "store.quota-bytes", "store.compaction-retention");
@@ -48,7 +48,7 @@ final class ConfigReload implements RunningComponent {
         });
     }
 
-    /** Returns what its operator has to know. */
+    /** Returns a message for the operator. */
     private String apply(String text) {
         if (text.equals(applied) && text.equals(started.text())) {
             return "";
@@ -56,7 +56,7 @@ final class ConfigReload implements RunningComponent {
         try {
             NodeConfig next = NodeConfig.read(text, file.toAbsolutePath().resolveSibling(""), started.componentTypes());
             if (!next.node().id().equals(started.node().id()) || text.isBlank()) {
-                return file + " is not this node's any more, and nothing of it was applied";
+                return file + " no longer describes this node, and was not applied";
             }
             Logs.setLevel(next.log().level());
             store.reload(next.store().limits());
@@ -66,7 +66,7 @@ final class ConfigReload implements RunningComponent {
                             .ifPresent(each::reload));
             applied = text;
         } catch (InvalidConfigException e) {
-            // Its words may quote a secret, and each user sees the status.
+            // The error may quote a secret, and all users can see the status.
             return "not applied, and the next start would fail: meridian config check " + file;
         }
         List<String> waiting = RawSettings.changed(started.text(), text).stream()

@@ -22,7 +22,7 @@ import meridian.store.rocks.StorageConfig;
 /**
  * All sections of a node's configuration file, in the order of the guide.
  *
- * @param text of the file, for those who ask what stands in it
+ * @param text the file's content
  */
 record ConfigSections(List<Component<?>> components, String text) {
     static final Kind<NodeId> NODE_ID =
@@ -41,8 +41,8 @@ record ConfigSections(List<Component<?>> components, String text) {
         AuditConfig audit = file.group("audit", AuditConfig::read, "The audit log, `audit.jsonl` in the data folder.");
         NodeConfig.Raft raft = file.group("raft", ConfigSections::readRaft, "Consensus and the replicated log.");
         LinkLimits net = file.group("net", ConfigSections::readNet, "The links between the nodes.");
-        NodeConfig.Links links = file.group("links", ConfigSections::readLinks, "Trying out bad networks.");
-        NodeConfig.Log log = file.group("log", ConfigSections::readLog, "What the node writes down for its operator.");
+        NodeConfig.Links links = file.group("links", ConfigSections::readLinks, "Network fault simulation.");
+        NodeConfig.Log log = file.group("log", ConfigSections::readLog, "The node's log.");
         return new NodeConfig(
                 self,
                 cluster,
@@ -67,10 +67,7 @@ record ConfigSections(List<Component<?>> components, String text) {
                 RaftConfig.Timeouts.read(fields),
                 RaftConfig.Limits.read(fields),
                 fields.value(
-                        "appends-in-flight",
-                        Kinds.COUNT,
-                        "8",
-                        "How many appends may be on the way to one follower at a time."));
+                        "appends-in-flight", Kinds.COUNT, "8", "Maximum number of in-flight appends per follower."));
     }
 
     private static LinkLimits readNet(Fields fields) {
@@ -85,34 +82,29 @@ record ConfigSections(List<Component<?>> components, String text) {
                         NODE_ID,
                         "n1",
                         "This node's name. It stays the same for as long as the node keeps its data."),
-                fields.value(
-                        "region",
-                        Kinds.NAME,
-                        "local",
-                        "The named place this node stands in. KeyJson by `meridian status`."),
-                fields.value("zone", Kinds.NAME, "local", "The part of the region that fails together with this node."),
+                fields.value("region", Kinds.NAME, "local", "The node's region. Shown by `meridian status`."),
+                fields.value("zone", Kinds.NAME, "local", "The node's zone: its failure domain within the region."),
                 fields.folder()
-                        .resolve(
-                                fields.value(
-                                        "data",
-                                        Kinds.FILE,
-                                        "data/n1",
-                                        "The folder for everything this node keeps: identity, log, store, `node.log`. One node, one folder.")),
+                        .resolve(fields.value(
+                                "data",
+                                Kinds.FILE,
+                                "data/n1",
+                                "The node's data folder: identity, log, store, `node.log`. Each node needs its own.")),
                 fields.value(
                         "stop-timeout",
                         Kinds.PERIOD,
                         "10s",
-                        "How long an orderly stop may take before the process ends anyway. Nothing acknowledged is lost by that."),
+                        "Graceful shutdown timeout, after which the process exits anyway. No acknowledged write is lost."),
                 fields.value(
                         "event-loops",
                         Kinds.COUNT_OR_NONE,
                         "0",
-                        "Threads that carry all connections of clients and nodes. 0 takes one for each processor, and two at least."),
+                        "Event loop threads for all client and peer connections. 0 uses one per processor, and at least two."),
                 fields.value(
                         "disk-reserve",
                         Kinds.BYTES,
                         "2GiB",
-                        "Free space that is kept for the store and the logs; at most a tenth of the disk. At the reserve all components refuse writes; only the store goes on."));
+                        "Free space reserved for the store and the logs; at most a tenth of the disk. At the reserve all components refuse writes; only the store continues."));
     }
 
     private static NodeConfig.Cluster readCluster(Fields fields) {
@@ -121,12 +113,11 @@ record ConfigSections(List<Component<?>> components, String text) {
                         "name",
                         Kinds.NAME,
                         "meridian",
-                        "Nodes talk only to nodes of a cluster of the same name, and a data folder is only used for its own."),
+                        "The cluster's name. Nodes connect only to peers with the same name, and a data folder is bound to it."),
                 fields.groups(
                         "members",
                         ConfiguredMember::read,
-                        "The nodes a new cluster starts with, this one included; the same on all of them. Empty: this node alone."
-                                + " Once the cluster has data, membership changes through `meridian member`, not here."),
+                        "The initial members of a new cluster, including this node; the same on all of them. Empty: this node alone. Once the cluster has data, change membership with `meridian member`, not here."),
                 fields.value(
                         "dead-after",
                         Kinds.PERIOD,
@@ -145,23 +136,20 @@ record ConfigSections(List<Component<?>> components, String text) {
                 "listen",
                 Kinds.ADDRESS,
                 "127.0.0.1:2380",
-                "Where the other nodes reach this one. Beyond loopback it demands `peer.tls`, and with it a certificate of"
-                        + " whoever connects; there is no way around it.");
+                "The address for peer connections. Beyond loopback it always requires `peer.tls` with mutual authentication.");
         Optional<TlsFiles> tls = fields.optionalGroup(
-                "tls", ConfigSections::readPeerTls, "TLS for this port; all nodes show certificates.");
+                "tls", ConfigSections::readPeerTls, "TLS for this port; all nodes present certificates.");
         Optional<Path> secretFile = fields.value(
                 "secret-file",
                 Kinds.FILE.orNothing(),
                 "",
-                "A secret that all nodes of the cluster know, without which nobody passes for one of them. For clusters on"
-                        + " loopback, where there is no `peer.tls`; `meridian up` makes one. Only the node's user should be able"
-                        + " to read it.");
+                "File with a shared secret that authenticates the nodes of the cluster. For clusters on loopback without `peer.tls`; `meridian up` creates one. Only the node's user should be able to read it.");
         return new PeerPort(new PortConfig(listen, tls), secretFile.map(fields.folder()::resolve));
     }
 
     private static TlsFiles readPeerTls(Fields fields) {
-        Path authorities = fields.required(
-                "authorities", Kinds.FILE, "PEM file with the authorities that sign the certificates of other nodes.");
+        Path authorities =
+                fields.required("authorities", Kinds.FILE, "PEM file with the CAs that sign peer certificates.");
         return TlsFiles.read(fields, Optional.of(authorities));
     }
 
@@ -170,8 +158,7 @@ record ConfigSections(List<Component<?>> components, String text) {
                 "listen",
                 Kinds.ADDRESS,
                 "127.0.0.1:2381",
-                "HTTP for the console, `/health`, `/version`, `/metrics` and `/status`. Beyond loopback it speaks HTTPS with"
-                        + " `client.tls` and demands it.");
+                "HTTP for the console, `/health`, `/version`, `/metrics` and `/status`. Beyond loopback it requires `client.tls` and uses HTTPS.");
     }
 
     private static NodeConfig.Links readLinks(Fields fields) {
@@ -180,20 +167,18 @@ record ConfigSections(List<Component<?>> components, String text) {
                         "shaping-allowed",
                         Kinds.YES_OR_NO,
                         "false",
-                        "Lets `POST /links` on the metrics port delay or cut the link to another node, to try out regions and"
-                                + " failures. Never in production."),
+                        "Lets `POST /links` on the metrics port delay or cut the link to another node, to simulate regions and failures. Never in production."),
                 fields.namedValues(
                         "delays",
                         Kinds.PERIOD_OR_NONE,
-                        "By how much all is delayed that goes to a node, as `meridian up --round-trips` sets it."));
+                        "Added delay for all traffic to a node, as set by `meridian up --round-trips`."));
     }
 
     private static NodeConfig.Log readLog(Fields fields) {
         return new NodeConfig.Log(
                 fields.value(
-                        "level", Kind.oneOf(LogLevel.class), "info", "How much goes to `node.log` in the data folder."),
-                fields.value(
-                        "file-max", Kinds.BYTES, "16MiB", "At this size `node.log` is set aside and a new one begun."),
-                fields.value("files-kept", Kinds.COUNT, "4", "How many set-aside log files are kept."));
+                        "level", Kind.oneOf(LogLevel.class), "info", "Log level of `node.log` in the data folder."),
+                fields.value("file-max", Kinds.BYTES, "16MiB", "Size at which `node.log` is rotated."),
+                fields.value("files-kept", Kinds.COUNT, "4", "Number of rotated log files to keep."));
     }
 }

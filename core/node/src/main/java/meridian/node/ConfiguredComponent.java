@@ -7,7 +7,7 @@ import meridian.component.RunningComponent;
 import meridian.server.config.Fields;
 
 /**
- * A component with what its section of the configuration says.
+ * A component with its parsed configuration section.
  *
  * @param <C> its configuration
  */

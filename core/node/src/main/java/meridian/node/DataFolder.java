@@ -9,7 +9,7 @@ import meridian.base.NodeId;
 import meridian.base.Randomness;
 import meridian.server.Refusal;
 
-/** A node's data folder while the node uses it: locked, and known to be this node's. */
+/** A node's open data folder: locked, and verified to belong to this node. */
 public final class DataFolder implements AutoCloseable {
     private static final String IDENTITY = "identity.json";
     private static final String LOG = "node.log";
@@ -27,21 +27,20 @@ public final class DataFolder implements AutoCloseable {
         this.lock = lock;
     }
 
-    /** Throws {@link Refusal} if the folder is in use, belongs to somebody else, or is damaged or half restored. */
+    /** Throws {@link Refusal} if the folder is in use, belongs to another node, or is corrupt or partially restored. */
     public static DataFolder open(Path path, String cluster, NodeId node, Disk disk, Randomness randomness) {
         DataFolder folder = claim(path, cluster, node, disk, randomness);
         if (disk.exists(restoring(path))) {
             folder.close();
-            throw new Refusal(
-                    "The data folder " + path + " belongs to a cluster that was not restored to the end: restore"
-                            + " it again (./meridian snapshot restore).");
+            throw new Refusal("The data folder " + path
+                    + " belongs to a partially restored cluster: restore it again (./meridian snapshot restore).");
         }
         return folder;
     }
 
-    /** As above, also in the middle of a restoration. */
+    /** As above, but also during a restore. */
     public static DataFolder claim(Path path, String cluster, NodeId node, Disk disk, Randomness randomness) {
-        disk.makeFolders(path);
+        disk.createFolders(path);
         FolderLock lock = FolderLock.take(path).orElseThrow(() -> inUse(path));
         try {
             Identity identity = identify(path, cluster, node, disk, randomness);
@@ -53,9 +52,9 @@ public final class DataFolder implements AutoCloseable {
         }
     }
 
-    /** All keys are in there, and the secret that signs logins. */
+    /** The folder contains all keys and the token signing secret. */
     private static void hide(Path folder, Disk disk) {
-        disk.makeFolders(folder);
+        disk.createFolders(folder);
         disk.hide(folder);
     }
 
@@ -95,7 +94,7 @@ public final class DataFolder implements AutoCloseable {
         }
     }
 
-    /** What a node says when it finds its data not to be what it wrote. */
+    /** The error for corrupt node data. */
     static Refusal damaged(NodeId node, Exception reason) {
         return new Refusal(node + "'s data is damaged: " + reason.getMessage() + ". It will not start from it."
                 + " To rejoin empty: ./meridian up --rejoin " + node);
@@ -108,14 +107,14 @@ public final class DataFolder implements AutoCloseable {
         }
     }
 
-    /** Is there nothing in it, or only what a start leaves that got no further? */
+    /** Whether the folder is empty, or contains only the leftovers of an aborted first start. */
     private static boolean isUntouched(Path path, Disk disk) {
         return !disk.exists(path.resolve(RAFT))
                 && !disk.exists(path.resolve(STORE))
-                && disk.list(path).stream().allMatch(DataFolder::isOurs);
+                && disk.list(path).stream().allMatch(DataFolder::isOwn);
     }
 
-    private static boolean isOurs(Path file) {
+    private static boolean isOwn(Path file) {
         String name = String.valueOf(file.getFileName());
         return name.equals(FolderLock.NAME)
                 || name.startsWith(LOG)
@@ -124,37 +123,37 @@ public final class DataFolder implements AutoCloseable {
                 || name.startsWith(IDENTITY);
     }
 
-    /** Throws {@link Refusal} if the folder holds anything that a node could miss. */
+    /** Throws {@link Refusal} if the folder contains node data. */
     public static void requireUnused(Path path, Disk disk) {
         if (disk.exists(path.resolve(IDENTITY)) || !isUntouched(path, disk)) {
             throw new Refusal("The data folder " + path + " is not empty: use another one, or delete what is in it.");
         }
     }
 
-    /** Is there while a node must not start, because its cluster is being restored. */
+    /** Marker file that blocks startup while the cluster is being restored. */
     public static Path restoring(Path path) {
         return path.resolve(RESTORING);
     }
 
-    /** Deletes a node's data for good, and nothing else; throws {@link Refusal} if the folder is none of a node. */
+    /** Permanently deletes a node's data; throws {@link Refusal} if the folder is not a node's data folder. */
     public static void delete(NodeConfig node, Disk disk) {
         Path path = node.node().data();
         if (!disk.exists(path.resolve(IDENTITY)) && !isUntouched(path, disk)) {
-            throw new Refusal(path + " is no data folder of Meridian (it has no " + IDENTITY
+            throw new Refusal(path + " is not a Meridian data folder (it has no " + IDENTITY
                     + ") and is not deleted: delete it yourself, or correct node.data.");
         }
         disk.delete(path.resolve(RAFT));
         disk.delete(path.resolve(STORE));
         disk.delete(restoring(path));
         node.componentTypes().forEach(component -> disk.delete(path.resolve(component.name())));
-        disk.list(path).stream().filter(DataFolder::isOurs).forEach(disk::delete);
+        disk.list(path).stream().filter(DataFolder::isOwn).forEach(disk::delete);
     }
 
     public Identity identity() {
         return identity;
     }
 
-    /** For the log, and copies of the state that arrive. */
+    /** For the log and incoming snapshots. */
     Path raft() {
         return path.resolve(RAFT);
     }
@@ -172,7 +171,7 @@ public final class DataFolder implements AutoCloseable {
         return path.resolve(LOG);
     }
 
-    /** Tells who looks at the folder where the node answers clients. */
+    /** Publishes the node's client URL to other local processes. */
     void announce(String clientUrl) {
         lock.announce(clientUrl);
     }

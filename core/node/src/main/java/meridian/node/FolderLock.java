@@ -17,8 +17,8 @@ import java.util.NoSuchElementException;
 import java.util.Optional;
 
 /**
- * Keeps a second process out of a data folder. The operating system takes the lock away when the process ends, however
- * it ends; the {@code Disk} port knows nothing like that, so this class opens its file itself.
+ * Exclusive lock on a data folder. The operating system releases it when the process exits for any reason; the {@code
+ * Disk} port has no such concept, so this class opens its file itself.
  */
 public final class FolderLock implements AutoCloseable {
     static final String NAME = "lock";
@@ -30,10 +30,10 @@ public final class FolderLock implements AutoCloseable {
     }
 
     /**
-     * Who uses a folder.
+     * The lock holder.
      *
      * @param pid the process
-     * @param clientUrl where it answers clients, once it does
+     * @param clientUrl its client URL, once it serves
      */
     public record Holder(long pid, Optional<String> clientUrl) {
         private static Holder parse(String text) {
@@ -60,7 +60,7 @@ public final class FolderLock implements AutoCloseable {
         }
     }
 
-    /** Who can read the file can lock it, and keep the node from starting: so only its owner can. */
+    /** Owner-only, because any user who can read the file can lock it and keep the node from starting. */
     private static FileChannel open(Path file) throws IOException {
         FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         PosixFileAttributeView view = Files.getFileAttributeView(file, PosixFileAttributeView.class);
@@ -70,7 +70,7 @@ public final class FolderLock implements AutoCloseable {
         return channel;
     }
 
-    /** Tells other processes of this machine where this one answers clients. */
+    /** Publishes this process's client URL to other local processes. */
     void announce(String clientUrl) {
         try {
             write(clientUrl + "\n");
@@ -83,7 +83,7 @@ public final class FolderLock implements AutoCloseable {
         channel.write(ByteBuffer.wrap(line.getBytes(StandardCharsets.UTF_8)));
     }
 
-    /** Who uses the folder, if anybody does. */
+    /** The lock holder, if any. */
     public static Optional<Holder> holder(Path folder) {
         Path file = folder.resolve(NAME);
         if (!Files.exists(file)) {
@@ -92,9 +92,9 @@ public final class FolderLock implements AutoCloseable {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
             return tryLock(channel).isPresent() ? Optional.empty() : Optional.of(Holder.parse(Files.readString(file)));
         } catch (IOException e) {
-            throw new UncheckedIOException("cannot look at " + file + ": " + e.getMessage(), e);
+            throw new UncheckedIOException("cannot inspect " + file + ": " + e.getMessage(), e);
         } catch (NumberFormatException | NoSuchElementException e) {
-            // Between taking the lock and writing the number: as good as not started yet.
+            // Locked, but the PID is not written yet: treated as not started.
             return Optional.empty();
         }
     }

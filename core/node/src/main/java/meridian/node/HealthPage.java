@@ -4,14 +4,14 @@ import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 import meridian.component.HealthCheck;
-import meridian.server.AdminResponse;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
 
-/** Whether the node is healthy, worded as etcd does. */
+/** The health endpoint, in etcd's format. */
 record HealthPage(HealthCheck check) implements AdminHandler {
     @Override
-    public AdminResponse answer(AdminRequest question) {
+    public AdminResponse respond(AdminRequest question) {
         Optional<String> error = check.error().join();
         ObjectNode page = JsonNodeFactory.instance.objectNode();
         error.ifPresentOrElse(

@@ -14,12 +14,12 @@ import meridian.base.Randomness;
 import meridian.server.Refusal;
 
 /**
- * Whose data a folder holds.
+ * The owner of a data folder.
  *
- * @param incarnation drawn when the folder was first used: a node that lost its folder comes back with another one
+ * @param incarnation a random number chosen on first use: a node that lost its folder returns with a new one
  */
 public record Identity(String cluster, NodeId node, long incarnation) {
-    /** How data folders are laid out; a later layout gets a higher number. */
+    /** Version of the data folder layout. */
     private static final int FORMAT = 1;
 
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -55,8 +55,8 @@ public record Identity(String cluster, NodeId node, long incarnation) {
             JsonNode json = JSON.readTree(content);
             int format = json.path("format").asInt();
             if (format > FORMAT) {
-                throw new Refusal(file + " is of format " + format + ", this version of Meridian knows up to " + FORMAT
-                        + ": start the node with the newer version that made it.");
+                throw new Refusal(file + " is of format " + format + ", this version of Meridian supports up to "
+                        + FORMAT + ": start the node with the newer version that created it.");
             }
             return new Identity(
                     json.required("cluster").asText(),
@@ -67,7 +67,7 @@ public record Identity(String cluster, NodeId node, long incarnation) {
         }
     }
 
-    /** The file is there but does not say whose data this is. */
+    /** The identity file exists but is invalid. */
     static final class DamagedIdentity extends RuntimeException {
         DamagedIdentity(Path file, Exception cause) {
             super(file + ": it does not hold an identity (" + cause.getMessage() + ")", cause);

@@ -14,8 +14,8 @@ import org.slf4j.helpers.FormattingTuple;
 import org.slf4j.helpers.MessageFormatter;
 
 /**
- * Keeps what libraries warn of to a line each, without its trace, and to so many a minute: strangers can bring about any
- * number of them, and each would tell of a bug that is none.
+ * Log filter that limits library warnings to one line without a stack trace, and rate-limits them: unauthenticated
+ * clients can trigger any number of them, and each would look like a bug.
  */
 final class LibraryLog extends TurboFilter {
     private static final Logger LOG = LoggerFactory.getLogger(LibraryLog.class);
@@ -42,7 +42,7 @@ final class LibraryLog extends TurboFilter {
             Object @Nullable [] arguments,
             @Nullable Throwable error) {
         boolean isWarning = level.isGreaterOrEqual(Level.WARN) && level.isGreaterOrEqual(logger.getEffectiveLevel());
-        // Without a text somebody only asks whether there would be any use in one.
+        // A null format is only an is-enabled check.
         if (format == null || !isWarning || logger.getName().startsWith(OURS)) {
             return FilterReply.NEUTRAL;
         }
@@ -55,7 +55,7 @@ final class LibraryLog extends TurboFilter {
     }
 
     private static String text(String format, Object @Nullable [] arguments, @Nullable Throwable error) {
-        // It takes the trouble from the end of the arguments, where there is none of its own.
+        // Takes the throwable from the last argument if none is passed separately.
         FormattingTuple tuple = MessageFormatter.arrayFormat(format, arguments);
         Throwable cause = error == null ? tuple.getThrowable() : error;
         String text = tuple.getMessage() + (cause == null ? "" : ": " + cause);

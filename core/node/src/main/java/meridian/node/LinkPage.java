@@ -7,11 +7,11 @@ import java.time.Duration;
 import meridian.base.NodeId;
 import meridian.net.LinkShape;
 import meridian.net.NettyTransport;
-import meridian.server.AdminResponse;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
 
-/** Lets an operator delay or cut the links to other nodes, to try out regions and failures. */
+/** Lets an operator delay or cut the links to other nodes, to simulate regions and failures. */
 final class LinkPage implements AdminHandler {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final long DELAY_MILLIS_MAX = 60_000;
@@ -24,15 +24,18 @@ final class LinkPage implements AdminHandler {
         this.transport = transport;
     }
 
-    /** Takes {@code {"to": "n2", "delayMillis": 40, "jitterMillis": 5, "cut": false}}; what is left out is as configured. */
+    /**
+     * Takes {@code {"to": "n2", "delayMillis": 40, "jitterMillis": 5, "cut": false}}; omitted fields use the configured
+     * values.
+     */
     @Override
-    public AdminResponse answer(AdminRequest question) {
+    public AdminResponse respond(AdminRequest question) {
         return shape(question.body().array());
     }
 
     private AdminResponse shape(byte[] body) {
         if (!config.shapingAllowed()) {
-            return AdminResponse.text(AdminResponse.FORBIDDEN, "Links are as they are: links.shaping-allowed is false.");
+            return AdminResponse.text(AdminResponse.FORBIDDEN, "Links are unchanged: links.shaping-allowed is false.");
         }
         try {
             JsonNode request = JSON.readTree(body);
@@ -45,7 +48,8 @@ final class LinkPage implements AdminHandler {
                     request.path("cut").asBoolean());
             transport.shape(to, shape);
             return AdminResponse.json(
-                    AdminResponse.OK, JSON.createObjectNode().put("to", to.name()).put("shape", shape.toString()));
+                    AdminResponse.OK,
+                    JSON.createObjectNode().put("to", to.name()).put("shape", shape.toString()));
         } catch (IOException | IllegalArgumentException e) {
             return AdminResponse.text(AdminResponse.BAD_REQUEST, "Not understood: " + e.getMessage());
         }

@@ -3,7 +3,7 @@ package meridian.node;
 import meridian.server.Metrics;
 import meridian.store.Store;
 
-/** What Prometheus is told about the work of the store: how much waits, and how long things take. */
+/** Prometheus metrics for the store's load: queue lengths and latencies. */
 final class LoadMetrics {
     private LoadMetrics() {}
 
@@ -11,41 +11,37 @@ final class LoadMetrics {
         Store.Load load = store.load();
         metrics.durations(
                 "meridian_raft_fsync_seconds",
-                "How long the disk took to have new entries of the log for certain",
+                "Latency of syncing new log entries to disk",
                 load.log().fsyncs());
         metrics.durations(
                 "meridian_raft_batch_seconds",
-                "How long a batch of writes took from this node through the leader, onto the disks of a majority and into"
-                        + " the store",
+                "Latency of a write batch from this node through the leader, a majority's disks and the store",
                 load.log().batches());
         metrics.durations(
                 "meridian_store_apply_seconds",
-                "How long the store took for an entry of the log",
+                "Latency of applying a log entry to the store",
                 load.log().applies());
         metrics.durations(
                 "meridian_store_persist_seconds",
-                "How long the disk took for the store's newest state, after which its part of the log can go",
+                "Latency of flushing the store's state to disk, after which the log can be truncated",
                 load.log().persists());
         metrics.observe(store::load)
                 .gauge(
                         "meridian.raft.commands.waiting",
-                        "Writes that are not on their way to the leader yet",
+                        "Writes queued and not yet sent to the leader",
                         now -> now.log().waiting())
-                .gauge(
-                        "meridian.store.writes.pending",
-                        "Writes of this node's clients that have no outcome yet",
-                        Store.Load::pending)
+                .gauge("meridian.store.writes.pending", "Pending writes of this node's clients", Store.Load::pending)
                 .gauge(
                         "meridian.store.writes.pending.limit",
-                        "So many writes without outcome there can be; more are refused",
+                        "Limit of pending writes; more are refused",
                         Store.Load::pendingMax)
                 .counter(
                         "meridian.store.writes.failed",
-                        "Writes that were given up, mostly because nobody led or too many waited",
+                        "Abandoned writes, mostly because there was no leader or too many were pending",
                         Store.Load::failed)
                 .gauge(
                         "meridian.store.leases",
-                        "Leases that this node watches over; 0 unless it leads",
+                        "Leases whose expiry this node tracks; 0 unless it is the leader",
                         Store.Load::leases)
                 .gauge(
                         "meridian.store.watchers",
@@ -53,11 +49,11 @@ final class LoadMetrics {
                         now -> now.watches().watchers())
                 .counter(
                         "meridian.store.watchers.fell.behind",
-                        "How often a client was slower than the changes it watches, so that they are read from the disk for it",
+                        "Times a watcher fell behind and had to catch up from disk",
                         now -> now.watches().fellBehind())
                 .gauge(
                         "meridian.store.watch.queued.bytes",
-                        "Changes in memory that clients have not taken yet",
+                        "Buffered watch events not yet consumed by clients",
                         now -> now.watches().queuedBytes());
     }
 }

@@ -1,6 +1,6 @@
 package meridian.node;
 
-/** How much a node writes to its log. */
+/** A node's log level. */
 public enum LogLevel {
     ERROR,
     WARN,

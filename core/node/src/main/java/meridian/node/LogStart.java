@@ -10,8 +10,8 @@ import ch.qos.logback.core.spi.ContextAwareBase;
 import org.slf4j.Logger;
 
 /**
- * What logging does until a node opens its log file, and in commands always: warnings to standard error. Public with a
- * public constructor because Logback makes it, by its name in {@code META-INF/services}.
+ * Initial logging configuration, used by commands and by nodes until they open their log file: warnings to stderr.
+ * Public with a public constructor because Logback loads it through {@code META-INF/services}.
  */
 public final class LogStart extends ContextAwareBase implements Configurator {
     @Override
@@ -27,14 +27,14 @@ public final class LogStart extends ContextAwareBase implements Configurator {
         console.start();
         loggers.getLogger(Logger.ROOT_LOGGER_NAME).setLevel(Level.WARN);
         loggers.getLogger(Logger.ROOT_LOGGER_NAME).addAppender(console);
-        // Its clients tell of each connection that they try again; a command says itself what became of it.
+        // Kafka clients log every connection retry; commands report the outcome themselves.
         loggers.getLogger("org.apache.kafka").setLevel(Level.OFF);
-        quieten(loggers);
+        suppress(loggers);
         return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;
     }
 
-    /** Netty names connections after a network card. That there is none, as in many a container, is no trouble. */
-    static void quieten(LoggerContext loggers) {
+    /** Netty derives channel IDs from a MAC address. Many containers have none, which is harmless. */
+    static void suppress(LoggerContext loggers) {
         loggers.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
     }
 }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.bridge.SLF4JBridgeHandler;
 import org.slf4j.helpers.SubstituteLoggerFactory;
 
-/** Where what a node logs goes. Set up by code: there is no second configuration file to know about. */
+/** A node's logging setup. Configured in code, so that there is no second configuration file. */
 public final class Logs implements AutoCloseable {
     private static final String LINE = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX, UTC} %-5level %logger{0}: %msg%n%ex";
 
@@ -28,7 +28,7 @@ public final class Logs implements AutoCloseable {
         this.context = context;
     }
 
-    /** Another thread may be the first that logs; until it has found Logback, there is only a substitute. */
+    /** Another thread may be initializing logging; until it has bound Logback, there is only a substitute. */
     private static LoggerContext context() {
         ILoggerFactory factory = LoggerFactory.getILoggerFactory();
         while (factory instanceof SubstituteLoggerFactory) {
@@ -39,15 +39,15 @@ public final class Logs implements AutoCloseable {
     }
 
     /**
-     * Replaces whatever was set up before by the node's log file, which rolls over at a size.
+     * Replaces the previous setup with the node's log file, rotated by size.
      *
-     * @param console whether to show the same on the screen
+     * @param console whether to also log to the terminal
      */
     static Logs open(Path file, NodeConfig.Log config, boolean console) {
         Logs logs = new Logs(context());
         logs.context.reset();
         setLevel(config.level());
-        // These tell every step they take; what matters to an operator they say as warnings.
+        // These log every step; anything relevant to an operator is a warning.
         logs.context.getLogger("org.apache.ratis").setLevel(Level.WARN);
         logs.context.getLogger("io.netty").setLevel(Level.WARN);
         logs.context.getLogger("io.grpc").setLevel(Level.WARN);
@@ -55,7 +55,7 @@ public final class Logs implements AutoCloseable {
         logs.context.getLogger("org.apache.kafka.clients.NetworkClient").setLevel(Level.ERROR);
         logs.context.getLogger("kafka").setLevel(Level.WARN);
         logs.context.getLogger("state.change.logger").setLevel(Level.WARN);
-        LogStart.quieten(logs.context);
+        LogStart.suppress(logs.context);
         logs.keepLibrariesShort();
         logs.root().addAppender(logs.fileAppender(file, config));
         if (console) {
@@ -68,19 +68,19 @@ public final class Logs implements AutoCloseable {
         new Logs(context()).root().setLevel(Level.valueOf(level.name()));
     }
 
-    /** Shows what is logged on the screen only, for processes without a folder of their own. */
+    /** Logs only to the terminal, for processes without a data folder. */
     public static Logs onScreen() {
         Logs logs = new Logs(context());
         logs.context.reset();
         logs.root().setLevel(Level.INFO);
         logs.context.getLogger("io.netty").setLevel(Level.WARN);
-        LogStart.quieten(logs.context);
+        LogStart.suppress(logs.context);
         logs.keepLibrariesShort();
         logs.root().addAppender(logs.consoleAppender());
         return logs;
     }
 
-    /** Also those that would write to standard error by what the JDK has for logs, where nothing has a bound. */
+    /** Includes libraries that use JDK logging, which would write to stderr without limit. */
     private void keepLibrariesShort() {
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
@@ -127,7 +127,7 @@ public final class Logs implements AutoCloseable {
         return context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     }
 
-    /** Writes out what is left. */
+    /** Flushes pending output. */
     @Override
     public void close() {
         context.stop();

@@ -4,9 +4,9 @@ import java.util.List;
 import meridian.base.NodeId;
 import meridian.raft.Member;
 
-/** Who a node is to its group, and who founds the group. */
+/** A node's own member identity and the initial members of its group. */
 record Membership(Member self, List<Member> founders) {
-    /** A founder's incarnation is only known to the founder; it tells the others when it meets them. */
+    /** Only an initial member knows its own incarnation; it sends it to the others when it connects. */
     private static final long NOT_KNOWN_YET = 0;
 
     static Membership of(NodeConfig config, long incarnation) {

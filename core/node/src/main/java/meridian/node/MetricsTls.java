@@ -14,18 +14,18 @@ import meridian.server.ReloadedFiles;
 import meridian.server.TlsFiles;
 
 /**
- * TLS on the port for metrics. Beside the certificates of clients it takes the node's own: whoever can read its key
- * operates it, and asks on this machine how it is.
+ * TLS for the metrics port. Besides client certificates it accepts the node's own: a user who can read that key is the
+ * operator, querying the status locally.
  */
 final class MetricsTls {
     private MetricsTls() {}
 
     /** @throws IllegalArgumentException when the files cannot be used */
     static ReloadedFiles<SslContext> open(TlsFiles files, Disk disk) {
-        return files.open("client.tls", disk, MetricsTls::make);
+        return files.open("client.tls", disk, MetricsTls::create);
     }
 
-    private static SslContext make(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
+    private static SslContext create(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
         List<X509Certificate> trusted = new ArrayList<>(authorities);
         trusted.add(identity.chain().getFirst());
         return SslContextBuilder.forServer(identity.key(), identity.chain())

@@ -23,8 +23,8 @@ import meridian.access.AuditTrail;
 import meridian.access.RefusalLimit;
 import meridian.base.Bytes;
 import meridian.base.DiskReserve;
-import meridian.base.NodeId;
 import meridian.base.Environment;
+import meridian.base.NodeId;
 import meridian.cluster.Cluster;
 import meridian.cluster.Job;
 import meridian.cluster.JobScheduler;
@@ -33,22 +33,22 @@ import meridian.component.Component;
 import meridian.component.ComponentStatus;
 import meridian.component.DiskAlarm;
 import meridian.component.HealthCheck;
+import meridian.component.HttpException;
 import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
 import meridian.component.NodeReport;
 import meridian.component.Operations;
-import meridian.component.HttpException;
 import meridian.component.ResourceKinds;
 import meridian.component.RunningComponent;
 import meridian.net.LinkShape;
 import meridian.net.NettyTransport;
 import meridian.net.TransportConfig;
 import meridian.net.TransportSecurity;
-import meridian.raft.DamagedLog;
 import meridian.raft.RaftConfig;
 import meridian.raft.RatisReplicator;
-import meridian.server.EventLoops;
+import meridian.raft.log.DamagedLog;
 import meridian.server.AdminHandler;
+import meridian.server.EventLoops;
 import meridian.server.HttpServer;
 import meridian.server.Metrics;
 import meridian.server.PortConfig;
@@ -72,7 +72,7 @@ import org.slf4j.LoggerFactory;
 public final class Node implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Node.class);
 
-    /** One would keep the group waiting whenever a client's request takes long, also on a single processor. */
+    /** With one loop, a slow client request would stall the group, even on a single processor. */
     private static final int EVENT_LOOPS_MIN = 2;
 
     private static final Duration MIGRATION_INTERVAL = Duration.ofMinutes(1);
@@ -93,15 +93,19 @@ public final class Node implements AutoCloseable {
     }
 
     /**
-     * Starts a node in its data folder, which the caller closes after the node. A node without data may wait here for
-     * the others of its cluster.
+     * Starts a node in its data folder, which the caller closes after the node. A node without data may block here
+     * waiting for its peers.
      *
-     * @param file of the configuration, to follow its changes
-     * @param fatal called when the node cannot go on, with what happened
-     * @throws Refusal when it will not start
+     * @param file the configuration file, watched for changes
+     * @param fatal called with the cause when the node cannot continue
+     * @throws Refusal if it cannot start
      */
     public static Node start(
-            NodeConfig config, Optional<Path> file, DataFolder folder, Environment ports, BiConsumer<String, Throwable> fatal)
+            NodeConfig config,
+            Optional<Path> file,
+            DataFolder folder,
+            Environment ports,
+            BiConsumer<String, Throwable> fatal)
             throws InterruptedException {
         Node node = new Node(config, ports, fatal);
         try {
@@ -211,17 +215,15 @@ public final class Node implements AutoCloseable {
                         "GET /status",
                         AdminHandler.of(status::show),
                         "GET /metrics",
-                        AdminHandler.of(metrics::answer),
+                        AdminHandler.of(metrics::response),
                         "POST /links",
                         new LinkPage(config.links(), transport)));
         config.openPorts()
                 .forEach(port -> LOG.warn(
-                        "{} can be reached from other machines WITHOUT TLS AND LOGIN, because client.allow-insecure is"
-                                + " set: everybody on the way can read along, and while access control is off everybody"
-                                + " can do everything. Configure client.tls and take the setting out",
+                        "{} can be reached from other machines WITHOUT TLS AND LOGIN, because client.allow-insecure is set: traffic can be intercepted, and while access control is off every client has full access. Configure client.tls and remove the setting",
                         port));
         LOG.info(
-                "{} serves clients on {} and shows itself on {}",
+                "{} started: client={} admin={}",
                 config.node().id(),
                 config.client().listen(),
                 config.metrics().listen());
@@ -291,7 +293,7 @@ public final class Node implements AutoCloseable {
                                 .value());
     }
 
-    /** @param known with the clock that timestamps are made of */
+    /** @param known with the clock used for timestamps */
     private ReplicatedStore openStore(DataFolder folder, NettyTransport transport, Environment known)
             throws InterruptedException {
         StoreMachine machine =
@@ -360,7 +362,7 @@ public final class Node implements AutoCloseable {
         return part;
     }
 
-    /** Closes what was opened, the last first. One that does not close well does not keep the others from it. */
+    /** Closes all resources in reverse order. A failure to close one does not affect the others. */
     @Override
     public void close() {
         while (!opened.isEmpty()) {

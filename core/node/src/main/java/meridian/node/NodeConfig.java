@@ -19,17 +19,17 @@ import meridian.component.Component;
 import meridian.net.LinkLimits;
 import meridian.raft.RaftConfig;
 import meridian.server.PortConfig;
-import meridian.server.config.InvalidConfigException;
 import meridian.server.config.Checks;
 import meridian.server.config.ConfigFile;
+import meridian.server.config.InvalidConfigException;
 import meridian.store.StoreConfig;
 import meridian.store.rocks.StorageConfig;
 
 /**
- * All that a node is told by its configuration file. Whoever holds one knows that it makes sense.
+ * A node's validated configuration.
  *
- * @param components in the order in which they start
- * @param text the file itself
+ * @param components in start order
+ * @param text the file's content
  */
 public record NodeConfig(
         Self node,
@@ -69,7 +69,7 @@ public record NodeConfig(
         return ConfigFile.read(yaml, folder, Machine::variable, new ConfigSections(components, yaml)::read);
     }
 
-    /** The port for clients, which members of the cluster and commands know, too. */
+    /** The client port, which cluster members and commands also know. */
     public PortConfig client() {
         return clientPort(components).port();
     }
@@ -110,11 +110,11 @@ public record NodeConfig(
                 .toList();
     }
 
-    /** Which node this is. */
+    /** This node's identity. */
     public record Self(
             NodeId id, String region, String zone, Path data, Duration stopTimeout, int eventLoops, long diskReserve) {}
 
-    /** @param members the nodes a new cluster starts with; empty for this node alone */
+    /** @param members the initial members of a new cluster; empty for this node alone */
     public record Cluster(String name, List<ConfiguredMember> members, Duration deadAfter) {
         public Cluster {
             members = List.copyOf(members);
@@ -136,19 +136,19 @@ public record NodeConfig(
     }
 
     /**
-     * How the node talks to other nodes.
+     * Peer connection settings.
      *
-     * @param secretFile what they know that show no certificates
+     * @param secretFile the shared secret for peers without certificates
      */
     public record Peer(PortConfig port, Optional<Path> secretFile, LinkLimits limits) {}
 
-    /** How it keeps the data. */
+    /** Storage settings. */
     public record Store(StorageConfig storage, StoreConfig limits) {}
 
-    /** How it takes part in the log. */
+    /** Raft settings. */
     public record Raft(RaftConfig.Timeouts timeouts, RaftConfig.Limits limits, int appendsInFlight) {}
 
-    /** What may be done to the links to other nodes. */
+    /** Link shaping settings. */
     public record Links(boolean shapingAllowed, Map<String, Duration> delays) {
         public Links {
             if (!shapingAllowed && !delays.isEmpty()) {
@@ -157,6 +157,6 @@ public record NodeConfig(
         }
     }
 
-    /** How the node writes its log. */
+    /** Logging settings. */
     public record Log(LogLevel level, long fileMax, int filesKept) {}
 }

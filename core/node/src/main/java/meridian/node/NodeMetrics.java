@@ -15,18 +15,18 @@ import meridian.base.Version;
 import meridian.component.ComponentStatus;
 import meridian.net.LinkStatus;
 import meridian.raft.Role;
-import meridian.server.Metrics;
 import meridian.server.MetricSource;
+import meridian.server.Metrics;
 import meridian.store.Store;
 
-/** What Prometheus is told about the node itself: its group, its store, and its links to other nodes. */
+/** Prometheus metrics for the node itself: its group, its store and its peer links. */
 final class NodeMetrics {
     private static final double MILLIS_PER_SECOND = 1e3;
     private static final double NANOS_PER_SECOND = 1e9;
 
     private NodeMetrics() {}
 
-    /** @param openPorts how many other machines reach without TLS and a login */
+    /** @param openPorts the number of ports exposed without TLS and a login */
     static void bind(
             Metrics metrics,
             Supplier<Duration> uptime,
@@ -44,17 +44,17 @@ final class NodeMetrics {
         metrics.observe(certificate)
                 .gauge(
                         "meridian.certificate.left.seconds",
-                        "How long the first of the node's certificates to end is still good; NaN if it has none",
+                        "Remaining validity of the node's first certificate to expire; NaN if it has none",
                         now -> now.map(each -> (double) each.left().toSeconds()).orElse(Double.NaN));
     }
 
-    /** Who it is, and how much room it has. */
+    /** Identity and disk space. */
     static void bindNode(Metrics metrics, NodeConfig config, Disk disk) {
         NodeConfig.Self node = config.node();
         metrics.observe(() -> disk.space(node.data()))
                 .gauge(
                         "meridian.node.info",
-                        "Always 1; the labels say which node it is and what version runs there",
+                        "Always 1; the labels give the node and its version",
                         _ -> 1,
                         "node",
                         node.id().name(),
@@ -64,7 +64,7 @@ final class NodeMetrics {
                         node.zone(),
                         "version",
                         Version.MERIDIAN)
-                .gauge("meridian.disk.free.bytes", "What is free on the disk with the data folder", Disk.Space::free)
+                .gauge("meridian.disk.free.bytes", "Free space on the disk with the data folder", Disk.Space::free)
                 .gauge("meridian.disk.size.bytes", "Size of the disk with the data folder", Disk.Space::total);
     }
 
@@ -73,15 +73,15 @@ final class NodeMetrics {
         metrics.observe(store::status)
                 .gauge(
                         "meridian.raft.term",
-                        "The term the group is in, as this node knows it",
+                        "The current Raft term on this node",
                         now -> now.group().term())
                 .gauge(
                         "meridian.raft.leading",
-                        "1 while this node leads the group",
+                        "1 while this node is the leader",
                         now -> now.group().role() == Role.LEADER ? 1 : 0)
                 .gauge(
                         "meridian.raft.leader.known",
-                        "1 while this node knows who leads",
+                        "1 while this node knows the leader",
                         now -> now.group().leader().isPresent() ? 1 : 0)
                 .gauge(
                         "meridian.raft.applied.index",
@@ -89,7 +89,7 @@ final class NodeMetrics {
                         now -> now.group().applied().index())
                 .gauge(
                         "meridian.raft.committed.index",
-                        "The last log entry known to be on a majority's disks",
+                        "The last log entry known to be committed",
                         now -> now.group().committed())
                 .gauge(
                         "meridian.raft.members",
@@ -97,8 +97,8 @@ final class NodeMetrics {
                         now -> now.group().members().size())
                 .gauge(
                         "meridian.raft.leader.silence.seconds",
-                        "Time since the leader was heard of",
-                        now -> seconds(now.group().sinceLeaderHeard()))
+                        "Time since the last contact with the leader",
+                        now -> seconds(now.group().sinceLeaderContact()))
                 .gauge("meridian.store.revision", "The newest revision", Store.StoreStatus::revision)
                 .gauge(
                         "meridian.store.compacted.revision",
@@ -107,12 +107,12 @@ final class NodeMetrics {
                 .gauge("meridian.store.size.bytes", "Size of the store's files", Store.StoreStatus::sizeOnDisk)
                 .gauge(
                         "meridian.store.size.in.use.bytes",
-                        "Size of the store's files without what a defragmentation would free",
+                        "Size of the store's files, excluding space that defragmentation would free",
                         Store.StoreStatus::sizeInUse)
                 .gauge("meridian.store.quota.bytes", "The size at which writes are refused", Store.StoreStatus::quota)
                 .gauge(
                         "meridian.store.alarms",
-                        "Alarms that are raised",
+                        "Active alarms",
                         now -> now.alarms().size());
     }
 
@@ -120,7 +120,7 @@ final class NodeMetrics {
     static void bindLinks(Metrics metrics, Supplier<List<LinkStatus>> source) {
         MetricSource<List<LinkStatus>> links = metrics.observe(source);
         Set<NodeId> known = new HashSet<>();
-        links.whenLooked(
+        links.sampledAt(
                 now -> now.stream().map(LinkStatus::peer).filter(known::add).forEach(peer -> bindLink(links, peer)));
     }
 
@@ -133,7 +133,7 @@ final class NodeMetrics {
                         tag(peer))
                 .counter(
                         "meridian.link.reconnects",
-                        "Connections to the peer that had to be made again",
+                        "Reconnections to the peer",
                         of(peer, LinkStatus::reconnects),
                         tag(peer))
                 .gauge(

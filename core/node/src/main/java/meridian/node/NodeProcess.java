@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A node's life as a process: it starts, serves until somebody says stop or it cannot go on, and ends in order. */
+/** Lifecycle of a node process: starts, serves until stopped or a fatal error occurs, and shuts down gracefully. */
 public final class NodeProcess {
     private static final Logger LOG = LoggerFactory.getLogger(NodeProcess.class);
     private static final Runtime.Version JAVA_OLDEST = Runtime.Version.parse("25.0.3");
@@ -30,8 +30,8 @@ public final class NodeProcess {
     private @Nullable Thread starting = Thread.currentThread();
 
     /**
-     * @param errors where to say why the node did not start
-     * @param console whether to show the log on the screen, too
+     * @param errors receives startup errors
+     * @param console whether to also log to the terminal
      */
     public NodeProcess(NodeConfig config, PrintStream errors, boolean console) {
         this.config = config;
@@ -39,15 +39,12 @@ public final class NodeProcess {
         this.console = console;
     }
 
-    /**
-     * Returns when the node has stopped, with what the process is to tell the shell. To be called by the thread that made
-     * this.
-     */
+    /** Returns the exit code once the node has stopped. Must be called by the thread that created this object. */
     public int run() {
         return run(Optional.empty());
     }
 
-    /** As above, and follows the changes of the file that the configuration came from. */
+    /** As above, and watches the configuration file for changes. */
     public int run(Path file) {
         return run(Optional.of(file));
     }
@@ -74,13 +71,13 @@ public final class NodeProcess {
         return failed.get() ? EXIT_FAILED : EXIT_OK;
     }
 
-    /** A start that is interrupted may also end in a file or a socket that was closed by that. */
+    /** An interrupted start may also fail on a file or socket that the interrupt closed. */
     private void brokeOff(RuntimeException failure) {
         if (stop.getCount() == 0) {
             LOG.info("stopped while it was starting ({})", failure.toString());
         } else {
             LOG.error("the node failed", failure);
-            errors.println(config.node().id() + " broke off: " + failure);
+            errors.println(config.node().id() + " aborted: " + failure);
             failed.set(true);
         }
     }
@@ -116,7 +113,7 @@ public final class NodeProcess {
         }
     }
 
-    /** A start may wait for other nodes for ever; a stop, once it is under way, must not be disturbed. */
+    /** A start may wait forever for other nodes; a stop in progress must not be interrupted. */
     private synchronized void interruptStart() {
         if (starting != null) {
             starting.interrupt();
@@ -127,26 +124,26 @@ public final class NodeProcess {
         starting = null;
     }
 
-    /** Tells the node to stop; {@link #run} returns when it has. */
+    /** Requests a stop; {@link #run} returns when it is complete. */
     public void stop() {
         stop.countDown();
         interruptStart();
     }
 
-    /** On a signal. The process ends when this returns, so it returns only when the node has stopped or had its time. */
+    /** Signal handler. The process exits when this returns, so it waits until the node has stopped or timed out. */
     private void stopOrderly() {
         stop();
         try {
             Duration limit = config.node().stopTimeout();
             if (!stopped.await(limit.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("not stopped after {} s ({}): ending anyway", limit.toSeconds(), "node.stop-timeout");
+                LOG.warn("not stopped after {} s ({}): exiting anyway", limit.toSeconds(), "node.stop-timeout");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
     }
 
-    /** The node cannot go on. It gets the usual time to end in order, then it ends at once. */
+    /** Handles a fatal error: allows the usual graceful shutdown timeout, then exits immediately. */
     private void fail(String what, Throwable failure) {
         LOG.error("{}: the node stops", what, failure);
         if (failed.compareAndSet(false, true)) {

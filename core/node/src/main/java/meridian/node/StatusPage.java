@@ -22,7 +22,7 @@ import meridian.server.AdminResponse;
 import meridian.store.Store;
 import meridian.store.state.FeatureLevel;
 
-/** What the node says of itself, which is also what {@code meridian status} shows. */
+/** The node's status page, which {@code meridian status} shows. */
 record StatusPage(
         NodeConfig config,
         Supplier<Duration> uptime,

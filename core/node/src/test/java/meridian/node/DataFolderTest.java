@@ -60,7 +60,7 @@ class DataFolderTest {
     }
 
     @Test
-    void others_cannot_read_what_the_node_keeps() throws IOException {
+    void the_data_folder_is_owner_only() throws IOException {
         try (DataFolder data = open("meridian", N1)) {
             for (Path secret : List.of(data.raft(), data.store())) {
                 assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(secret)))
@@ -87,7 +87,7 @@ class DataFolderTest {
     }
 
     @Test
-    void a_folder_with_other_things_in_it_is_refused() {
+    void a_folder_with_foreign_files_is_refused() {
         disk.replace(folder.resolve("holiday.jpg"), new byte[1]);
 
         assertThatThrownBy(() -> open("meridian", N1))
@@ -97,7 +97,7 @@ class DataFolderTest {
 
     @Test
     void data_without_its_identity_is_refused() {
-        disk.makeFolders(folder.resolve("raft"));
+        disk.createFolders(folder.resolve("raft"));
 
         assertThatThrownBy(() -> open("meridian", N1))
                 .isInstanceOf(Refusal.class)
@@ -105,7 +105,7 @@ class DataFolderTest {
     }
 
     @Test
-    void a_damaged_identity_says_how_to_rejoin() {
+    void a_corrupt_identity_reports_how_to_rejoin() {
         disk.replace(folder.resolve("identity.json"), "{\"format\":1,\"clus".getBytes(StandardCharsets.UTF_8));
 
         assertThatThrownBy(() -> open("meridian", N1))

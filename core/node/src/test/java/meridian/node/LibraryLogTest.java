@@ -29,7 +29,7 @@ class LibraryLogTest {
     }
 
     @Test
-    void what_a_library_warns_of_takes_a_line_and_has_an_end() throws IOException {
+    void library_warnings_are_one_line_and_rate_limited() throws IOException {
         Logger grpc = Logger.getLogger("io.grpc.netty.NettyServerHandler");
         List<String> lines = lines(() -> {
             for (int i = 0; i < 500; i++) {

@@ -7,7 +7,7 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.paxos.AcceptorStorage.Header;
 
-/** Promises and accepts. All that it knows is in its storage. */
+/** A Paxos acceptor. All its state is in its storage. */
 public final class Acceptor {
     private static final int REGISTER_OVERHEAD_BYTES = 150;
 
@@ -21,17 +21,17 @@ public final class Acceptor {
         this.pageKeys = pageKeys;
     }
 
-    /** One sync for all, and before any answer: a read, too, must not tell what a crash could take back. */
-    public List<Response> answer(List<Request.Envelope> requests) {
+    /** One sync for the batch, before any response: even a read must not return state that a crash could undo. */
+    public List<Response> respond(List<Request.Envelope> requests) {
         List<Response> responses = new ArrayList<>(requests.size());
         for (Request.Envelope each : requests) {
-            responses.add(enter(each) ? answer(each.request()) : new Response.Unavailable());
+            responses.add(enter(each) ? respond(each.request()) : new Response.Unavailable());
         }
         storage.sync();
         return responses;
     }
 
-    /** Gives the room back. It is not among the acceptors of this epoch. */
+    /** Frees its storage: it is not among the acceptors of this epoch. */
     public void retire(long epoch) {
         if (epoch > storage.header().epoch()) {
             empty(epoch);
@@ -39,7 +39,9 @@ public final class Acceptor {
         }
     }
 
-    /** Takes a key from a backup, before it has answered anybody. All acceptors of the first epoch get the same. */
+    /**
+     * Restores a key from a backup, before serving any request. All acceptors of the first epoch get the same content.
+     */
     public void restore(Bytes key, Content content) {
         Ballot ballot = Ballot.startOf(1).next();
         RegisterState state = new RegisterState(content, List.of(), ballot);
@@ -53,7 +55,7 @@ public final class Acceptor {
             return false;
         }
         if (envelope.to().joined() > header.epoch()) {
-            // What it has from an earlier time as an acceptor may have been deleted and removed since.
+            // Keys from an earlier period as an acceptor may have been deleted and collected since.
             empty(envelope.epoch());
         } else if (envelope.epoch() > header.epoch()) {
             storage.header(new Header(envelope.epoch(), Ballot.startOf(envelope.epoch()), header.bytes()));
@@ -66,7 +68,7 @@ public final class Acceptor {
         storage.header(new Header(epoch, Ballot.startOf(epoch), 0));
     }
 
-    private Response answer(Request request) {
+    private Response respond(Request request) {
         return switch (request) {
             case Request.Read(Bytes key) -> found(storage.get(key).orElseGet(this::blank));
             case Request.Prepare(Bytes key, Ballot ballot) -> prepare(key, ballot);

@@ -3,9 +3,9 @@ package meridian.paxos;
 import meridian.base.NodeId;
 
 /**
- * One who promises and accepts.
+ * An acceptor's identity.
  *
- * @param incarnation of its folder: who has lost that has forgotten promises, and is somebody else
- * @param joined the epoch in which it began, empty
+ * @param incarnation of its folder: an acceptor that lost it has forgotten its promises, and is a different one
+ * @param joined the epoch in which it started, empty
  */
 public record AcceptorId(NodeId node, long incarnation, long joined) {}

@@ -23,13 +23,13 @@ public interface AcceptorStorage {
     /** Removes all registers. */
     void clear();
 
-    /** Returns when all writes would survive a power loss. */
+    /** Returns when all writes are durable. */
     void sync();
 
     /**
-     * @param epoch the highest that it has heard of
+     * @param epoch the highest that it has seen
      * @param floor counts as promised for each key without a register
-     * @param bytes of all registers, tombstones too
+     * @param bytes of all registers, including tombstones
      */
     record Header(long epoch, Ballot floor, long bytes) {
         public static final Header EMPTY = new Header(0, Ballot.NONE, 0);

@@ -1,11 +1,11 @@
 package meridian.paxos;
 
 /**
- * Orders the rounds of one key. The epoch comes first: what a minority accepted before the acceptors changed must lose against all
- * that comes after, whatever the clocks show.
+ * A ballot, which orders the rounds of one key. The epoch comes first: a value that a minority accepted before the
+ * acceptors changed must lose against all later ones, regardless of clocks.
  *
- * @param time a timestamp's bits; a wrong one costs a round, and nothing else
- * @param proposer drawn at each start
+ * @param time a timestamp's bits; a wrong one only costs a round
+ * @param proposer chosen randomly at each start
  */
 public record Ballot(long epoch, long time, long proposer) implements Comparable<Ballot> {
     public static final Ballot NONE = startOf(0);
@@ -14,7 +14,7 @@ public record Ballot(long epoch, long time, long proposer) implements Comparable
         return new Ballot(epoch, 0, 0);
     }
 
-    /** Barely higher, so that whoever else wants the key outbids it at the first try. */
+    /** Barely higher, so that a competing proposer outbids it at the first attempt. */
     Ballot next() {
         return new Ballot(epoch, time + 1, proposer);
     }

@@ -5,7 +5,7 @@ package meridian.paxos;
 public interface Change {
     Change IDENTITY = (current, _) -> current;
 
-    /** @param revision for what it writes */
+    /** @param revision the revision for its write */
     Content apply(Content current, long revision);
 
     /** The call that took effect. */

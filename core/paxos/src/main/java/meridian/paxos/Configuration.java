@@ -40,7 +40,7 @@ public record Configuration(long epoch, List<AcceptorId> acceptors, List<Accepto
                 : acceptors;
     }
 
-    /** How many of these more than a quorum there are; negative if they are none. */
+    /** How many of these there are beyond a quorum; negative if they are not a quorum. */
     public int spare(Predicate<AcceptorId> present) {
         return isJoint() ? Math.min(spare(acceptors, present), spare(incoming, present)) : spare(acceptors, present);
     }

@@ -3,9 +3,9 @@ package meridian.paxos;
 import meridian.base.Bytes;
 
 /**
- * What clients see of a register.
+ * The client-visible content of a register.
  *
- * @param version how often it was written since it was made; 0 if it is absent
+ * @param version the number of writes since creation; 0 if it is absent
  */
 public record Content(Bytes value, long createRevision, long modRevision, long version) {
     public static final Content ABSENT = deleted(0);

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** Does something for all at once, and goes on when the last has ended. */
+/** Scatter-gather: runs a task for all items in parallel, and continues when the last has finished. */
 final class Gather {
     private Gather() {}
 
-    /** @param then gets the results in the order in which they came */
+    /** @param then receives the results in completion order */
     static <T, R> void all(List<T> items, BiConsumer<T, Consumer<R>> task, Consumer<List<R>> then) {
         List<R> results = new ArrayList<>();
         if (items.isEmpty()) {

@@ -7,7 +7,7 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
 
-/** Messages and registers as bytes, on links and disks. */
+/** Wire and disk encoding of messages and registers. */
 public final class PaxosCodec {
     private PaxosCodec() {}
 

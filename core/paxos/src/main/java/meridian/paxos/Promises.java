@@ -4,7 +4,7 @@ import java.util.LinkedHashMap;
 import java.util.Optional;
 import meridian.base.Bytes;
 
-/** The ballots that this proposer was promised with its last writes. The oldest give way. */
+/** The ballots that this proposer was promised with its last writes. The oldest are evicted. */
 final class Promises {
     private static final int OVERHEAD_BYTES = 300;
     private static final int BALLOT_BYTES = 44;
@@ -19,7 +19,7 @@ final class Promises {
         this.bytesLeft = bytesMax;
     }
 
-    /** Takes it out: a ballot must never carry two states. */
+    /** Removes it: a ballot must never carry two states. */
     Optional<Promise> take(Bytes key) {
         Optional<Promise> found = Optional.ofNullable(byKey.remove(key));
         found.ifPresent(promise -> bytesLeft += bytes(key, promise));

@@ -20,10 +20,12 @@ import meridian.base.Timestamp;
 public final class Proposer {
     private static final String NO_QUORUM = "no majority of the acceptors agreed in time";
 
-    /** Who is outbid leaves the key to the winner for so many round trips, and up to one more. A write takes two. */
+    /** An outbid proposer backs off for this many round trips, plus up to one more. A write takes two. */
     private static final int TURN_ROUND_TRIPS = 3;
 
-    /** And for one more for each write that it had in a row, up to so many: who is near a majority gets more out of a turn. */
+    /**
+     * Plus one for each of its consecutive writes, up to this many: a proposer near a majority gets more out of a turn.
+     */
     private static final int STREAK_MAX = 9;
 
     /** More than the writes of a turn, each of which raises the ballot by one. */
@@ -37,24 +39,24 @@ public final class Proposer {
     private final Rounds rounds;
     private final Promises promises;
 
-    /** Has an entry for each key with a proposal under way. */
+    /** Has an entry for each key with a proposal in flight. */
     private final Map<Bytes, List<Waiter>> queues = new HashMap<>();
 
     private Ballot floor = Ballot.NONE;
     private volatile Counts counts = Counts.NONE;
 
     /**
-     * @param timeout after so long a proposal begins no further round
+     * @param timeout after this a proposal starts no further round
      * @param writersMax how many proposers a register remembers
      */
     public record Limits(Duration timeout, int writersMax, long promisesBytes) {}
 
-    /** Of proposals that have ended. */
+    /** Of finished proposals. */
     public record Counts(long proposals, long rounds, long conflicts, long failures) {
         public static final Counts NONE = new Counts(0, 0, 0, 0);
     }
 
-    /** @param rest what is left of the range */
+    /** @param rest the remaining range */
     public record Page(List<Bytes> keys, Optional<KeyRange> rest) {}
 
     private record Waiter(Change change, Consumer<Outcome<Change.Applied>> then) {}
@@ -88,7 +90,7 @@ public final class Proposer {
         }
     }
 
-    /** One round that writes nothing, unless acceptors differ: then the write under way is finished first. */
+    /** One read-only round, unless the acceptors differ: then the in-flight write is completed first. */
     public void read(Bytes key, Consumer<Outcome<Content>> then) {
         rounds.runBriefly(
                 world.configuration(),
@@ -103,7 +105,7 @@ public final class Proposer {
                                         outcome -> then.accept(outcome.map(Change.Applied::after)))));
     }
 
-    /** The first keys of a range that may be present. None is missing that is. */
+    /** The first keys of a range that may be present. No present key is omitted. */
     public void list(KeyRange range, Consumer<Outcome<Page>> then) {
         rounds.run(
                 world.configuration(),
@@ -113,14 +115,14 @@ public final class Proposer {
     }
 
     private static Page page(Round round, KeyRange range) {
-        Optional<KeyRange> rest = round.answers(Response.Keys.class)
+        Optional<KeyRange> rest = round.responses(Response.Keys.class)
                 .filter(Response.Keys::more)
-                .map(answer -> answer.keys().getLast().key())
+                .map(response -> response.keys().getLast().key())
                 .min(Comparator.naturalOrder())
                 .map(last -> new KeyRange(last.successor(), range.end()));
         return new Page(
-                round.answers(Response.Keys.class)
-                        .flatMap(answer -> answer.keys().stream())
+                round.responses(Response.Keys.class)
+                        .flatMap(response -> response.keys().stream())
                         .map(Response.Key::key)
                         .filter(key -> rest.isEmpty() || !rest.get().contains(key))
                         .distinct()
@@ -130,9 +132,9 @@ public final class Proposer {
     }
 
     /**
-     * In a joint epoch: has each key accepted anew, and so by a majority of the incoming acceptors.
+     * In a joint epoch: has each key accepted again, and so by a majority of the incoming acceptors.
      *
-     * @param then is told what is left to do; nothing if all is done
+     * @param then receives the remaining range; empty when done
      */
     public void migrate(KeyRange range, Consumer<Optional<KeyRange>> then) {
         list(range, listed -> {
@@ -161,7 +163,7 @@ public final class Proposer {
         private final List<Waiter> waiters;
         private final long begin = world.nanos();
 
-        /** The results of each state that was sent out. Somebody else may have carried one of them on. */
+        /** The results of each state that was sent. Another proposer may have adopted one of them. */
         private final NavigableMap<Ballot, List<Change.Applied>> attempts = new TreeMap<>();
 
         private Configuration configuration = world.configuration();
@@ -188,7 +190,7 @@ public final class Proposer {
                             this::prepare);
         }
 
-        /** Who has waited longer bids higher. */
+        /** A proposal that has waited longer bids higher. */
         private long bid() {
             return Timestamp.of(world.unixMillis() + world.since(begin).toMillis(), 0)
                     .bits();
@@ -200,7 +202,7 @@ public final class Proposer {
             Ballot ballot = new Ballot(
                     configuration.epoch(), Math.max(bid(), highest.max(floor).time() + OUTBID * (1 + conflicts)), id);
             highest = ballot;
-            ask(new Request.Prepare(key, ballot), round -> apply(ballot, round.newest()));
+            request(new Request.Prepare(key, ballot), round -> apply(ballot, round.newest()));
         }
 
         private void apply(Ballot ballot, RegisterState state) {
@@ -238,7 +240,7 @@ public final class Proposer {
 
         private void accept(Ballot ballot, RegisterState state, List<Change.Applied> results) {
             highest = ballot.next();
-            ask(new Request.Accept(key, ballot, state, ballot.next()), _ -> {
+            request(new Request.Accept(key, ballot, state, ballot.next()), _ -> {
                 promises.keep(
                         key,
                         new Promises.Promise(
@@ -250,7 +252,7 @@ public final class Proposer {
             });
         }
 
-        private void ask(Request request, Consumer<Round> granted) {
+        private void request(Request request, Consumer<Round> granted) {
             roundCount++;
             rounds.run(configuration, request, Round::hasQuorum, round -> {
                 if (round.hasQuorum()) {
@@ -263,7 +265,7 @@ public final class Proposer {
             });
         }
 
-        /** Neither a floor nor an old promise that is no longer good is a sign that somebody wants the key now. */
+        /** Neither a floor nor an expired promise indicates current contention for the key. */
         private Duration backOff(Response.Conflict conflict) {
             conflicts++;
             highest = highest.max(conflict.promised());
@@ -271,7 +273,7 @@ public final class Proposer {
             long roundTrip = rounds.longestRoundTrip().toNanos();
             boolean noRival =
                     conflict.promised().equals(conflict.floor()) || (roundCount == 1 && idleNanos > roundTrip);
-            // Who keeps losing may have a slow clock: then only a bid wins that follows the rival's at once.
+            // A proposer that keeps losing may have a slow clock: then only a bid right after the rival's wins.
             boolean starves = conflicts % 2 == 0 && conflict.promised().time() > bid();
             double turn = TURN_ROUND_TRIPS + world.nextDouble() + (conflicts == 1 ? streak : 0);
             return Duration.ofNanos(noRival || starves ? 0 : (long) (turn * roundTrip));

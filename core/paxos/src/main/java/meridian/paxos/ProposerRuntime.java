@@ -6,13 +6,13 @@ import meridian.base.Clock;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
 
-/** The world of a proposer. It calls back on the proposer's thread, and never from within a call. */
+/** A proposer's environment. It calls back on the proposer's thread, and never from within a call. */
 public interface ProposerRuntime extends Clock, Ticker, Randomness {
-    /** The newest that this node knows. It may be behind. */
+    /** The newest that this node knows. It may be stale. */
     Configuration configuration();
 
-    /** @param answer is called once, with {@link Response.Unavailable} if nothing comes in time */
-    void send(Request.Envelope envelope, Consumer<Response> answer);
+    /** @param response is called once, with {@link Response.Unavailable} on timeout */
+    void send(Request.Envelope envelope, Consumer<Response> response);
 
     void after(Duration delay, Runnable action);
 }

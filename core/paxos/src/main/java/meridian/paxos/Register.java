@@ -1,7 +1,7 @@
 package meridian.paxos;
 
 /**
- * What one acceptor has of one key.
+ * One acceptor's state for one key.
  *
  * @param accepted {@link Ballot#NONE} if it has only promised. A tombstone has a ballot like any value
  */

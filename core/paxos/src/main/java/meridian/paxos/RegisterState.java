@@ -4,10 +4,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What acceptors agree on: the content, and enough of its past for a proposer to tell whether a round that it saw fail took effect.
+ * The value that acceptors agree on: the content, and enough history for a proposer to determine whether an apparently
+ * failed round took effect.
  *
- * @param writes the ballot of each proposer's last write, oldest first. One is enough, as a proposer has one proposal for a key at a time
- * @param since no proposer is missing who wrote above this
+ * @param writes the ballot of each proposer's last write, oldest first. One is enough, as a proposer has one proposal
+ *     per key at a time
+ * @param since includes every proposer that wrote above this ballot
  */
 public record RegisterState(Content content, List<Ballot> writes, Ballot since) {
     static RegisterState absent(Ballot since) {

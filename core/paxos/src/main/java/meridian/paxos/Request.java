@@ -20,6 +20,6 @@ public sealed interface Request {
     /** @param ballot at which all acceptors have its tombstone */
     record Remove(Bytes key, Ballot ballot) implements Request {}
 
-    /** A request as it travels. */
+    /** A request with its epoch and target. */
     record Envelope(long epoch, AcceptorId to, Request request) {}
 }

@@ -3,7 +3,7 @@ package meridian.paxos;
 import java.util.List;
 import meridian.base.Bytes;
 
-/** From an acceptor, once all that it rests on is on the disk. */
+/** An acceptor's response, sent once the state that it depends on is durable. */
 public sealed interface Response {
     /** To a read; to a prepare it is the promise. */
     record Found(Ballot accepted, RegisterState state) implements Response {}
@@ -14,9 +14,9 @@ public sealed interface Response {
 
     record Key(Bytes key, Ballot promised, boolean present) {}
 
-    /** It has promised not to. */
+    /** It has promised a higher ballot. */
     record Conflict(Ballot promised, Ballot floor) implements Response {}
 
-    /** No answer came, or one from a later epoch or another incarnation. */
+    /** No response arrived, or one from a later epoch or another incarnation. */
     record Unavailable() implements Response {}
 }

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One request to all acceptors, and their answers so far. */
+/** One request to all acceptors, and their responses so far. */
 final class Round {
     private final Configuration configuration;
     private final Map<AcceptorId, Response> granted = new LinkedHashMap<>();
@@ -39,7 +39,7 @@ final class Round {
         return granted.size() == configuration.all().size();
     }
 
-    /** One conflict is enough: the answer that could outvote it may be that of a lost region. */
+    /** One conflict is enough: the response that could outvote it may be from a lost region. */
     boolean isOver() {
         return conflict != null
                 || granted.size() + failed.size() == configuration.all().size()
@@ -50,22 +50,25 @@ final class Round {
         return Optional.ofNullable(conflict);
     }
 
-    <T extends Response> Stream<T> answers(Class<T> kind) {
+    <T extends Response> Stream<T> responses(Class<T> kind) {
         return granted.values().stream().map(kind::cast);
     }
 
-    /** That of the highest ballot. If nobody has one it is absent, and its past is unknown up to the highest floor. */
+    /**
+     * The state of the highest ballot. If no acceptor has one it is absent, and its history is unknown up to the
+     * highest floor.
+     */
     RegisterState newest() {
-        return answers(Response.Found.class)
+        return responses(Response.Found.class)
                 .max(Comparator.comparing(Response.Found::accepted)
                         .thenComparing(found -> found.state().since()))
                 .orElseThrow()
                 .state();
     }
 
-    /** What a quorum has accepted at one ballot, or a quorum has nothing of. */
+    /** The content that a quorum has accepted at one ballot, or that is absent on a quorum. */
     Optional<Content> agreed() {
-        return answers(Response.Found.class)
+        return responses(Response.Found.class)
                 .filter(one -> configuration.isQuorum(each -> granted.get(each) instanceof Response.Found other
                         && other.accepted().equals(one.accepted())))
                 .findFirst()

@@ -8,7 +8,7 @@ import java.util.function.Predicate;
 import meridian.base.NodeId;
 import org.jspecify.annotations.Nullable;
 
-/** Runs rounds, and learns from them how far away acceptors are. */
+/** Runs rounds, and measures the acceptors' round-trip times. */
 final class Rounds {
     private static final long ROUND_TRIP_NANOS_MIN = 1_000_000;
     private static final long ROUND_TRIP_NANOS_MAX = 300_000_000;
@@ -20,12 +20,12 @@ final class Rounds {
         this.world = world;
     }
 
-    /** @param then is called once: when there is enough, or no hope of it */
+    /** @param then is called once: when the condition is met or has become impossible */
     void run(Configuration configuration, Request request, Predicate<Round> enough, Consumer<Round> then) {
         start(configuration, request, enough, true, then);
     }
 
-    /** As above, but once a quorum has answered the others get only one more round trip. */
+    /** As above, but once a quorum has responded the others get only one more round trip. */
     void runBriefly(Configuration configuration, Request request, Predicate<Round> enough, Consumer<Round> then) {
         start(configuration, request, enough, false, then);
     }
@@ -55,7 +55,7 @@ final class Rounds {
         }
     }
 
-    /** Holds nothing once it has ended, however long the last answer takes. */
+    /** Retains nothing once it has finished, however late the last response is. */
     private static final class Wait {
         private @Nullable Round round;
         private Consumer<Round> then;

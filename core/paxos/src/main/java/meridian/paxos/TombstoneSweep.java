@@ -8,15 +8,10 @@ import meridian.base.KeyRange;
 import meridian.base.Timestamp;
 
 /**
- * One pass over an acceptor's registers that removes those of deleted keys, everywhere and in three steps (§3.1 of the paper):
- *
- * <ol>
- *   <li>All acceptors accept the tombstone, so none has an older value.
- *   <li>All raise their floor to its ballot, so none takes an older value that is still on its way.
- *   <li>Each removes the register, unless it was used meanwhile.
- * </ol>
- *
- * It stays within one epoch. While an acceptor is away it removes nothing.
+ * Tombstone collection: one pass over an acceptor's registers that removes those of deleted keys everywhere, in three
+ * steps (§3.1 of the paper): <ol> <li>All acceptors accept the tombstone, so none has an older value. <li>All raise
+ * their floor to its ballot, so none accepts an older value that is still in flight. <li>Each removes the register,
+ * unless it was used meanwhile. </ol> It stays within one epoch, and removes nothing while an acceptor is down.
  */
 public final class TombstoneSweep {
     private final ProposerRuntime world;
@@ -28,7 +23,7 @@ public final class TombstoneSweep {
     private final long id;
     private long outbid;
 
-    /** @param age of the youngest that is removed: with it goes what tells a retry whether it took effect */
+    /** @param age the minimum age for removal, which also loses the history that shows whether a retry took effect */
     public TombstoneSweep(ProposerRuntime world, AcceptorId acceptor, Duration age, Runnable ended) {
         this.world = world;
         this.rounds = new Rounds(world);
@@ -59,7 +54,7 @@ public final class TombstoneSweep {
         });
     }
 
-    /** The ballot is of another clock, and may be far ahead. If that misleads, a retry ends as unknown at worst. */
+    /** The ballot is from another clock, and may be far ahead. At worst, a retry then ends as unknown. */
     private boolean isGarbage(Response.Key key) {
         return !key.present()
                 && Math.abs(world.unixMillis() - new Timestamp(key.promised().time()).unixMillis()) >= age.toMillis();

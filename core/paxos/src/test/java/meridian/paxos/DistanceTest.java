@@ -23,8 +23,8 @@ class DistanceTest {
 
     private static long millis(SimulatedCluster cluster, int node, Ask.Kind kind) {
         Duration begin = cluster.simulation.now();
-        var asked = cluster.nodes.get(node).ask(new Ask(kind, "k", "v"));
-        cluster.simulation.runUntil(asked::isDone, Duration.ofMinutes(1));
+        var requested = cluster.nodes.get(node).request(new Ask(kind, "k", "v"));
+        cluster.simulation.runUntil(requested::isDone, Duration.ofMinutes(1));
         long millis = cluster.simulation.now().minus(begin).toMillis();
         cluster.simulation.runUntilQuiet();
         return millis;
@@ -56,7 +56,7 @@ class DistanceTest {
     }
 
     private static void keepWriting(SimulatedCluster.Node node) {
-        node.ask(new Ask(Ask.Kind.PUT, "k", Long.toString(node.nanos())))
+        node.request(new Ask(Ask.Kind.PUT, "k", Long.toString(node.nanos())))
                 .thenRun(() -> node.after(Duration.ofMillis(1), () -> keepWriting(node)));
     }
 }

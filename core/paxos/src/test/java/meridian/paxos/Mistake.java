@@ -2,7 +2,7 @@ package meridian.paxos;
 
 import meridian.base.Bytes;
 
-/** Ways to get the protocol wrong. They are made around the real classes: by a disk or a network that lies to them. */
+/** Deliberate protocol bugs, injected around the real classes by a faulty disk or network. */
 enum Mistake {
     NONE,
     PROMISE_WITHOUT_FSYNC,
@@ -39,7 +39,7 @@ enum Mistake {
                 : response;
     }
 
-    /** Is it taken as granted without being sent? */
+    /** Whether the request is treated as granted without being sent. */
     boolean skips(Request request) {
         return this == FOUND_WRITE_ANSWERED_AT_ONCE
                 && request instanceof Request.Accept accept

@@ -69,9 +69,9 @@ public final class PaxosScenarios {
             double error = random.pick(List.of(0.0, 0.03, 0.15));
             cluster.network = (from, to, _) -> cuts.contains(List.of(from, to)) ? List.of() : delays(error);
             for (int i = 0; i < OPERATIONS; i++) {
-                Ask ask = new Ask(
+                Ask request = new Ask(
                         random.pick(List.of(Ask.Kind.values())), random.pick(keys), Character.toString('A' + i));
-                sometime(node -> node.ask(ask));
+                sometime(node -> node.request(request));
             }
             plan("power lost", 12, this::crash);
             plan("clock jump", 4, node -> node.clockOffsetMillis = random.between(-100_000, 100_000));
@@ -89,7 +89,7 @@ public final class PaxosScenarios {
             cluster.publish(cluster.catalogue);
             simulation.runUntilQuiet();
             var last = keys.stream()
-                    .map(key -> random.pick(cluster.nodes).ask(new Ask(Ask.Kind.GET, key, "")))
+                    .map(key -> random.pick(cluster.nodes).request(new Ask(Ask.Kind.GET, key, "")))
                     .toList();
             simulation.runUntilQuiet();
             cluster.requireLinearizable();

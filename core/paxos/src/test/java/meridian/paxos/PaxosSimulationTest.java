@@ -22,7 +22,7 @@ class PaxosSimulationTest {
     }
 
     @Test
-    void clients_notice_each_mistake(@TempDir Path folder) {
+    void clients_detect_each_bug(@TempDir Path folder) {
         for (Canary canary : PaxosScenarios.canaries()) {
             System.out.println(canary.name() + ": " + canary.require(new Trial(canary.scenario(), folder, folder)));
         }

@@ -15,7 +15,10 @@ import meridian.paxos.SimulatedCluster.Ask.Kind;
 import meridian.testkit.Simulation;
 import org.junit.jupiter.api.Test;
 
-/** The schedules that break the obvious form of the protocol. Each is run with its mistake and without. Acceptors are 0, 1 and 2. */
+/**
+ * The schedules that break the naive form of the protocol. Each is run with and without its bug. Acceptors are 0, 1 and
+ * 2.
+ */
 class SchedulesTest {
     private static void check(Mistake mistake, Consumer<Script> schedule) {
         Script right = new Script(Mistake.NONE);
@@ -27,11 +30,11 @@ class SchedulesTest {
     }
 
     @Test
-    void what_a_minority_accepted_does_not_undo_a_write_after_a_change_of_acceptors() {
+    void a_minority_accept_does_not_undo_a_write_after_a_change_of_acceptors() {
         check(Mistake.BALLOT_WITHOUT_EPOCH, script -> {
             SimulatedCluster cluster = script.cluster;
             script.reach((to, request) -> to == 1 || (to == 0 && request instanceof Request.Prepare));
-            script.ask(4, Kind.CREATE, "old");
+            script.request(4, Kind.CREATE, "old");
             cluster.nodes.get(4).crash();
             // A promise without a state need not be listed.
             cluster.nodes.get(0).storage.remove(Bytes.utf8("k"));
@@ -41,7 +44,7 @@ class SchedulesTest {
             cluster.nodes.get(0).proposer.migrate(KeyRange.ALL, _ -> cluster.publish(cluster.catalogue.completed()));
             cluster.simulation.runUntilQuiet();
             cluster.nodes.get(3).clockOffsetMillis = -60_000;
-            script.ask(3, Kind.PUT, "new");
+            script.request(3, Kind.PUT, "new");
             script.readWithout(3);
         });
     }
@@ -50,7 +53,7 @@ class SchedulesTest {
     void a_retry_that_the_key_has_forgotten_is_not_applied_again() {
         check(Mistake.FORGOTTEN_WRITE_APPLIED_AGAIN, script -> {
             script.putWithoutAnswer();
-            List.of(0, 1, 2).forEach(node -> script.ask(node, Kind.PUT, "by " + node));
+            List.of(0, 1, 2).forEach(node -> script.request(node, Kind.PUT, "by " + node));
             script.cluster.simulation.runUntilQuiet();
             script.readWithout(0);
         });
@@ -60,7 +63,7 @@ class SchedulesTest {
     void a_retry_does_not_bring_back_a_key_that_was_deleted_and_removed() {
         check(Mistake.REMOVAL_WITHOUT_FLOOR, script -> {
             script.putWithoutAnswer();
-            script.ask(0, Kind.DELETE, "");
+            script.request(0, Kind.DELETE, "");
             SimulatedCluster.Node sweeper = script.cluster.nodes.getFirst();
             new TombstoneSweep(sweeper, sweeper.id(), Duration.ZERO, () -> {}).start();
             script.cluster.simulation.runFor(Duration.ofMillis(20));
@@ -75,7 +78,7 @@ class SchedulesTest {
     void a_retry_that_finds_its_write_on_a_minority_finishes_the_round() {
         check(Mistake.FOUND_WRITE_ANSWERED_AT_ONCE, script -> {
             script.reach((to, request) -> to == 0 || request instanceof Request.Prepare);
-            script.ask(4, Kind.PUT, "v");
+            script.request(4, Kind.PUT, "v");
             script.reach((to, _) -> to != 2);
             script.cluster.simulation.runUntilQuiet();
             script.readWithout(0);
@@ -95,21 +98,21 @@ class SchedulesTest {
                     message instanceof Request request && !arrives.test(to, request) ? List.of() : SOON;
         }
 
-        /** Returns before anything is tried again. */
-        void ask(int node, Kind kind, String value) {
-            cluster.nodes.get(node).ask(new Ask(kind, "k", value));
+        /** Returns before any retry. */
+        void request(int node, Kind kind, String value) {
+            cluster.nodes.get(node).request(new Ask(kind, "k", value));
             cluster.simulation.runFor(Duration.ofMillis(20));
         }
 
         void putWithoutAnswer() {
             cluster.network = (_, _, message) -> message instanceof Response.Done ? List.of() : SOON;
-            ask(4, Kind.PUT, "v");
+            request(4, Kind.PUT, "v");
             reach((_, _) -> true);
         }
 
         void readWithout(int acceptor) {
             reach((to, _) -> to != acceptor);
-            ask(2, Kind.GET, "");
+            request(2, Kind.GET, "");
             cluster.simulation.runUntilQuiet();
         }
     }

@@ -17,7 +17,7 @@ import meridian.testkit.Model;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Simulation;
 
-/** Nodes with the real acceptor, proposer and codec, on a network that a test decides about. */
+/** Nodes with the real acceptor, proposer and codec, on a test-controlled network. */
 final class SimulatedCluster {
     static final Duration TIMEOUT = Duration.ofMillis(400);
     private static final int PAGE_KEYS = 2;
@@ -37,7 +37,7 @@ final class SimulatedCluster {
         List<Duration> delays(int from, int to, Object message);
     }
 
-    /** Each is answered with the value before it; an empty one is absent. An append shows if it is done twice. */
+    /** Each returns the previous value; an empty one is absent. An append reveals duplicate execution. */
     record Ask(Kind kind, String key, String value) {
         enum Kind {
             GET,
@@ -98,8 +98,8 @@ final class SimulatedCluster {
                     }
 
                     @Override
-                    public Model.Next<String, String> next(String state, Ask ask) {
-                        return new Model.Next<>(ask.after(state), state);
+                    public Model.Next<String, String> next(String state, Ask request) {
+                        return new Model.Next<>(request.after(state), state);
                     }
                 },
                 history.operations(),
@@ -119,7 +119,7 @@ final class SimulatedCluster {
             this.number = number;
         }
 
-        /** What it is in the catalogue, or would be from the next epoch on. */
+        /** Its id in the catalogue, or from the next epoch on. */
         AcceptorId id() {
             return catalogue.acceptors().stream()
                     .filter(each -> node(each) == this && each.incarnation() == incarnation)
@@ -143,39 +143,41 @@ final class SimulatedCluster {
             incarnation += mistake == Mistake.LOST_FOLDER_ANSWERS ? 0 : 1;
         }
 
-        CompletableFuture<Outcome<String>> ask(Ask ask) {
-            History.Call<Ask, String> call = history.invoke("n" + number, ask);
+        CompletableFuture<Outcome<String>> request(Ask request) {
+            History.Call<Ask, String> call = history.invoke("n" + number, request);
             CompletableFuture<Outcome<String>> ended = new CompletableFuture<>();
             Consumer<Outcome<Content>> end = before -> {
                 Outcome<String> outcome = before.map(content -> content.value().toUtf8());
-                simulation.note("n" + number + " " + ask + " " + outcome);
+                simulation.note("n" + number + " " + request + " " + outcome);
                 switch (outcome) {
-                    case Outcome.Applied<String>(String value) -> call.answered(value);
+                    case Outcome.Applied<String>(String value) -> call.responded(value);
                     case Outcome.NotApplied<String> _ -> call.neverHappened();
                     case Outcome.Unknown<String> _ -> {}
                 }
                 ended.complete(outcome);
             };
-            if (ask.kind == Ask.Kind.GET) {
-                proposer.read(Bytes.utf8(ask.key), end);
+            if (request.kind == Ask.Kind.GET) {
+                proposer.read(Bytes.utf8(request.key), end);
             } else {
                 proposer.change(
-                        Bytes.utf8(ask.key), ask::apply, outcome -> end.accept(outcome.map(Change.Applied::before)));
+                        Bytes.utf8(request.key),
+                        request::apply,
+                        outcome -> end.accept(outcome.map(Change.Applied::before)));
             }
             return ended;
         }
 
         @Override
-        public void send(Request.Envelope sent, Consumer<Response> answer) {
+        public void send(Request.Envelope sent, Consumer<Response> reply) {
             if (mistake.skips(sent.request())) {
-                after(Duration.ZERO, () -> answer.accept(new Response.Done()));
+                after(Duration.ZERO, () -> reply.accept(new Response.Done()));
                 return;
             }
             int asker = life;
-            AtomicBoolean answered = new AtomicBoolean();
+            AtomicBoolean responded = new AtomicBoolean();
             Consumer<Response> once = response -> {
-                if (life == asker && !answered.getAndSet(true)) {
-                    answer.accept(response);
+                if (life == asker && !responded.getAndSet(true)) {
+                    reply.accept(response);
                 }
             };
             after(TIMEOUT, () -> once.accept(new Response.Unavailable()));
@@ -184,17 +186,17 @@ final class SimulatedCluster {
             Node target = node(envelope.to());
             network.delays(number, target.number, envelope.request())
                     .forEach(there -> simulation.after(there, () -> {
-                        Response response = mistake.distort(target.answer(envelope));
+                        Response response = mistake.distort(target.respond(envelope));
                         network.delays(target.number, number, response)
                                 .forEach(back -> simulation.after(back, () -> once.accept(response)));
                     }));
         }
 
-        private Response answer(Request.Envelope envelope) {
+        private Response respond(Request.Envelope envelope) {
             Request request = PaxosCodec.request(new ByteReader(
                     PaxosCodec.write(new ByteWriter(200), envelope.request()).toArray()));
             Response response = acceptor()
-                    .answer(List.of(new Request.Envelope(envelope.epoch(), envelope.to(), request)))
+                    .respond(List.of(new Request.Envelope(envelope.epoch(), envelope.to(), request)))
                     .getFirst();
             if (request instanceof Request.Remove removal
                     && storage.get(removal.key()).isEmpty()) {

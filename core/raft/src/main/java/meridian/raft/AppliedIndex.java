@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.concurrent.CompletableFuture;
 
-/** How far this node has applied the log, and who waits for it to get further. */
+/** This node's applied index, and the waiters for higher indexes. */
 final class AppliedIndex {
     private record Waiter(long index, long deadlineNanos, CompletableFuture<Void> reached) {}
 
@@ -28,7 +28,7 @@ final class AppliedIndex {
         }
         Waiter waiter = new Waiter(index, deadlineNanos, new CompletableFuture<>());
         synchronized (waiters) {
-            // Looked at again under the lock, or an advance between the two would leave the waiter behind.
+            // Rechecked under the lock, or a concurrent advance would miss the waiter.
             if (position.index() >= index) {
                 return CompletableFuture.completedFuture(null);
             }
@@ -48,7 +48,7 @@ final class AppliedIndex {
         reached.forEach(waiter -> waiter.reached.complete(null));
     }
 
-    /** Gives up on those whose deadline has passed. Returns whether others still wait. */
+    /** Fails waiters whose deadline has passed. Returns whether others still wait. */
     boolean expire(long nowNanos) {
         List<Waiter> late = new ArrayList<>();
         boolean remaining;

@@ -18,34 +18,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides what a node without data is: a founder of a new cluster, or somebody new to one that runs already.
+ * Decides whether a node without data is an initial member of a new cluster, or joins an existing one.
  *
- * <p>The danger is a node that lost its data and does not know it. If it took its old place again it could vote against
- * what it had acknowledged. So a node without data founds nothing until every other founder has said that it has no data
- * either, and each founder is known by its incarnation, which is made with its data folder. Whoever comes back with
- * another incarnation than the one the others know is a new member and takes the place of the old one by a change of
- * membership.
+ * <p>The danger is a node that has lost its data unknowingly: in its old identity it could vote against what it had
+ * acknowledged. So a node without data does not bootstrap until every other initial member has reported that it has no
+ * data either, and each is identified by its incarnation, which is created with its data folder. A node that returns
+ * with another incarnation is a new member, and replaces the old one through a membership change.
  */
 final class ClusterBootstrap {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterBootstrap.class);
-    private static final long ASK_PAUSE_MILLIS = 100;
+    private static final long REQUEST_INTERVAL_MILLIS = 100;
     private static final String JOINING = "joining";
     private static final String FOUNDERS = "founders";
 
-    /** What a node without data has to do. */
+    /** The action for a node without data. */
     private sealed interface Verdict {
         /** Start a log with these members, this node among them. */
         record Found(List<Member> members) implements Verdict {}
 
-        /** Start without a log and ask the group of whoever answered for a place. */
+        /** Start without a log and request to join the responding node's group. */
         record Join(Introduction host) implements Verdict {}
     }
 
     /**
-     * What a node says of itself.
+     * A node's self-description.
      *
-     * @param members empty as long as it has no data
-     * @param featureLevel the newest one that its version knows
+     * @param members empty while it has no data
+     * @param featureLevel the newest one that its version supports
      */
     record Introduction(Member self, List<Member> members, int featureLevel) {}
 
@@ -53,17 +52,17 @@ final class ClusterBootstrap {
     private final RaftConfig config;
     private final StateMachine machine;
     private final Disk disk;
-    /** Is there until this node is a member: coming in may take long, and the node may stop meanwhile. */
+    /** Exists until this node is a member: joining may take long, and the node may stop meanwhile. */
     private final Path joining;
-    /** With whom this node began: the log says so only once there was a leader, and the node may stop before. */
+    /** The initial members: the log records them only after the first election, and the node may stop before that. */
     private final Path founders;
 
     private volatile boolean joins;
     private volatile List<Member> members = List.of();
-    /** There is a log, but who belongs to its group is not read yet. */
+    /** There is a log, but its membership has not been read yet. */
     private volatile boolean readsLog;
 
-    /** Why the group did not let this node in when it asked last. */
+    /** Why the group rejected this node's last join request. */
     private String refusal = "";
 
     ClusterBootstrap(Transport transport, RaftConfig config, StateMachine machine, Disk disk) {
@@ -86,7 +85,7 @@ final class ClusterBootstrap {
         }
     }
 
-    /** Says from now on that this node has data, and who belongs to the group. */
+    /** From now on reports that this node has data, and the group's members. */
     void belongsTo(List<Member> newMembers) {
         members = List.copyOf(newMembers);
         readsLog = false;
@@ -96,7 +95,7 @@ final class ClusterBootstrap {
         }
     }
 
-    /** Is this node on its way into a group that it was never a member of? */
+    /** Whether this node is joining a group that it was never a member of. */
     boolean joins() {
         return joins;
     }
@@ -111,7 +110,7 @@ final class ClusterBootstrap {
         return all;
     }
 
-    /** Who hears of no members may take this node for one without data, and found a cluster beside its. */
+    /** A node that receives no members might assume that this one has no data, and bootstrap a second cluster. */
     private CompletableFuture<byte[]> introduction() {
         if (readsLog) {
             return CompletableFuture.failedFuture(
@@ -124,21 +123,22 @@ final class ClusterBootstrap {
         return CompletableFuture.completedFuture(out.toArray());
     }
 
-    CompletableFuture<Introduction> ask(NodeId node) {
+    CompletableFuture<Introduction> request(NodeId node) {
         return transport
                 .call(node, RaftServices.INTRODUCE, new byte[0], config.requestTimeout())
                 .thenApply(reply -> {
                     ByteReader in = new ByteReader(reply);
-                    // Versions without levels say nothing of them.
+                    // Versions without feature levels do not send one.
                     return new Introduction(Codec.member(in), Codec.members(in), in.hasMore() ? (int) in.varint() : 1);
                 });
     }
 
     /**
-     * Asks the others until it is clear what this node is. That may take until they are all started.
+     * Polls the other nodes until this node's role is clear, which may take until all are started.
      *
-     * @return the members of the group to start. A node that joins a running one is a learner beside its members, also as
-     *     long as these do not know: Ratis would let it stand for election otherwise, and close it when it is cut off
+     * @return the members of the group to start. A node that joins a running group lists itself as a learner, even
+     *     before the members know it: otherwise Ratis would let it stand for election, and close it when it is
+     *     partitioned
      */
     List<Member> decide() throws InterruptedException {
         return switch (verdict()) {
@@ -161,32 +161,32 @@ final class ClusterBootstrap {
         return out.toArray();
     }
 
-    /** What {@link #decide} said when this node began, for a log that knows no members yet. */
+    /** The original result of {@link #decide}, for a log that has no members yet. */
     List<Member> decided() {
         return disk.exists(founders) ? Codec.members(new ByteReader(disk.read(founders))) : List.of();
     }
 
-    /** Asks those who have data for a place in the group, until one of them can reach the leader. Blocks. */
-    void askToJoin() {
-        for (Introduction host : askAll().values()) {
-            if (!host.members().isEmpty() && askToJoin(host.self().node()) instanceof Outcome.Applied<?>) {
+    /** Sends join requests to the nodes with data, until one of them can reach the leader. Blocks. */
+    void requestJoin() {
+        for (Introduction host : queryAll().values()) {
+            if (!host.members().isEmpty() && requestJoin(host.self().node()) instanceof Outcome.Applied<?>) {
                 return;
             }
         }
     }
 
-    private Outcome<List<Member>> askToJoin(NodeId host) {
+    private Outcome<List<Member>> requestJoin(NodeId host) {
         byte[] change = Codec.change(new Replicator.MemberChange.Join(config.self()));
         Outcome<List<Member>> outcome = transport
                 .call(host, RaftServices.JOIN, change, config.timeouts().staging())
                 .thenApply(Codec::memberOutcome)
                 .exceptionally(LeaderCalls::outcome)
                 .join();
-        answered(outcome);
+        responded(outcome);
         return outcome;
     }
 
-    private void answered(Outcome<List<Member>> outcome) {
+    private void responded(Outcome<List<Member>> outcome) {
         String now =
                 switch (outcome) {
                     case Outcome.Applied<List<Member>> _ -> "";
@@ -194,7 +194,7 @@ final class ClusterBootstrap {
                     case Outcome.Unknown<List<Member>>(String message) -> message;
                 };
         if (!now.isEmpty() && !now.equals(refusal)) {
-            LOG.info("{} waits for its place in the cluster: {}", transport.self(), now);
+            LOG.info("{} is waiting to join the cluster: {}", transport.self(), now);
         }
         refusal = now;
     }
@@ -206,60 +206,60 @@ final class ClusterBootstrap {
         boolean founder = !config.secondary()
                 && config.initial().stream().anyMatch(member -> member.node().equals(transport.self()));
         for (long round = 0; ; round++) {
-            Map<NodeId, Introduction> heard = askAll();
-            Optional<Verdict> verdict = founder ? judge(heard) : judgeNewcomer(heard);
+            Map<NodeId, Introduction> received = queryAll();
+            Optional<Verdict> verdict = founder ? check(received) : checkJoinRequest(received);
             if (verdict.isPresent()) {
                 return verdict.get();
             }
             if (round % 50 == 0) {
-                LOG.info("this node has no data yet; heard from {}, waiting for the others", heard.keySet());
+                LOG.info("This node has no data yet; {} responded, waiting for the other members", received.keySet());
             }
-            Thread.sleep(ASK_PAUSE_MILLIS);
+            Thread.sleep(REQUEST_INTERVAL_MILLIS);
         }
     }
 
-    private Map<NodeId, Introduction> askAll() {
-        Map<NodeId, CompletableFuture<Introduction>> asked = new HashMap<>();
+    private Map<NodeId, Introduction> queryAll() {
+        Map<NodeId, CompletableFuture<Introduction>> requested = new HashMap<>();
         for (Member member : config.initial()) {
             if (!member.node().equals(transport.self())) {
-                asked.put(member.node(), ask(member.node()));
+                requested.put(member.node(), request(member.node()));
             }
         }
-        Map<NodeId, Introduction> heard = new HashMap<>();
-        asked.forEach((node, answer) -> {
+        Map<NodeId, Introduction> received = new HashMap<>();
+        requested.forEach((node, response) -> {
             try {
-                heard.put(node, answer.join());
+                received.put(node, response.join());
             } catch (CompletionException e) {
-                LOG.debug("{} does not answer yet: {}", node, e.getMessage());
+                LOG.debug("{} does not respond yet: {}", node, e.getMessage());
             }
         });
-        return heard;
+        return received;
     }
 
-    private Optional<Verdict> judge(Map<NodeId, Introduction> heard) {
-        for (Introduction introduction : heard.values()) {
+    private Optional<Verdict> check(Map<NodeId, Introduction> received) {
+        for (Introduction introduction : received.values()) {
             if (!introduction.members().isEmpty()) {
-                return Optional.of(judge(introduction));
+                return Optional.of(check(introduction));
             }
         }
-        if (heard.size() < config.initial().size() - 1) {
+        if (received.size() < config.initial().size() - 1) {
             return Optional.empty();
         }
         List<Member> founders = new ArrayList<>();
         founders.add(config.self());
-        heard.values().forEach(introduction -> founders.add(introduction.self()));
+        received.values().forEach(introduction -> founders.add(introduction.self()));
         return Optional.of(new Verdict.Found(founders));
     }
 
-    /** Somebody has data. Does it know this incarnation? */
-    private Verdict judge(Introduction known) {
+    /** Another node has data: checks whether it knows this incarnation. */
+    private Verdict check(Introduction known) {
         return known.members().stream().anyMatch(config.self()::isSameAs)
                 ? new Verdict.Found(known.members())
                 : new Verdict.Join(known);
     }
 
-    private static Optional<Verdict> judgeNewcomer(Map<NodeId, Introduction> heard) {
-        return heard.values().stream()
+    private static Optional<Verdict> checkJoinRequest(Map<NodeId, Introduction> received) {
+        return received.values().stream()
                 .filter(introduction -> !introduction.members().isEmpty())
                 .findFirst()
                 .map(Verdict.Join::new);

@@ -14,7 +14,7 @@ import meridian.base.Timestamp;
 import meridian.raft.Replicator.Applied;
 import meridian.raft.Replicator.MemberChange;
 
-/** How commands, outcomes and members look in the log and between nodes. */
+/** Encoding of commands, outcomes and members, in the log and between nodes. */
 final class Codec {
     /** Rough size of a command besides its body. */
     static final int COMMAND_OVERHEAD = 24;

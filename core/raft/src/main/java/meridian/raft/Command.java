@@ -3,10 +3,10 @@ package meridian.raft;
 import meridian.base.Bytes;
 
 /**
- * One change that somebody wants to make to the state machine. The log does not look into {@code body}.
+ * A command for the state machine. {@code body} is opaque to the log.
  *
- * @param session who asks: a session that the state machine opened, or {@link #NO_SESSION}
- * @param number counts the requests of a session from 1, so that a request that arrives twice is known as such
+ * @param session the sender's session, opened by the state machine, or {@link #NO_SESSION}
+ * @param number the request's sequence number in the session, from 1, for deduplication
  * @param settledBelow every request of this session with a smaller number has its outcome and will not be repeated
  */
 public record Command(long session, long number, long settledBelow, Bytes body) {

@@ -12,22 +12,22 @@ import meridian.base.Urgency;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes one batch of all commands that wait at a moment. It clocks itself: while a batch is under way the next one
- * fills, so batches grow with the load and a lone command never waits. A second batch leaves before the first has its
- * outcome only when it is worth an entry of its own.
+ * Batches all waiting commands. It is self-clocking: the next batch fills while one is in flight, so batches grow with
+ * the load and a lone command never waits. A second batch is sent before the first completes only if it is large enough
+ * for its own entry.
  *
- * <p>When a batch of some size comes home, the next one lingers: whoever was answered usually sends its next command at
- * once, and one entry for all of them costs a fraction of two. It leaves when as many wait as were here a moment ago,
- * and at the latest after half the time that the batch before it took.
+ * <p>After a sizable batch completes, the next one lingers: its clients usually send their next commands immediately,
+ * and one entry for all of them costs a fraction of two. It is sent when as many commands wait as a moment ago, and at
+ * the latest after half the previous batch's latency.
  *
- * <p>Commands that may go {@link Urgency#WITH_OTHERS} don't make a batch by themselves for a while: they ride with the next
- * one that leaves.
+ * <p>{@link Urgency#WITH_OTHERS} commands do not form a batch by themselves for a while: they piggyback on the next
+ * one.
  */
 final class CommandBatcher {
-    /** So many waiting commands are worth an entry of their own. */
+    /** This many waiting commands justify their own entry. */
     private static final int WORTHWHILE_COMMANDS = 128;
 
-    /** The next batch waits for the commands behind this many answers; fewer are not worth a timer. */
+    /** Minimum size of a completed batch for the next one to linger; fewer are not worth a timer. */
     private static final int LINGER_COMMANDS_MIN = 4;
 
     private final RaftConfig.Limits limits;
@@ -49,13 +49,13 @@ final class CommandBatcher {
     private long lastBatchNanos;
     private boolean closed;
 
-    /** Is anybody in the queue who does not wait for company? */
+    /** Whether any queued command must not wait for others. */
     private boolean urgent;
 
-    /** Will a timer end the wait for company? */
+    /** Whether a timer will end the wait for other commands. */
     private boolean companyTimed;
 
-    /** So many commands end the lingering; none when the next batch does not linger. */
+    /** This many commands end the linger; zero if the next batch does not linger. */
     private int lingerFor;
 
     private long lingers;
@@ -135,8 +135,8 @@ final class CommandBatcher {
     }
 
     /**
-     * Between regions a batch is under way for long without keeping anybody busy. The next ones then follow at even distances, instead of
-     * waiting for its return.
+     * Between regions a batch is in flight for long without using resources. The next ones are then pipelined at even
+     * intervals, instead of waiting for it.
      */
     void pipeline(boolean on) {
         synchronized (lock) {
@@ -163,9 +163,9 @@ final class CommandBatcher {
         drain();
     }
 
-    private void linger(int answered, long nanos) {
+    private void linger(int responded, long nanos) {
         if (nanos > 0) {
-            lingerFor = answered + queue.size();
+            lingerFor = responded + queue.size();
             long linger = ++lingers;
             timer.after(nanos, () -> endLinger(linger));
         }
@@ -215,7 +215,7 @@ final class CommandBatcher {
         return batch;
     }
 
-    /** From when a batch leaves until all in it have their outcome. */
+    /** Latency from sending a batch until all its commands have an outcome. */
     Durations batches() {
         return batches;
     }
@@ -226,7 +226,7 @@ final class CommandBatcher {
         }
     }
 
-    /** Refuses what waits and what comes. What is under way gets its outcome from whoever has it. */
+    /** Refuses queued and future commands. In-flight ones are completed by their sender. */
     void close() {
         List<PendingCommand> left;
         synchronized (lock) {
@@ -244,7 +244,7 @@ final class CommandBatcher {
         void after(long nanos, Runnable work);
     }
 
-    /** Brings a batch on its way. The future completes when every command in it has its outcome. */
+    /** Sends a batch. The future completes when every command in it has its outcome. */
     @FunctionalInterface
     interface Sender {
         CompletableFuture<?> send(List<PendingCommand> batch);

@@ -10,18 +10,20 @@ import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Takes the leader's entries, and says that they are here only once they are on the disk.
+ * Accepts the leader's entries, and acknowledges them only once they are on disk.
  *
- * <p>Ratis waits for the disk when it adds an entry to its log. But what it has in memory counts as there: an append that is
- * sent again because the disk is slow would be acknowledged at once. So would entries that take the place of others, up to
- * the index that had been written before. Hence an answer waits here for all appends taken before it, and is then compared
- * with how far the log is flushed. Only by then that number is right: a log that is to be cut off is too long until it is.
+ * <p>Ratis waits for the disk when it adds an entry to its log, but treats entries in memory as present: an append that
+ * is resent because the disk is slow would be acknowledged immediately. So would entries that replace others, up to the
+ * previously written index. Hence a reply waits here for all earlier appends, and is then checked against the flushed
+ * index. Only then is that index correct: it is too high until a pending truncation is done.
  */
 final class DurableAppends {
     private final RaftServer server;
     private final RaftGroupId group;
 
-    /** One append after the other: a former leader's must not come in between the check of a new one's and its entries. */
+    /**
+     * Serializes appends: a former leader's must not run between the check of a new leader's append and its entries.
+     */
     private final ReentrantLock order = new ReentrantLock();
 
     private CompletableFuture<?> written = CompletableFuture.completedFuture(null);
@@ -36,20 +38,21 @@ final class DurableAppends {
             return server.appendEntriesAsync(request);
         }
         RaftServer.Division division = server.getDivision(group);
-        // An answer may wait for long and must not keep the entries, which are sent again and again meanwhile.
+        // A reply may wait long and must not retain the entries, which are resent repeatedly meanwhile.
         long term = request.getLeaderTerm();
         order.lock();
         try {
-            CompletableFuture<AppendEntriesReplyProto> answer = server.appendEntriesAsync(request);
-            CompletableFuture<?> all = CompletableFuture.allOf(written, answer).handle((_, _) -> null);
+            CompletableFuture<AppendEntriesReplyProto> response = server.appendEntriesAsync(request);
+            CompletableFuture<?> all =
+                    CompletableFuture.allOf(written, response).handle((_, _) -> null);
             written = all;
-            return all.thenCombine(answer, (_, reply) -> held(division, term, reply));
+            return all.thenCombine(response, (_, reply) -> held(division, term, reply));
         } finally {
             order.unlock();
         }
     }
 
-    /** Done when none of the appends taken so far waits for the disk. */
+    /** Completes when no accepted append is waiting for the disk. */
     CompletableFuture<?> written() {
         order.lock();
         try {
@@ -77,8 +80,8 @@ final class DurableAppends {
     }
 
     /**
-     * Who voted for a later leader without having these entries must not tell the former one that it has them. Ratis votes
-     * while it holds this lock, so either the vote knew of them, or the later term is seen here.
+     * A node that voted for a later leader without these entries must not acknowledge them to the former one. Ratis
+     * votes under this lock, so either the vote included them, or the later term is seen here.
      */
     private static void requireSameTerm(RaftServer.Division division, long term) {
         synchronized (division) {

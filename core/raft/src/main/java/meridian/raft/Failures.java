@@ -2,11 +2,11 @@ package meridian.raft;
 
 import java.util.concurrent.CompletionException;
 
-/** What failed futures carry. */
+/** Helpers for the exceptions of failed futures. */
 public final class Failures {
     private Failures() {}
 
-    /** What went wrong, without the wrapping that futures add. */
+    /** The cause, without the wrapping that futures add. */
     public static Throwable cause(Throwable failure) {
         Throwable cause = failure;
         while (cause instanceof CompletionException && cause.getCause() != null) {

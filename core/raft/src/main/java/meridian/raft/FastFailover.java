@@ -28,39 +28,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has a dead leader replaced at once, and a group that starts led at once. Silence may mean anything, so Raft's followers
- * wait for a second or two before they call an election. But where a process has ended nobody listens any more, and its
- * machine says so to whoever tries to connect. When a majority of the voters has heard that, or has not heard of any
- * leader since it started, the one of them with the longest log calls the election.
+ * Fast failover: replaces a dead leader immediately, and elects the first leader at startup without delay. Silence is
+ * ambiguous, so Raft followers wait a second or two before an election. But when a process has exited, its machine
+ * refuses connections. When a majority of the voters has seen that, or has seen no leader since startup, the one with
+ * the longest log calls the election.
  *
- * <p>That is something Raft allows at any time, as when leadership is handed over: a mistake would cost a change of
- * leaders, and nothing else. Whatever else befalls a leader is left to Raft's timeouts.
+ * <p>Raft allows this at any time, as in a leadership transfer: a mistake would only cost a leader change. All other
+ * leader failures are left to Raft's timeouts.
  */
 final class FastFailover {
     /** How often a follower checks, while {@link #isNeeded}. */
     static final Duration PERIOD = Duration.ofMillis(50);
 
     private static final Logger LOG = LoggerFactory.getLogger(FastFailover.class);
-    private static final Duration ANSWER_WAIT_MAX = Duration.ofMillis(250);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(250);
 
-    /** A second: an election whose votes got lost is called again. */
+    /** One second: an election whose votes were lost is retried. */
     private static final int POLLS_BETWEEN_ELECTIONS = 20;
 
-    /** In the place of a leader's name. */
+    /** Placeholder for no leader. */
     private static final String NONE = "";
 
-    /** An answer: as far as this voter knows the leader is there. */
+    /** Response: as far as this voter knows, the leader is alive. */
     private static final byte NOT_NOW = 0;
 
     private static final byte GO_ON = 1;
 
     /**
-     * An answer: this voter stands itself, since its log is longer, or as long, and its name comes first; or it follows that
-     * leader no more, as when it has called an election already. Two elections at once could divide the votes.
+     * Response: this voter is the candidate, since its log is longer, or as long and its name sorts first; or it no
+     * longer follows that leader, as when it has already called an election. Two concurrent elections could split the
+     * vote.
      */
     private static final byte AFTER_ME = 2;
 
-    /** Who has more of the log comes first. */
+    /** The longer log sorts first. */
     private record Claim(Position last, NodeId node) implements Comparable<Claim> {
         private static final Comparator<Claim> ORDER = Comparator.<Claim>comparingLong(
                         it -> it.last().term())
@@ -77,12 +78,12 @@ final class FastFailover {
     private final RaftServer server;
     private final RaftServer.Division division;
     private final Transport transport;
-    private final AtomicBoolean asking = new AtomicBoolean();
+    private final AtomicBoolean requesting = new AtomicBoolean();
 
-    /** Has this node heard of a leader since it started? From then on, a lack of leaders is left to Raft's timeouts. */
+    /** Whether this node has seen a leader since startup. From then on, a missing leader is left to Raft's timeouts. */
     private volatile boolean led;
 
-    /** How often this node still looks before it may call another election, since the last one may be going on. */
+    /** Polls to skip before calling another election, since the last one may be in progress. */
     private final AtomicInteger pause = new AtomicInteger();
 
     FastFailover(RaftServer server, RaftServer.Division division, Transport transport) {
@@ -95,12 +96,12 @@ final class FastFailover {
         transport.serve(
                 RaftServices.SUCCEED,
                 (from, request) ->
-                        CompletableFuture.completedFuture(new byte[] {answer(from, new ByteReader(request))}));
+                        CompletableFuture.completedFuture(new byte[] {respond(from, new ByteReader(request))}));
     }
 
-    private byte answer(NodeId from, ByteReader request) {
+    private byte respond(NodeId from, ByteReader request) {
         String leader = request.text();
-        Claim theirs = new Claim(new Position(request.varint(), request.varint()), from);
+        Claim remote = new Claim(new Position(request.varint(), request.varint()), from);
         RaftPeerId known = division.getInfo().getLeaderId();
         if (!leader.equals(known == null ? NONE : known.toString()) || (known == null && isLeftToOthers())) {
             return AFTER_ME;
@@ -108,7 +109,7 @@ final class FastFailover {
         if (known != null && !isGone(known)) {
             return NOT_NOW;
         }
-        return theirs.compareTo(claim()) < 0 ? GO_ON : AFTER_ME;
+        return remote.compareTo(claim()) < 0 ? GO_ON : AFTER_ME;
     }
 
     private Claim claim() {
@@ -117,7 +118,10 @@ final class FastFailover {
                 last == null ? new Position(0, 0) : new Position(last.getTerm(), last.getIndex()), transport.self());
     }
 
-    /** On a voter, regularly: stands for election if the leader's process has ended and nobody has a better claim. */
+    /**
+     * Runs periodically on a voter: stands for election if the leader's process has exited and no voter has a better
+     * claim.
+     */
     void poll() {
         RaftPeerId leader = division.getInfo().getLeaderId();
         led |= leader != null;
@@ -126,16 +130,16 @@ final class FastFailover {
             return;
         }
         if (leader == null || isGone(leader)) {
-            if (!asking.getAndSet(true)) {
-                stand(leader).whenComplete((_, _) -> asking.set(false));
+            if (!requesting.getAndSet(true)) {
+                stand(leader).whenComplete((_, _) -> requesting.set(false));
             }
         } else if (brokenLink(leader).isPresent()) {
-            // Only for something to send is a link made again, and only that tells whether somebody is there.
-            transport.call(Peers.node(leader), RaftServices.INTRODUCE, new byte[0], ANSWER_WAIT_MAX);
+            // A link reconnects only if there is something to send, and only that shows whether the peer is up.
+            transport.call(Peers.node(leader), RaftServices.INTRODUCE, new byte[0], RESPONSE_TIMEOUT);
         }
     }
 
-    /** Is the link to the leader down, or has this node not had a leader since it started? */
+    /** Whether the link to the leader is down, or this node has had no leader since startup. */
     boolean isNeeded() {
         RaftPeerId leader = division.getInfo().getLeaderId();
         return leader == null ? !led : !led || brokenLink(leader).isPresent();
@@ -159,16 +163,16 @@ final class FastFailover {
     private CompletableFuture<Void> stand(@Nullable RaftPeerId leader) {
         Claim own = claim();
         Collection<RaftPeer> voters = division.getRaftConf().getCurrentPeers();
-        List<CompletableFuture<Byte>> answers = voters.stream()
+        List<CompletableFuture<Byte>> responses = voters.stream()
                 .map(RaftPeer::getId)
                 .filter(voter -> !voter.equals(leader) && !voter.equals(division.getId()))
-                .map(voter -> ask(Peers.node(voter), leader, own))
+                .map(voter -> request(Peers.node(voter), leader, own))
                 .toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+        return CompletableFuture.allOf(responses.toArray(CompletableFuture<?>[]::new))
                 .thenRunAsync(
                         () -> {
                             if (isAgreed(
-                                            answers.stream()
+                                            responses.stream()
                                                     .map(CompletableFuture::join)
                                                     .toList(),
                                             voters.size())
@@ -179,29 +183,29 @@ final class FastFailover {
                         Thread::startVirtualThread);
     }
 
-    private static boolean isAgreed(List<Byte> answers, int voters) {
-        int agreed = 1 + Collections.frequency(answers, GO_ON);
-        return agreed * 2 > voters && !answers.contains(AFTER_ME);
+    private static boolean isAgreed(List<Byte> responses, int voters) {
+        int agreed = 1 + Collections.frequency(responses, GO_ON);
+        return agreed * 2 > voters && !responses.contains(AFTER_ME);
     }
 
-    private CompletableFuture<Byte> ask(NodeId voter, @Nullable RaftPeerId leader, Claim own) {
+    private CompletableFuture<Byte> request(NodeId voter, @Nullable RaftPeerId leader, Claim own) {
         byte[] question = new ByteWriter(64)
                 .text(leader == null ? NONE : leader.toString())
                 .varint(own.last().term())
                 .varint(own.last().index())
                 .toArray();
         return transport
-                .call(voter, RaftServices.SUCCEED, question, ANSWER_WAIT_MAX)
-                .handle((answer, failure) -> failure == null ? answer[0] : NOT_NOW);
+                .call(voter, RaftServices.SUCCEED, question, RESPONSE_TIMEOUT)
+                .handle((response, failure) -> failure == null ? response[0] : NOT_NOW);
     }
 
-    /** As if the leader had handed over. */
+    /** As in a leadership transfer. */
     private void callElection(@Nullable RaftPeerId leader, Position last) {
         if (leader == null) {
             pause.set(POLLS_BETWEEN_ELECTIONS);
-            LOG.info("a majority is there and knows no leader: calling an election");
+            LOG.info("a majority is up and has no leader: calling an election");
         } else {
-            LOG.info("the leader {} has ended, nobody listens there: calling an election", leader);
+            LOG.info("the leader {} has exited and refuses connections: calling an election", leader);
         }
         RaftPeerId caller = leader == null ? division.getId() : leader;
         RaftRpcRequestProto header = RaftRpcRequestProto.newBuilder()
@@ -217,8 +221,7 @@ final class FastFailover {
         try {
             server.startLeaderElection(request);
         } catch (IOException e) {
-            LOG.info(
-                    "an election could not be called, the followers' timeouts will see to it: {}", Failures.message(e));
+            LOG.info("failed to call an election; falling back to the election timeout: {}", Failures.message(e));
         }
     }
 }

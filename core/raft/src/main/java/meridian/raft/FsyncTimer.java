@@ -6,7 +6,7 @@ import org.apache.ratis.metrics.Timekeeper;
 import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.server.raftlog.RaftLog;
 
-/** Measures what Ratis' log waits for the disk. Only the log's one thread that writes uses it, one fsync after the other. */
+/** Measures the fsync latency of Ratis' log. Used only by the log's single writer thread. */
 final class FsyncTimer implements Timekeeper, Timekeeper.Context {
     private final Ticker ticker;
     private final Durations durations = new Durations();

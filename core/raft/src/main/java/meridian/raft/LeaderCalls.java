@@ -21,14 +21,14 @@ import meridian.net.TransportException;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
-/** Finds the leader and talks to it. */
+/** Routes requests to the leader. */
 final class LeaderCalls {
     private final Transport transport;
     private final RaftServer.Division division;
     private final RaftConfig config;
 
-    /** Without an answer yet. */
-    private final Set<Asked> open = ConcurrentHashMap.newKeySet();
+    /** Requests without a response yet. */
+    private final Set<PendingRequest> open = ConcurrentHashMap.newKeySet();
 
     LeaderCalls(Transport transport, RaftServer.Division division, RaftConfig config) {
         this.transport = transport;
@@ -36,8 +36,8 @@ final class LeaderCalls {
         this.config = config;
     }
 
-    /** What another node was asked because it led. */
-    private record Asked(NodeId leader, CompletableFuture<byte[]> answer) {}
+    /** A request sent to another node as the leader. */
+    private record PendingRequest(NodeId leader, CompletableFuture<byte[]> response) {}
 
     boolean isHere() {
         return division.getInfo().isLeader();
@@ -49,15 +49,15 @@ final class LeaderCalls {
     }
 
     /**
-     * Asks the leader, here or elsewhere, what any leader can answer. Fails with {@link Replicator.Unavailable} when none
-     * is known, or another one before it has answered.
+     * Sends the leader, local or remote, a request that any leader can serve. Fails with {@link Replicator.Unavailable}
+     * if there is no known leader, or it changes before the response.
      */
-    <T> CompletableFuture<T> ask(
+    <T> CompletableFuture<T> request(
             Service service, byte[] question, Function<byte[], T> decode, Supplier<CompletableFuture<T>> here) {
         return atLeader(leader -> call(leader, service, question).thenApply(decode), here);
     }
 
-    /** Has the leader, here or elsewhere, do what may end with its leadership, and waits for what it says to that. */
+    /** Sends the leader, local or remote, a request that may end its leadership, and waits for the response. */
     <T> CompletableFuture<T> instruct(
             Service service,
             byte[] request,
@@ -79,38 +79,41 @@ final class LeaderCalls {
     }
 
     private CompletableFuture<byte[]> call(NodeId leader, Service service, byte[] request) {
-        Asked asked = new Asked(leader, transport.call(leader, service, request, timeout()));
-        open.add(asked);
-        asked.answer().whenComplete((_, _) -> open.remove(asked));
-        giveUpOnFormerLeaders();
-        return asked.answer();
+        PendingRequest requested = new PendingRequest(leader, transport.call(leader, service, request, timeout()));
+        open.add(requested);
+        requested.response().whenComplete((_, _) -> open.remove(requested));
+        abortCallsToFormerLeaders();
+        return requested.response();
     }
 
-    /** A node that leads no more may be dead. Whoever waits for its answer is told, to ask the one that leads now. */
-    void giveUpOnFormerLeaders() {
+    /** A former leader may be dead. Fails the requests to it, so that callers retry with the current one. */
+    void abortCallsToFormerLeaders() {
         leader().ifPresent(now -> open.stream()
-                .filter(asked -> !asked.leader().equals(now))
-                .forEach(asked -> asked.answer()
+                .filter(requested -> !requested.leader().equals(now))
+                .forEach(requested -> requested
+                        .response()
                         .completeExceptionally(
-                                new Replicator.Unavailable(now + " leads, and no longer " + asked.leader()))));
+                                new Replicator.Unavailable(now + " leads, and no longer " + requested.leader()))));
     }
 
     /** Sends a batch to the leader and settles every command in it. */
     CompletableFuture<?> forward(List<PendingCommand> batch, Urgency urgency) {
         Optional<NodeId> leader = leader().filter(node -> !node.equals(transport.self()));
-        List<PendingCommand> ours = refuseForeign(batch);
+        List<PendingCommand> local = refuseForeign(batch);
         if (leader.isEmpty()) {
-            settle(ours, Collections.nCopies(ours.size(), Outcome.notApplied(Refusal.NO_LEADER, "no leader is known")));
+            settle(
+                    local,
+                    Collections.nCopies(local.size(), Outcome.notApplied(Refusal.NO_LEADER, "no leader is known")));
             return CompletableFuture.completedFuture(null);
-        } else if (ours.isEmpty()) {
+        } else if (local.isEmpty()) {
             return CompletableFuture.completedFuture(null);
         }
-        List<Command> commands = new ArrayList<>(ours.size());
-        ours.forEach(waiting -> commands.add(waiting.command()));
+        List<Command> commands = new ArrayList<>(local.size());
+        local.forEach(waiting -> commands.add(waiting.command()));
         return call(leader.get(), service(urgency), Codec.batch(commands))
-                .thenApply(reply -> outcomes(reply, ours.size()))
-                .exceptionally(failure -> Collections.nCopies(ours.size(), outcome(failure)))
-                .thenAccept(outcomes -> settle(ours, outcomes));
+                .thenApply(reply -> outcomes(reply, local.size()))
+                .exceptionally(failure -> Collections.nCopies(local.size(), outcome(failure)))
+                .thenAccept(outcomes -> settle(local, outcomes));
     }
 
     private static Service service(Urgency urgency) {
@@ -120,17 +123,17 @@ final class LeaderCalls {
         };
     }
 
-    /** What another node sent here because it took us for the leader goes back, lest it be passed round in circles. */
+    /** Commands that another node forwarded here as the leader are refused, to prevent forwarding loops. */
     private static List<PendingCommand> refuseForeign(List<PendingCommand> batch) {
-        List<PendingCommand> ours = new ArrayList<>(batch.size());
+        List<PendingCommand> local = new ArrayList<>(batch.size());
         for (PendingCommand waiting : batch) {
             if (waiting.fromHere()) {
-                ours.add(waiting);
+                local.add(waiting);
             } else {
                 waiting.outcome().complete(Outcome.notApplied(Refusal.LEADER_CHANGED, "this node does not lead"));
             }
         }
-        return ours;
+        return local;
     }
 
     private static List<Outcome<Replicator.Applied>> outcomes(byte[] reply, int commands) {

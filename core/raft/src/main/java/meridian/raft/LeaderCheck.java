@@ -17,13 +17,12 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * The leader's half of a linearizable read: how far is the log committed, and does this node still lead?
+ * The leader's half of a linearizable read (ReadIndex): gets the commit index and confirms leadership.
  *
- * <p>It asks the voters whether they still know no later term than ours. When a majority says so, none of them had
- * voted for a later leader at that moment, which is after the read arrived; so no later leader had acknowledged anything
- * before (Ongaro, "Consensus: bridging theory and practice", 6.4). Ratis has a read index of its own, which we do not
- * use: it takes an earlier round's acknowledgement as good enough while the commit index has not moved, and a leader
- * that was paused meanwhile answers with the past.
+ * <p>It asks the voters to confirm that they know no later term. If a majority does, none of them had voted for a later
+ * leader at that moment, which is after the read arrived; so no later leader had acknowledged anything before (Ongaro,
+ * "Consensus: bridging theory and practice", 6.4). Ratis' own read index is not used: it reuses an earlier round's
+ * acknowledgement while the commit index has not moved, so a leader that was paused meanwhile serves stale data.
  */
 final class LeaderCheck {
     private final RaftServer.Division division;
@@ -40,22 +39,22 @@ final class LeaderCheck {
     void start() {
         transport.serve(
                 RaftServices.CONFIRM_TERM,
-                (from, request) -> CompletableFuture.completedFuture(answer(new ByteReader(request).varint())));
+                (from, request) -> CompletableFuture.completedFuture(respond(new ByteReader(request).varint())));
     }
 
-    /** The other half, on a voter: is this still the latest term it knows? */
-    private byte[] answer(long term) {
+    /** The other half, on a voter: whether this is still the latest term that it knows. */
+    private byte[] respond(long term) {
         boolean latest = division.getInfo().getCurrentTerm() <= term;
         return new byte[] {(byte) (latest ? 1 : 0)};
     }
 
-    /** The index that has to be applied before a read that arrives now may be answered. */
+    /** The index that must be applied before a read that arrives now may be served. */
     CompletableFuture<Long> readIndex() {
         return rounds.join();
     }
 
     private CompletableFuture<Long> round() {
-        // The term first: behind the role, it could be a later leader's by now, and all would agree to that one.
+        // Read the term before the role: afterwards it could be a later leader's, which all would confirm.
         long term = division.getInfo().getCurrentTerm();
         if (!division.getInfo().isLeader() || !division.getInfo().isLeaderReady()) {
             return CompletableFuture.failedFuture(
@@ -76,8 +75,8 @@ final class LeaderCheck {
             if (!voter.equals(division.getId())) {
                 transport
                         .call(node, RaftServices.CONFIRM_TERM, question, config.requestTimeout())
-                        .whenComplete((answer, failure) -> {
-                            if (failure == null && answer.length == 1 && answer[0] == 1) {
+                        .whenComplete((response, failure) -> {
+                            if (failure == null && response.length == 1 && response[0] == 1) {
                                 round.agreed(voter);
                             } else {
                                 round.refused();
@@ -88,7 +87,7 @@ final class LeaderCheck {
         return round.confirmed;
     }
 
-    /** Who agreed so far. While the membership changes, a majority of the old and of the new voters must. */
+    /** The confirmations so far. A membership change needs majorities of both the old and the new voters. */
     private static final class Round {
         final CompletableFuture<Void> confirmed = new CompletableFuture<>();
         private final List<Set<RaftPeerId>> electorates = new ArrayList<>();

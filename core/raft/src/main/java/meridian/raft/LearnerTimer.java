@@ -5,9 +5,9 @@ import java.util.List;
 import org.apache.ratis.server.RaftServer;
 
 /**
- * Ends the election timer of a learner, which has no use for one. This avoids a deadlock in Ratis 3.3.0: it promotes a learner
- * while it holds the server's lock, and waits there for the timer's thread to end. A timer that has just woken waits for that
- * lock. The promotion starts a new timer.
+ * Stops the election timer of a learner, which does not need one. This avoids a deadlock in Ratis 3.3.0: it promotes a
+ * learner while it holds the server's lock, and waits there for the timer's thread to exit. A timer that has just woken
+ * waits for that lock. The promotion starts a new timer.
  */
 final class LearnerTimer {
     /** Ratis offers no other way to this thread. */

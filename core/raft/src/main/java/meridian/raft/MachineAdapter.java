@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Puts our state machine behind Ratis' idea of one. Ratis applies on one thread. */
+/** Adapts our state machine to Ratis' interface. Ratis applies on one thread. */
 final class MachineAdapter extends BaseStateMachine {
     private static final Logger LOG = LoggerFactory.getLogger(MachineAdapter.class);
 
@@ -110,7 +110,7 @@ final class MachineAdapter extends BaseStateMachine {
 
     private void apply(TransactionContext transaction, LogEntryProto logEntry, Position position) {
         var data = logEntry.getStateMachineLogEntry().getLogData();
-        Proposal proposal = transaction.getStateMachineContext() instanceof Proposal ours ? ours : null;
+        Proposal proposal = transaction.getStateMachineContext() instanceof Proposal local ? local : null;
         Entry entry = proposal == null ? Codec.entry(position, data.toByteArray()) : proposal.entry(position);
         clock.observe(entry.timestamp().plus(entry.commands().size()));
         long begin = ticker.nanos();
@@ -131,14 +131,14 @@ final class MachineAdapter extends BaseStateMachine {
         }
     }
 
-    /** For a quiet group: its log would otherwise stay as long as it is. */
+    /** For an idle group, whose log would otherwise never be truncated. */
     void persistWhatIsNew() {
         if (machine.durable().index() < machine.applied().index() && persisting.compareAndSet(false, true)) {
             persister.execute(this::persist);
         }
     }
 
-    /** Goes on while much was applied meanwhile: a load that just ended would otherwise keep its log. */
+    /** Repeats while much was applied meanwhile: otherwise the log of a finished burst would be retained. */
     private void persist() {
         try {
             do {
@@ -195,7 +195,7 @@ final class MachineAdapter extends BaseStateMachine {
         }
         NodeId leader = Peers.node(RaftPeerId.valueOf(
                 role.getFollowerInfo().getLeaderInfo().getId().getId()));
-        // Not on this thread, which holds a lock that appends want.
+        // Not on this thread, which holds a lock that appends need.
         return fetch.fetch(leader)
                 .thenComposeAsync(snapshot -> logWritten().thenApply(_ -> {
                     received = snapshot.folder();
@@ -204,8 +204,8 @@ final class MachineAdapter extends BaseStateMachine {
     }
 
     /**
-     * A snapshot takes the place of the log, and Ratis ends its part of the group if the log is being written just then.
-     * Nothing is added to it any more once the leader has told of the snapshot.
+     * A snapshot replaces the log, and Ratis closes its division if the log is being written just then. Nothing is
+     * appended once the leader has announced the snapshot.
      */
     private CompletableFuture<?> logWritten() {
         return getServer().thenCompose(server -> ((NodeRpc) server.getServerRpc()).written());
@@ -219,7 +219,7 @@ final class MachineAdapter extends BaseStateMachine {
         return persists;
     }
 
-    /** Is there a snapshot that Ratis has not had installed yet? */
+    /** Whether a pulled snapshot has not been installed by Ratis yet. */
     boolean hasPulled() {
         return received != null;
     }
@@ -243,7 +243,7 @@ final class MachineAdapter extends BaseStateMachine {
         getLifeCycle().startAndTransition(() -> {});
     }
 
-    /** Not taken here: what the state machine made durable already is one. */
+    /** Takes none: the state machine's durable state already is a snapshot. */
     @Override
     public long takeSnapshot() {
         return machine.durable().index();

@@ -4,16 +4,16 @@ import meridian.base.Address;
 import meridian.base.NodeId;
 
 /**
- * A node's part in a group.
+ * A member of a group.
  *
- * @param incarnation changes when the node lost its data and came back empty: to the group that is another member,
- *     because it no longer knows what it voted for
- * @param peer where other nodes reach it
- * @param client the URL clients reach it at
- * @param metrics the URL of its metrics
+ * @param incarnation changes when the node has lost its data and returns empty: it is then another member, because it
+ *     has forgotten its votes
+ * @param peer its peer address
+ * @param client its client URL
+ * @param metrics its metrics URL
  */
 public record Member(NodeId node, long incarnation, Address peer, String client, String metrics, boolean learner) {
-    /** Whatever its part in the group and its addresses are by now. */
+    /** Ignores role and addresses. */
     public boolean isSameAs(Member other) {
         return node.equals(other.node) && incarnation == other.incarnation;
     }

@@ -28,9 +28,9 @@ import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
-/** Changes who belongs to the group and who leads it. Works on the leader only. */
+/** Membership changes and leadership transfer. Works on the leader only. */
 final class Membership {
-    private static final int NO_ANSWER = 0;
+    private static final int NO_RESPONSE = 0;
 
     private final RaftServer server;
     private final RaftServer.Division division;
@@ -62,12 +62,12 @@ final class Membership {
         return Peers.members(division.getRaftConf());
     }
 
-    /** Did the group agree on these members, or did this node only hear of them when it began? */
+    /** Whether the group committed these members, rather than this node only receiving them at bootstrap. */
     boolean isAgreed() {
         return division.getRaftConf().getLogEntryIndex() >= 0;
     }
 
-    /** Is this a group, and is the member no part of it, or will not be once the change under way is through? */
+    /** Whether there is a group and the member is not part of it, or will not be after the pending change. */
     boolean excludes(Member member) {
         RaftConfiguration configuration = division.getRaftConf();
         RaftPeerId peer = Peers.peerId(member);
@@ -94,7 +94,7 @@ final class Membership {
         if (earlier.get().isSameAs(joining)) {
             return CompletableFuture.completedFuture(Outcome.applied(members()));
         }
-        // Another node with the same name would push out one that is well.
+        // Another node with the same name would displace a healthy member.
         return earlier.get().peer().equals(joining.peer())
                 ? admit(joining, earlier.get().learner())
                 : refused(joining.node() + " is a member at " + earlier.get().peer() + ": give this node another name,"
@@ -107,18 +107,18 @@ final class Membership {
                 .findFirst();
     }
 
-    /** Whoever cannot be reached at its address would only hold up the group, which waits for it to catch up. */
+    /** An unreachable node would only stall the group, which waits for it to catch up. */
     private CompletableFuture<Outcome<List<Member>>> admit(Member joining, boolean learner) {
         transport.meet(joining.node(), joining.peer());
         return bootstrap
-                .ask(joining.node())
+                .request(joining.node())
                 .handle((known, failure) ->
-                        failure == null && known.self().isSameAs(joining) ? known.featureLevel() : NO_ANSWER)
+                        failure == null && known.self().isSameAs(joining) ? known.featureLevel() : NO_RESPONSE)
                 .thenCompose(level -> admit(joining, learner, level));
     }
 
     private CompletableFuture<Outcome<List<Member>>> admit(Member joining, boolean learner, int featureLevel) {
-        if (featureLevel == NO_ANSWER) {
+        if (featureLevel == NO_RESPONSE) {
             return refused(joining.node() + " does not answer at " + joining.peer());
         }
         return featureLevel < machine.featureLevel()
@@ -143,7 +143,7 @@ final class Membership {
         return whenFree(() -> trySet(change));
     }
 
-    /** One change at a time: the next one waits until the group is done with the one before, which takes moments. */
+    /** One change at a time: the next one waits briefly until the previous one completes. */
     private <T> CompletableFuture<Outcome<T>> whenFree(Supplier<CompletableFuture<Outcome<T>>> attempt) {
         return retries.on(attempt)
                 .exceptionally(failure -> Outcome.notApplied(Refusal.OVERTAKEN, Failures.message(failure)));
@@ -183,7 +183,7 @@ final class Membership {
                 .toList();
     }
 
-    /** The members after the change; refuses changes that make no sense. */
+    /** The members after the change; refuses invalid changes. */
     static List<Member> after(List<Member> members, MemberChange change) {
         List<Member> result = new ArrayList<>(members);
         switch (change) {
@@ -247,7 +247,7 @@ final class Membership {
                 .thenApply(outcome -> outcome.map(ignored -> target));
     }
 
-    /** Fails when another change is under way. */
+    /** Fails if another change is in progress. */
     private static CompletableFuture<Outcome<Boolean>> submit(Request request) {
         try {
             return request.send().handle((reply, failure) -> {
@@ -266,7 +266,7 @@ final class Membership {
         }
     }
 
-    /** For a change of leaders Ratis has no type of its own that says so. */
+    /** Ratis has no dedicated exception type for a leader change. */
     private static boolean isBusy(@Nullable Throwable problem) {
         return problem instanceof ReconfigurationInProgressException
                 || (problem instanceof TransferLeadershipException

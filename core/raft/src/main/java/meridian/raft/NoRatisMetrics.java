@@ -16,9 +16,9 @@ import org.apache.ratis.server.metrics.SegmentedRaftLogMetrics;
 import org.apache.ratis.util.TimeDuration;
 
 /**
- * Keeps Ratis from measuring itself: its timers update decaying reservoirs several times for each entry, which nobody
- * reads. We measure at the port, and have Ratis measure only what cannot be seen from there: how long the disk takes.
- * Ratis finds this class as a service.
+ * Disables Ratis' metrics: its timers update decaying reservoirs several times per entry, and are never read. We
+ * measure at the port, and keep only the metric that is not visible from there: disk latency. Ratis loads this class as
+ * a service.
  */
 public final class NoRatisMetrics extends MetricRegistries {
     private static final Timekeeper.Context STOPPED = () -> 0;

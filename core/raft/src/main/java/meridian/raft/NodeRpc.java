@@ -47,7 +47,7 @@ final class NodeRpc implements RaftServerRpc {
     private final Transport transport;
     private final RaftConfig config;
     private final DurableAppends appends;
-    /** What a leader said when it had a snapshot pulled that is not installed yet. */
+    /** The leader's notification for a snapshot that was pulled but is not installed yet. */
     private volatile @Nullable NotificationProto snapshotNotice;
 
     private final Map<NodeId, PipelinedAppender> appenders = new ConcurrentHashMap<>();
@@ -73,9 +73,9 @@ final class NodeRpc implements RaftServerRpc {
     }
 
     /**
-     * Appends are handed to Ratis on the event loop itself: they must stay in order, a hand-over would cost a wake-up on
-     * the way of every write, and all Ratis does here is to queue them for its log writer. Only the first message of a
-     * new term writes to the disk at once (the term, a few bytes).
+     * Appends are passed to Ratis on the event loop itself: they must stay in order, a thread hand-off would add a
+     * wake-up to every write, and Ratis only queues them for its log writer here. Only the first message of a new term
+     * writes to the disk immediately (the term, a few bytes).
      */
     private CompletableFuture<byte[]> handleAppend(byte[] bytes) {
         try {
@@ -93,7 +93,7 @@ final class NodeRpc implements RaftServerRpc {
         }
     }
 
-    /** Done when no entry that others sent waits for the disk. */
+    /** Completes when no received entry is waiting for the disk. */
     CompletableFuture<?> written() {
         return appends.written();
     }
@@ -110,9 +110,9 @@ final class NodeRpc implements RaftServerRpc {
     }
 
     /**
-     * Two candidates with the same log grant each other's pre-vote, and then each votes for itself. Between distant regions
-     * such a split vote comes again and again. So the one whose name comes first lets the other's pre-vote wait, until its own
-     * request for a vote is there. It does not refuse: the other may be the only one who can reach a majority.
+     * Tie-break. Two candidates with the same log grant each other's pre-vote, and then each votes for itself. Between
+     * distant regions such a split vote recurs. So the one whose name sorts first delays the other's pre-vote until its
+     * own vote request has arrived. It does not refuse: the other may be the only one that can reach a majority.
      */
     private boolean isRival(RequestVoteRequestProto request) throws IOException {
         RaftServer.Division division = server.getDivision(Peers.groupId(config.cluster()));
@@ -142,8 +142,8 @@ final class NodeRpc implements RaftServerRpc {
     }
 
     /**
-     * Has the snapshot installed that was pulled. Ratis waits until the leader gives the same notice of it again, and takes
-     * no entries until then. But another may lead by now, whose log begins elsewhere or has all that we lack.
+     * Installs the pulled snapshot. Ratis waits until the leader repeats the same notification, and accepts no entries
+     * until then. But there may be a new leader, whose log starts elsewhere or has all missing entries.
      */
     private void installPulled(RaftRpcRequestProto leader, long term) throws IOException {
         NotificationProto notice = snapshotNotice;
@@ -196,7 +196,7 @@ final class NodeRpc implements RaftServerRpc {
 
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
         Service service = request.getEntriesCount() == 0 ? RaftServices.HEARTBEAT : RaftServices.APPEND;
-        // Ratis adds how far every member has committed, addresses and all; nothing that we use needs to know.
+        // Ratis adds every member's commit index and addresses, which we do not need.
         byte[] bytes = request.toBuilder().clearCommitInfos().build().toByteArray();
         return call(request.getServerRequest(), service, bytes).thenApply(reply -> {
             try {
@@ -247,16 +247,16 @@ final class NodeRpc implements RaftServerRpc {
         }
     }
 
-    /** On the leader: who brings a follower its entries. */
+    /** On the leader: registers a follower's appender. */
     void register(PipelinedAppender appender) {
         appenders.put(Peers.node(appender.getFollowerId()), appender);
     }
 
-    /** A reader on that node waits for everything committed: it shall hear now how far that is. */
-    void askedForNews(NodeId follower) {
+    /** A reader on that node is waiting for the commit index: send it now. */
+    void requestedUpdates(NodeId follower) {
         PipelinedAppender appender = appenders.get(follower);
         if (appender != null) {
-            appender.askedForNews();
+            appender.requestedUpdates();
         }
     }
 

@@ -12,8 +12,8 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.leader.LogAppender;
 
 /**
- * Makes Ratis talk through our own transport. Ratis finds this class by its name in the properties, hence public with a
- * constructor without parameters; the objects it needs arrive in Ratis' {@link Parameters}.
+ * Makes Ratis use our own transport. Ratis loads this class by its name in the properties, hence public with a
+ * no-argument constructor; its dependencies arrive in Ratis' {@link Parameters}.
  */
 public final class NodeRpcType implements RpcType {
     static final String PARAMETER_TRANSPORT = "meridian.transport";

@@ -6,8 +6,8 @@ import meridian.base.Outcome;
 /**
  * A command that waits for its outcome.
  *
- * @param fromHere whether it was submitted at this node; if not, another node sent it here to the leader, and it is not
- *     passed on once more
+ * @param fromHere whether it was submitted on this node; otherwise it was forwarded here as the leader, and is not
+ *     forwarded again
  */
 record PendingCommand(Command command, boolean fromHere, CompletableFuture<Outcome<Replicator.Applied>> outcome) {
     PendingCommand(Command command, boolean fromHere) {

@@ -41,15 +41,15 @@ final class PipelinedAppender extends LogAppenderBase {
     private static final long ERROR_PAUSE_MILLIS_MIN = 10;
     private static final long ERROR_PAUSE_MILLIS_MAX = 500;
     private static final long SNAPSHOT_PAUSE_MILLIS = 100;
-    /** So many of the newest entries are surely in the log's cache: reading them does not wait for the disk. */
+    /** This many of the newest entries are always in the log's cache, so reading them needs no disk access. */
     private static final long AT_ONCE_MAX = 8;
-    /** So long after somebody there asked for what is newest, a follower hears of it at once. */
+    /** For this long after a linearizable read on a follower, it gets commit updates immediately. */
     private static final long EAGER_MILLIS = 250;
 
     private final int appendsInFlightMax;
     private final AtomicLong callIds = new AtomicLong();
 
-    /** In place of the thread that Ratis would start for each follower of each group. */
+    /** Replaces the thread that Ratis would start for each follower of each group. */
     private final PooledLoop loop = new PooledLoop(this::turn);
 
     /** Guards the fields below together with the follower's next index. */
@@ -60,13 +60,13 @@ final class PipelinedAppender extends LogAppenderBase {
     private int appendsInFlight;
     private boolean commitInFlight;
     private boolean newsPutOff;
-    private Timestamp newsAsked = Timestamp.currentTime().addTimeMs(-EAGER_MILLIS);
+    private Timestamp updatesRequested = Timestamp.currentTime().addTimeMs(-EAGER_MILLIS);
     private int errorsInARow;
 
-    /** What the follower has, as far as it said so when it was told to take a snapshot. Of the loop alone. */
+    /** The follower's last index, as reported in response to a snapshot notification. Confined to the loop. */
     private long stateEnd = RaftLog.INVALID_LOG_INDEX;
 
-    /** Until then the loop sends nothing, whoever wakes it. Of the loop alone. */
+    /** Until then the loop sends nothing, even if woken. Confined to the loop. */
     private Timestamp pauseEnd = Timestamp.currentTime();
 
     PipelinedAppender(
@@ -115,7 +115,7 @@ final class PipelinedAppender extends LogAppenderBase {
         return super.stopAsync().thenCombine(loop.stop(), (state, _) -> state);
     }
 
-    /** Returns the milliseconds until the next one. */
+    /** Returns the milliseconds until the next turn. */
     private long turn() {
         try {
             if (!isRunning()) {
@@ -127,7 +127,7 @@ final class PipelinedAppender extends LogAppenderBase {
         } catch (IOException | RuntimeException | Error e) {
             loop.stop();
             if (isRunning()) {
-                LOG.warn("the appender for {} failed, and starts anew", getFollowerId(), e);
+                LOG.warn("the appender for {} failed; restarting it", getFollowerId(), e);
                 getLeaderState().restart(this);
             }
         }
@@ -160,7 +160,7 @@ final class PipelinedAppender extends LogAppenderBase {
         return locked(() -> hasAppendEntries() && appendsInFlight < (probing ? 1 : appendsInFlightMax));
     }
 
-    /** Is the follower's log complete, but not its knowledge of what is committed? */
+    /** Whether the follower's log is complete but its commit index is behind. */
     private boolean isCommitNews() {
         return locked(() -> appendsInFlight == 0
                 && !probing
@@ -180,7 +180,7 @@ final class PipelinedAppender extends LogAppenderBase {
                     .increaseNextIndex(
                             request.getEntries(request.getEntriesCount() - 1).getIndex() + 1);
             appendsInFlight++;
-            // Handed to the transport under the lock: whoever takes the next entries must come behind.
+            // Passed to the transport under the lock, to keep entries in order.
             send(request, run);
             return true;
         } finally {
@@ -201,8 +201,8 @@ final class PipelinedAppender extends LogAppenderBase {
     }
 
     /**
-     * Ratis takes a follower that came as a learner for new as long as this leader leads, and who is told that it is new
-     * neither votes nor stands for election. But it has a vote once it was promoted.
+     * Ratis treats a follower that joined as a learner as initializing for this leader's whole term, and such a
+     * follower neither votes nor stands for election. But it is a voter once promoted.
      */
     private AppendEntriesRequestProto settled(AppendEntriesRequestProto request) {
         boolean hasVote = getServer().getRaftConf().getPeer(getFollowerId()) != null;
@@ -228,7 +228,7 @@ final class PipelinedAppender extends LogAppenderBase {
         });
     }
 
-    /** After a reply: there may be room for more. The next heartbeat needs no wake-up. */
+    /** After a reply: the window may allow more appends. The next heartbeat needs no wake-up. */
     private void goOn() {
         if (mayAppend() || isCommitNews()) {
             notifyLogAppender();
@@ -256,7 +256,7 @@ final class PipelinedAppender extends LogAppenderBase {
                 LOG.info("an append to {} was lost: {}", getFollowerId(), failure.getMessage());
             }
             if (request.getEntriesCount() > 0 && sentInRun == run) {
-                // A new leader knows no match yet: then try this one again, and let the follower say if it lacks more.
+                // A new leader has no match index yet: retry this append, and let the follower report if it lacks more.
                 long match = getFollower().getMatchIndex();
                 startRun(match >= 0 ? match + 1 : request.getEntries(0).getIndex());
             }
@@ -279,7 +279,9 @@ final class PipelinedAppender extends LogAppenderBase {
                 case NOT_LEADER -> onFollowerTerm(reply.getTerm());
                 case INCONSISTENCY -> inconsistent(request, reply, sentInRun);
                 case UNRECOGNIZED ->
-                    LOG.warn("{} answered an append with an unknown result: is it newer than us?", getFollowerId());
+                    LOG.warn(
+                            "{} replied to an append with an unknown result; it may run a newer version",
+                            getFollowerId());
             }
             getLeaderState().onAppendEntriesReply(this, reply);
         } catch (RuntimeException e) {
@@ -309,7 +311,8 @@ final class PipelinedAppender extends LogAppenderBase {
         lock.lock();
         try {
             if (first >= 0) {
-                // Who lacks nothing before these and yet refuses them is pulling a snapshot, which may take long.
+                // A follower that has all earlier entries and still refuses these is pulling a snapshot, which may take
+                // long.
                 errorsInARow = reply.getNextIndex() < first ? 0 : errorsInARow + 1;
             }
             if (sentInRun == run) {
@@ -321,8 +324,9 @@ final class PipelinedAppender extends LogAppenderBase {
     }
 
     /**
-     * Ratis would tell a follower whose state ends right before our log to take a snapshot, which it answers by saying that
-     * it has it, for ever: we cannot name the entry before. Having said so, it needs none named.
+     * Ratis would endlessly send snapshot notifications to a follower whose state ends right before our log, because we
+     * cannot name the previous entry, and the follower would reply that it already has the snapshot. After that reply
+     * it needs no previous entry.
      */
     @Override
     public boolean shouldInstallSnapshot(boolean hasSnapshot) {
@@ -344,7 +348,7 @@ final class PipelinedAppender extends LogAppenderBase {
             getFollower().updateLastRpcSendTime(false);
             reply = getServerRpc().installSnapshot(newInstallSnapshotNotificationRequest(firstAvailable));
         } catch (IOException e) {
-            LOG.info("{} could not be told to take a snapshot: {}", getFollowerId(), e.getMessage());
+            LOG.info("failed to send a snapshot notification to {}: {}", getFollowerId(), e.getMessage());
         }
         if (reply != null) {
             getFollower().updateLastRpcResponseTime();
@@ -364,7 +368,7 @@ final class PipelinedAppender extends LogAppenderBase {
         }
     }
 
-    /** We had looked too far back: the follower has applied the first entry of our log (MachineAdapter). */
+    /** The next index was too low: the follower has applied the first entry of our log (MachineAdapter). */
     private void noSnapshotNeeded(long firstAvailable) {
         if (firstAvailable > 0) {
             continueBehind(firstAvailable);
@@ -405,8 +409,8 @@ final class PipelinedAppender extends LogAppenderBase {
     }
 
     /**
-     * There is something to send. To a follower that keeps up it goes at once on the thread that brings it, which saves a
-     * wake-up on the way of every entry; anything else is left to the loop.
+     * There is something to send. For an up-to-date follower it is sent immediately on the calling thread, which saves
+     * a wake-up per entry; anything else is left to the loop.
      */
     @Override
     public void notifyLogAppender() {
@@ -439,35 +443,35 @@ final class PipelinedAppender extends LogAppenderBase {
     }
 
     /**
-     * What is committed travels with the next entries. When none come soon it goes alone: telling each follower after each
-     * entry would cost as many messages and wake-ups again as the entry itself. Only where somebody reads what is newest it
-     * goes at once, for somebody may be waiting for it again.
+     * The commit index piggybacks on the next entries, and is sent alone if none come soon: sending it after each entry
+     * would double the messages and wake-ups. It is sent immediately only to followers with recent linearizable reads,
+     * where another reader may be waiting.
      */
     private void bringNews() throws IOException {
         if (!isCommitNews()) {
             return;
         }
-        if (newsAsked.elapsedTimeMs() < EAGER_MILLIS) {
+        if (updatesRequested.elapsedTimeMs() < EAGER_MILLIS) {
             sendHeartbeat();
         } else if (!newsPutOff) {
             newsPutOff = true;
-            getServerRpc().afterNewsDelay(this::tellCommitted);
+            getServerRpc().afterNewsDelay(this::sendCommitIndex);
         }
     }
 
-    /** A reader on the follower asks for what is newest. */
-    void askedForNews() {
+    /** A reader on the follower has requested a read index. */
+    void requestedUpdates() {
         lock.lock();
         try {
-            newsAsked = Timestamp.currentTime();
-            tellCommitted();
+            updatesRequested = Timestamp.currentTime();
+            sendCommitIndex();
         } finally {
             lock.unlock();
         }
     }
 
-    /** Tells the follower what is committed, if it does not know. */
-    private void tellCommitted() {
+    /** Sends the commit index if the follower is behind. */
+    private void sendCommitIndex() {
         lock.lock();
         try {
             newsPutOff = false;
@@ -475,7 +479,7 @@ final class PipelinedAppender extends LogAppenderBase {
                 sendHeartbeat();
             }
         } catch (IOException | RuntimeException e) {
-            LOG.debug("{} could not be told what is committed", getFollowerId(), e);
+            LOG.debug("failed to send the commit index to {}", getFollowerId(), e);
         } finally {
             lock.unlock();
         }

@@ -51,7 +51,7 @@ final class PooledLoop {
     private @Nullable Future<?> alarm;
     private @Nullable Thread runner;
 
-    /** @param turn says in how many milliseconds the next one is due; if it throws, the loop stops */
+    /** @param turn returns the milliseconds until the next turn; if it throws, the loop stops */
     PooledLoop(LongSupplier turn) {
         this.turn = turn;
     }
@@ -63,7 +63,7 @@ final class PooledLoop {
         }
     }
 
-    /** A turn begins now, or right after the one that is under way. */
+    /** Starts a turn now, or right after the running one. */
     synchronized void wake() {
         if (state == State.RUNNING) {
             state = State.WOKEN;
@@ -74,7 +74,7 @@ final class PooledLoop {
         }
     }
 
-    /** Interrupts a turn that is under way, and is done when that has ended. */
+    /** Interrupts a running turn, and completes when it has finished. */
     CompletableFuture<Void> stop() {
         synchronized (this) {
             if (state == State.RUNNING || state == State.WOKEN || state == State.STOPPING) {

@@ -1,6 +1,6 @@
 package meridian.raft;
 
-/** A place in the log. */
+/** A log position: term and index. */
 public record Position(long term, long index) {
     /** Before the first entry. */
     public static final Position START = new Position(0, -1);

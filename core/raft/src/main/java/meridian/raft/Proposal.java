@@ -13,8 +13,8 @@ import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 
 /**
- * A batch of commands on its way through this leader's log. It rides along with Ratis' request, so that applying on the
- * leader need not decode what it has and the callers get their results straight from there.
+ * A batch of commands being replicated by this leader. It is attached to Ratis' request, so that the leader applies it
+ * without decoding and completes the callers directly.
  */
 final class Proposal implements Message {
     private final Timestamp timestamp;
@@ -41,7 +41,7 @@ final class Proposal implements Message {
         return new Entry(position, timestamp, commands);
     }
 
-    /** From here on nobody can say that the commands will not be applied. */
+    /** From here on the commands can no longer be reported as not applied. */
     void appended() {
         inLog = true;
     }

@@ -10,13 +10,14 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /**
- * What a node needs to take part in a group.
+ * A node's Raft configuration for one group.
  *
- * @param folder where the log lives; the received copies of a snapshot too
- * @param initial the members that found the cluster, this node among them; empty for a node that is added to a running
- *     one. Only a node without data looks at it
- * @param appendsInFlight how many appends may be on the way to one follower at a time
- * @param secondary is it a further group of a cluster that runs? Then {@code initial} has true incarnations, and the log takes less memory
+ * @param folder for the log and received snapshots
+ * @param initial the initial members, including this node; empty for a node that is added to a running cluster. Used
+ *     only by a node without data
+ * @param appendsInFlight the maximum in-flight appends per follower
+ * @param secondary whether it is an additional group of a running cluster. Then {@code initial} has real incarnations,
+ *     and the log uses less memory
  */
 public record RaftConfig(
         Path folder,
@@ -32,7 +33,7 @@ public record RaftConfig(
         new Limit("raft.appends-in-flight", appendsInFlight);
     }
 
-    /** Of the cluster's first group. */
+    /** For the system group. */
     public RaftConfig(
             Path folder,
             String cluster,
@@ -44,7 +45,7 @@ public record RaftConfig(
         this(folder, cluster, self, initial, timeouts, limits, appendsInFlight, false);
     }
 
-    /** @param known its founders, if the member is one of them; else whom it can ask for a place */
+    /** @param known the initial members, if the member is one of them; otherwise the nodes to send join requests to */
     public RaftConfig forGroup(int number, Path groupFolder, Member member, List<Member> known) {
         return new RaftConfig(
                 groupFolder, cluster + "/" + number, member, known, timeouts, limits, appendsInFlight, true);
@@ -54,7 +55,7 @@ public record RaftConfig(
         return new RaftConfig(folder, cluster, self, initial, Timeouts.DEFAULT, Limits.DEFAULT, 8);
     }
 
-    /** For those that wait nearly all the time. A node may have many further groups, so theirs are virtual. */
+    /** For mostly idle threads. A node may have many secondary groups, so theirs are virtual. */
     ThreadFactory threads(String name) {
         return secondary
                 ? Thread.ofVirtual().name(name).factory()
@@ -90,17 +91,9 @@ public record RaftConfig(
                             "election-timeout-min",
                             Kinds.PERIOD,
                             "750ms",
-                            "A node that hears nothing from its leader for a random time between this and the next setting calls an election; heartbeats come twice in this time. Between regions: at least ten round trips."),
-                    fields.value(
-                            "election-timeout-max",
-                            Kinds.PERIOD,
-                            "1.25s",
-                            "The longest time without a leader before an election is called."),
-                    fields.value(
-                            "request-timeout",
-                            Kinds.PERIOD,
-                            "3s",
-                            "How long a message between nodes may take before it counts as lost."),
+                            "A follower starts an election after a random time between this and election-timeout-max without a heartbeat. Heartbeats are sent at half this interval. Keep it above three times the longest round trip between voters; on links that lose packets, use ten times."),
+                    fields.value("election-timeout-max", Kinds.PERIOD, "1.25s", "Maximum election timeout."),
+                    fields.value("request-timeout", Kinds.PERIOD, "3s", "Timeout of a message between nodes."),
                     fields.value(
                             "leader-timeout", Kinds.PERIOD, "5s", "How long reads wait for a leader before they fail."),
                     fields.value(
@@ -112,20 +105,17 @@ public record RaftConfig(
                             "linger-max",
                             Kinds.PERIOD_OR_NONE,
                             "2ms",
-                            "How long a batch may wait for the next commands of the clients just answered, at most half of what an entry"
-                                    + " takes; 0ms sends it at once."),
+                            "How long a batch may linger for the next commands of the clients just served, at most half the latency of an entry; 0ms sends it immediately."),
                     fields.value(
                             "company-delay",
                             Kinds.PERIOD_OR_NONE,
                             "10ms",
-                            "How long an entry in the wait queue of a contended lock may itself wait, so that it is written"
-                                    + " together with what others write; 0ms writes it at once."),
+                            "How long a write to the wait queue of a contended lock may be delayed to share a batch with other writes; 0ms writes it immediately."),
                     fields.value(
                             "news-delay",
                             Kinds.PERIOD_OR_NONE,
                             "2ms",
-                            "How long the leader may wait for the next entry to tell the followers what is committed. Watchers and"
-                                    + " serializable readers there see a change so much later at most; linearizable reads do not wait."));
+                            "How long the leader may wait for the next entry to piggyback the commit index. Watchers and serializable reads on followers lag by at most this; linearizable reads do not wait."));
         }
 
         public Timeouts {
@@ -155,18 +145,14 @@ public record RaftConfig(
                                     "commands-waiting-max",
                                     Kinds.COUNT,
                                     "20000",
-                                    "Writes that may wait on a node for their turn; more are refused.")),
+                                    "Maximum queued writes on a node; more are refused.")),
                     new Limit(
                             "raft.bytes-waiting-max",
-                            fields.value(
-                                    "bytes-waiting-max", Kinds.BYTES, "64MiB", "The bytes of the writes that wait.")),
+                            fields.value("bytes-waiting-max", Kinds.BYTES, "64MiB", "Maximum bytes of queued writes.")),
                     new Limit(
                             "raft.entry-commands-max",
                             fields.value(
-                                    "entry-commands-max",
-                                    Kinds.COUNT,
-                                    "2000",
-                                    "Writes that travel in one entry of the log.")),
+                                    "entry-commands-max", Kinds.COUNT, "2000", "Maximum writes in one log entry.")),
                     new Limit(
                             "raft.entry-bytes-max",
                             fields.value(
@@ -176,25 +162,21 @@ public record RaftConfig(
                                     "The bytes of writes in one entry of the log; also the largest single write.")),
                     new Limit(
                             "raft.entries-in-flight-max",
-                            fields.value(
-                                    "entries-in-flight-max",
-                                    Kinds.COUNT,
-                                    "8",
-                                    "Entries of the log that may be without an outcome.")),
+                            fields.value("entries-in-flight-max", Kinds.COUNT, "8", "Maximum log entries in flight.")),
                     new Limit(
                             "raft.unpersisted-bytes-max",
                             fields.value(
                                     "unpersisted-bytes-max",
                                     Kinds.BYTES,
                                     "256MiB",
-                                    "How much log may be replayed after a crash: when so much was applied, the store is written out.")),
+                                    "Maximum log to replay after a crash: the store is flushed after this much was applied.")),
                     new Limit(
                             "raft.log-entries-kept",
                             fields.value(
                                     "log-entries-kept",
                                     Kinds.COUNT,
                                     "2000",
-                                    "Entries kept behind what the store has written out, so that a node that was away for a moment needs no snapshot.")));
+                                    "Entries retained before the store's flushed position, so that a briefly absent node needs no snapshot.")));
         }
     }
 }

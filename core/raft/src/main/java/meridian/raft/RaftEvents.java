@@ -1,6 +1,6 @@
 package meridian.raft;
 
-/** What happens inside the log that the replicator must know. Called on Ratis' threads: must not block. */
+/** Log events for the replicator. Called on Ratis' threads: must not block. */
 interface RaftEvents {
     void roleChanged();
 
@@ -9,6 +9,6 @@ interface RaftEvents {
     /** The state machine's state is durable up to a newer position. */
     void persisted();
 
-    /** This node cannot go on. */
+    /** A fatal error on this node. */
     void failed(String what, Throwable cause);
 }

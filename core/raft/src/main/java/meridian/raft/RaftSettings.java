@@ -10,7 +10,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.util.SizeInBytes;
 import org.apache.ratis.util.TimeDuration;
 
-/** Every setting of Ratis that differs from its default or carries a promise of ours, with the reason. */
+/** Every Ratis setting that differs from its default or backs one of our guarantees, with the reason. */
 final class RaftSettings {
     /** Beyond the bytes of the commands: their framing, and Ratis' own fields. */
     private static final int ENTRY_OVERHEAD = 1 << 20;
@@ -30,28 +30,28 @@ final class RaftSettings {
         return properties;
     }
 
-    /** What we promise rests on these. */
+    /** Our guarantees depend on these. */
     private static void promises(RaftProperties properties, Path folder) {
         // The default is a folder for temporary files.
         RaftServerConfigKeys.setStorageDir(properties, List.of(folder.toFile()));
-        // A log that cannot be read whole stops the node; the other value would go on with a shortened one.
+        // A corrupt log stops the node; the other policy would continue with a truncated one.
         RaftServerConfigKeys.Log.setCorruptionPolicy(properties, RaftServerConfigKeys.Log.CorruptionPolicy.EXCEPTION);
         // Acknowledge after the fsync, never before.
         RaftServerConfigKeys.Log.setUnsafeFlushEnabled(properties, false);
         RaftServerConfigKeys.Log.setAsyncFlushEnabled(properties, false);
-        // We read through our own barrier (LeaderCheck). Should anybody use Ratis' reads, then not the stale ones.
+        // We read through our own barrier (LeaderCheck). If Ratis' reads are ever used, they must not be stale.
         RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
         RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, false);
-        // A node that comes back from a cut must not depose a healthy leader.
+        // A node that returns from a partition must not depose a healthy leader.
         RaftServerConfigKeys.LeaderElection.setPreVote(properties, true);
-        // Requests are made unique in the state machine; this cache only needs to outlive Ratis' own resends.
+        // The state machine deduplicates requests; this cache only needs to outlive Ratis' own resends.
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.valueOf(10, TimeUnit.SECONDS));
     }
 
     private static void timeouts(RaftProperties properties, RaftConfig.Timeouts timeouts) {
         RaftServerConfigKeys.Rpc.setTimeoutMin(properties, time(timeouts.electionMin()));
         RaftServerConfigKeys.Rpc.setTimeoutMax(properties, time(timeouts.electionMax()));
-        // Nobody leads a group that just started, so nobody needs to be waited for.
+        // A group that just started has no leader to wait for.
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMin(
                 properties, time(timeouts.electionMin().dividedBy(5)));
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
@@ -83,14 +83,14 @@ final class RaftSettings {
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("16MB"));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("32MB"));
-        // A dead member must not keep the log for ever: it gets a snapshot when it comes back too late.
+        // A dead member must not retain the log forever: it gets a snapshot if it returns too late.
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgePreservationLogNum(
                 properties, limits.logEntriesKept().max());
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
         // The state machine fetches snapshots itself, as files (SnapshotFetch), when the leader says so.
         RaftServerConfigKeys.Log.Appender.setInstallSnapshotEnabled(properties, false);
-        // Purging follows what the state machine made durable, when it did (MachineAdapter).
+        // Purging follows the state machine's durable position (MachineAdapter).
         RaftServerConfigKeys.Snapshot.setAutoTriggerEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setTriggerWhenStopEnabled(properties, false);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 1);
@@ -106,7 +106,7 @@ final class RaftSettings {
         RaftServerConfigKeys.ThreadPool.setProxySize(properties, 2);
     }
 
-    /** A node may have many such groups. A cached pool has one thread, which ends when there is nothing to do. */
+    /** A node may have many such groups. A cached pool has one thread, which exits when idle. */
     private static void small(RaftProperties properties) {
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("4MB"));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));

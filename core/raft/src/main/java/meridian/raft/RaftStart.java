@@ -5,6 +5,8 @@ import java.nio.file.Path;
 import java.util.List;
 import meridian.base.Disk;
 import meridian.net.Transport;
+import meridian.raft.log.DamagedLog;
+import meridian.raft.log.LogCheck;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -13,7 +15,7 @@ import org.apache.ratis.server.storage.RaftStorage.StartupOption;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Builds the Ratis server: from the log that is there, as a founder, or as somebody new. */
+/** Builds the Ratis server: from an existing log, as an initial member, or as a joining node. */
 final class RaftStart {
     private static final Logger LOG = LoggerFactory.getLogger(RaftStart.class);
 
@@ -43,7 +45,7 @@ final class RaftStart {
                 .build();
     }
 
-    /** A log that begins behind what the state machine has applied cannot continue it. */
+    /** A log that starts after the state machine's applied position would leave a gap. */
     static void requireGapless(RaftServer.Division division, StateMachine machine) {
         long start = division.getRaftLog().getStartIndex();
         long applied = machine.applied().index();

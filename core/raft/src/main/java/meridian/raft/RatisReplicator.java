@@ -24,6 +24,8 @@ import meridian.base.Outcome.Refusal;
 import meridian.base.Ticker;
 import meridian.base.Urgency;
 import meridian.net.Transport;
+import meridian.raft.log.DamagedLog;
+import meridian.raft.log.LogCheck;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientRequest;
@@ -63,7 +65,7 @@ public final class RatisReplicator implements Replicator {
     private final MachineAdapter adapter;
     private final RaftServer server;
     final RaftServer.Division division;
-    /** The division's own entrance: the server's would wait for a thread of a pool, on ours. */
+    /** The division's own API: the server's would block our thread while waiting for a pool thread. */
     private final RaftClientAsynchronousProtocol log;
 
     private final LeaderCalls leader;
@@ -81,15 +83,15 @@ public final class RatisReplicator implements Replicator {
     /** Belongs to the timer's thread. */
     private int checksExcluded;
 
-    private volatile Answerer answerer =
-            question -> CompletableFuture.failedFuture(new Unavailable("nobody answers questions on this node yet"));
+    private volatile Responder answerer = question ->
+            CompletableFuture.failedFuture(new Unavailable("no request handler is registered on this node yet"));
 
     /**
-     * Starts this node's part in the group. For a node without data that takes until it is clear whether it founds the
-     * cluster or joins it, so possibly until the others are started.
+     * Starts this node's member of the group. A node without data blocks until it is clear whether it bootstraps or
+     * joins the cluster, so possibly until the others are started.
      *
-     * @param fatal called when this node cannot go on, with what happened; must not block
-     * @throws DamagedLog when the log on the disk cannot be used
+     * @param fatal called with the cause when this node cannot continue; must not block
+     * @throws DamagedLog if the log on disk cannot be used
      */
     public static RatisReplicator open(
             RaftConfig config,
@@ -164,7 +166,7 @@ public final class RatisReplicator implements Replicator {
                 RaftServices.READ_INDEX, (from, request) -> readIndex(from).thenApply(Codec::number));
         transport.serve(
                 RaftServices.ASK_LEADER,
-                (from, request) -> answer(Bytes.wrap(request)).thenApply(Bytes::array));
+                (from, request) -> respond(Bytes.wrap(request)).thenApply(Bytes::array));
         transport.serve(
                 RaftServices.CHANGE_MEMBERS,
                 (from, request) -> membership.change(Codec.change(request)).thenApply(Codec::memberOutcome));
@@ -220,7 +222,7 @@ public final class RatisReplicator implements Replicator {
     public CompletableFuture<Outcome<Applied>> submit(Command command, Urgency urgency) {
         PendingCommand waiting = new PendingCommand(command, true);
         if (urgency == Urgency.WITH_OTHERS && !leader.isHere()) {
-            // Those that it waits for come by at the leader. Here it would only keep the next batch waiting.
+            // It waits for other commands on the leader. Here it would only delay the next batch.
             leader.forward(List.of(waiting), urgency);
             return waiting.outcome();
         }
@@ -251,7 +253,7 @@ public final class RatisReplicator implements Replicator {
                 .build();
         try {
             log.submitClientRequestAsync(request).whenComplete((reply, failure) -> {
-                // When it went well the proposal is settled by now and this changes nothing.
+                // On success the proposal is already settled and this has no effect.
                 proposal.failed(failure == null ? String.valueOf(reply.getException()) : Failures.message(failure));
             });
         } catch (IOException e) {
@@ -265,7 +267,8 @@ public final class RatisReplicator implements Replicator {
         List<PendingCommand> batch = new ArrayList<>();
         Codec.batch(request).forEach(command -> batch.add(new PendingCommand(command, false)));
         batcher.addAll(batch, urgency);
-        CompletableFuture<?>[] outcomes = batch.stream().map(PendingCommand::outcome).toArray(CompletableFuture<?>[]::new);
+        CompletableFuture<?>[] outcomes =
+                batch.stream().map(PendingCommand::outcome).toArray(CompletableFuture<?>[]::new);
         return CompletableFuture.allOf(outcomes)
                 .thenApply(ignored -> Codec.outcomes(
                         batch.stream().map(waiting -> waiting.outcome().join()).toList()));
@@ -288,30 +291,30 @@ public final class RatisReplicator implements Replicator {
     /** On the leader, for a reader on another node. */
     private CompletableFuture<Long> readIndex(NodeId reader) {
         if (server.getServerRpc() instanceof NodeRpc rpc) {
-            rpc.askedForNews(reader);
+            rpc.requestedUpdates(reader);
         }
         return leaderCheck.readIndex();
     }
 
     private CompletableFuture<Long> readIndex() {
-        return leader.ask(RaftServices.READ_INDEX, new byte[0], Codec::number, leaderCheck::readIndex);
+        return leader.request(RaftServices.READ_INDEX, new byte[0], Codec::number, leaderCheck::readIndex);
     }
 
     @Override
-    public CompletableFuture<Bytes> askLeader(Bytes question) {
+    public CompletableFuture<Bytes> callLeader(Bytes question) {
         return retries.on(
-                () -> leader.ask(RaftServices.ASK_LEADER, question.array(), Bytes::wrap, () -> answer(question)));
+                () -> leader.request(RaftServices.ASK_LEADER, question.array(), Bytes::wrap, () -> respond(question)));
     }
 
-    private CompletableFuture<Bytes> answer(Bytes question) {
+    private CompletableFuture<Bytes> respond(Bytes question) {
         DivisionInfo info = division.getInfo();
         return info.isLeader() && info.isLeaderReady()
-                ? answerer.answer(question)
+                ? answerer.respond(question)
                 : CompletableFuture.failedFuture(new Unavailable(transport.self() + " does not lead"));
     }
 
     @Override
-    public void answer(Answerer newAnswerer) {
+    public void respond(Responder newAnswerer) {
         answerer = newAnswerer;
     }
 
@@ -354,7 +357,7 @@ public final class RatisReplicator implements Replicator {
                 applied.position(),
                 division.getRaftLog().getLastCommittedIndex(),
                 membership.members(),
-                sinceLeaderHeard(info));
+                sinceLeaderContact(info));
     }
 
     @Override
@@ -373,7 +376,7 @@ public final class RatisReplicator implements Replicator {
         for (Member member : membership.members()) {
             if (!member.node().equals(transport.self())) {
                 common = common.thenCombine(
-                        bootstrap.ask(member.node()), (level, known) -> Math.min(level, known.featureLevel()));
+                        bootstrap.request(member.node()), (level, known) -> Math.min(level, known.featureLevel()));
             }
         }
         return common;
@@ -388,46 +391,46 @@ public final class RatisReplicator implements Replicator {
         };
     }
 
-    private static Duration sinceLeaderHeard(DivisionInfo info) {
+    private static Duration sinceLeaderContact(DivisionInfo info) {
         var role = info.getRoleInfoProto();
         return role.hasFollowerInfo()
                 ? Duration.ofMillis(role.getFollowerInfo().getLeaderInfo().getLastRpcElapsedTimeMs())
                 : Duration.ZERO;
     }
 
-    /** Asks for this node's place in a group that it is no member of, until it has it. Blocks: others may be silent. */
+    /** Sends join requests until this node is a member. Blocks: other nodes may not respond. */
     private void join() {
         while (bootstrap.joins() && !timer.isShutdown()) {
-            bootstrap.askToJoin();
+            bootstrap.requestJoin();
             LockSupport.parkNanos(JOIN_PERIOD.toNanos());
         }
     }
 
     /**
-     * Nobody tells a member that it was removed: it sees the change begin, and then the leader goes silent. A change that
-     * does not go through is taken back within a few elections. A removed leader's part is closed by Ratis, but so is that
-     * of a member whose log fails in a way that we are not told of.
+     * A removed member is not notified: it sees the change begin, and then the leader goes silent. A failed change is
+     * rolled back within a few elections. Ratis closes a removed leader's division, but also that of a member whose log
+     * fails without notifying us.
      */
     private void leaveIfRemoved() {
         boolean excluded = !bootstrap.joins() && membership.excludes(config.self());
         checksExcluded = excluded ? checksExcluded + 1 : 0;
         boolean closed = !division.getInfo().isAlive();
         if (excluded && (closed || checksExcluded >= CHECKS_EXCLUDED_MAX)) {
-            giveUp("was removed from the cluster", "its data folder is of no more use", Removed::new);
+            abort("was removed from the cluster", "its data folder can no longer be used", Removed::new);
         } else if (closed) {
-            giveUp(
+            abort(
                     "no longer takes part in the cluster",
                     "its log stopped by itself; start the node again",
                     IllegalStateException::new);
         }
     }
 
-    private void giveUp(String what, String advice, Function<String, Throwable> cause) {
+    private void abort(String what, String advice, Function<String, Throwable> cause) {
         String all = transport.self() + " " + what;
         fail(all, cause.apply(all + ": " + advice));
     }
 
-    /** Who is stopping may find things closed, which is no failure. */
+    /** While stopping, errors from closed resources are not failures. */
     private void fail(String what, Throwable cause) {
         if (closing) {
             LOG.info("while stopping: {}", what, cause);
@@ -454,8 +457,8 @@ public final class RatisReplicator implements Replicator {
     }
 
     /**
-     * After a failure Ratis closes the group's part on a thread of its own, and the server does not wait for that. The
-     * open segment is cut to its length last of all: a seal made before would take that for damage.
+     * After a failure Ratis closes the division on its own thread, and the server does not wait for that. The open
+     * segment is truncated last: an earlier seal would report that as corruption.
      */
     private void awaitClosed() throws IOException {
         long deadline = ticker.nanos() + CLOSE_TIMEOUT.toNanos();
@@ -473,8 +476,8 @@ public final class RatisReplicator implements Replicator {
             DivisionInfo info = division.getInfo();
             Role role = info.isLeader() && !info.isLeaderReady() ? Role.CANDIDATE : role(info);
             machine.roleChanged(role, info.getCurrentTerm());
-            // Not here, where Ratis may hold its locks: whoever waits goes on as soon as it is told.
-            after(0, leader::giveUpOnFormerLeaders);
+            // Not here, where Ratis may hold its locks: waiters continue as soon as they are notified.
+            after(0, leader::abortCallsToFormerLeaders);
         }
 
         @Override
@@ -484,7 +487,7 @@ public final class RatisReplicator implements Replicator {
 
         @Override
         public void persisted() {
-            // Not by a request for a snapshot: Ratis drops one that would be of what is durable already.
+            // Not through a snapshot request: Ratis drops one for a position that is already durable.
             division.getRaftLog().purge(machine.durable().index());
         }
 

@@ -11,10 +11,10 @@ import meridian.base.Outcome;
 import meridian.base.Urgency;
 
 /**
- * A group of nodes that agree on one log of commands, seen from one of them. It does not matter which: a node that
- * does not lead passes commands and questions on to the one that does.
+ * A replicated command log, as seen from any one node of its group. A node that is not the leader forwards commands and
+ * queries to the leader.
  *
- * <p>Futures complete on the replicator's own threads: what hangs on them must not block.
+ * <p>Futures complete on the replicator's own threads: dependent stages must not block.
  */
 public interface Replicator extends AutoCloseable {
     /**
@@ -35,22 +35,22 @@ public interface Replicator extends AutoCloseable {
     CompletableFuture<Position> readBarrier();
 
     /**
-     * Puts a question to the leader's {@linkplain #answer answerer}, on whichever node that is. Fails with
-     * {@link Unavailable}.
+     * Sends a query to the leader's {@linkplain #respond handler}, on whichever node that is. Fails with {@link
+     * Unavailable}.
      */
-    CompletableFuture<Bytes> askLeader(Bytes question);
+    CompletableFuture<Bytes> callLeader(Bytes question);
 
-    /** Sets what answers the questions of {@link #askLeader} while this node leads. It must not block. */
-    void answer(Answerer answerer);
+    /** Sets the handler for {@link #callLeader} queries while this node is the leader. It must not block. */
+    void respond(Responder answerer);
 
     Status status();
 
-    /** One that keeps no log on a disk has nothing to tell. */
+    /** Empty for an implementation without a log on disk. */
     default Load load() {
         return Load.idle();
     }
 
-    /** The newest feature level that all members' versions know. Fails as long as one of them does not answer. */
+    /** The newest feature level that all members support. Fails while one of them does not respond. */
     CompletableFuture<Integer> commonFeatureLevel();
 
     /** Changes one member. One change at a time; completes when the change is committed. */
@@ -61,29 +61,29 @@ public interface Replicator extends AutoCloseable {
     @Override
     void close();
 
-    /** A command's result and the position of the entry it travelled in. */
+    /** A command's result and the position of its entry. */
     record Applied(Position position, Bytes result) {}
 
     @FunctionalInterface
-    interface Answerer {
-        CompletableFuture<Bytes> answer(Bytes question);
+    interface Responder {
+        CompletableFuture<Bytes> respond(Bytes question);
     }
 
-    /** One change of who belongs to the group. */
+    /** One membership change. */
     sealed interface MemberChange {
         /**
-         * A node without data comes in: in the place of its earlier incarnation, or in that of an {@linkplain
-         * StateMachine#unstarted unstarted} member.
+         * A node without data joins, replacing its earlier incarnation or an {@linkplain StateMachine#unstarted
+         * unstarted} member.
          */
         record Join(Member member) implements MemberChange {}
 
         record Remove(NodeId node) implements MemberChange {}
 
-        /** Gives a learner a vote. */
+        /** Promotes a learner to a voter. */
         record Promote(NodeId node) implements MemberChange {}
     }
 
-    /** A look at the group from this node. {@code leader} is empty while nobody is known to lead. */
+    /** This node's view of the group. {@code leader} is empty while no leader is known. */
     record Status(
             NodeId self,
             Role role,
@@ -92,14 +92,14 @@ public interface Replicator extends AutoCloseable {
             Position applied,
             long committed,
             List<Member> members,
-            Duration sinceLeaderHeard) {}
+            Duration sinceLeaderContact) {}
 
     /**
-     * What there is to do on this node, and how long it has taken so far.
+     * This node's queue length and latencies.
      *
-     * @param waiting commands that are not on their way yet
+     * @param waiting commands not yet sent
      * @param fsyncs of the log
-     * @param batches from when commands are on their way until the last of a batch has its outcome
+     * @param batches from sending a batch until its last command has its outcome
      * @param applies of an entry to the state machine
      * @param persists of the state machine
      */
@@ -109,14 +109,14 @@ public interface Replicator extends AutoCloseable {
         }
     }
 
-    /** Why a node cannot go on in a group that is well. */
+    /** This node can no longer take part in an otherwise healthy group. */
     final class Removed extends IllegalStateException {
         public Removed(String message) {
             super(message);
         }
     }
 
-    /** No leader could be reached in time. Nothing was changed by asking. */
+    /** No leader could be reached in time. The request changed nothing. */
     final class Unavailable extends RuntimeException {
         public Unavailable(String message) {
             super(message);

@@ -8,7 +8,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import meridian.base.Ticker;
 
-/** Tries something that changes nothing again and again until it works or the time is up: there may be an election. */
+/** Retries a side-effect-free request until it succeeds or times out, to ride out an election. */
 final class RetryLoop {
     private static final long PAUSE_MILLIS = 20;
 

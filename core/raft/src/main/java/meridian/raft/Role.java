@@ -1,6 +1,6 @@
 package meridian.raft;
 
-/** What a node does in a group. */
+/** A node's Raft role. */
 public enum Role {
     LEADER,
     FOLLOWER,

@@ -5,8 +5,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers many callers with one round: whoever joins gets the result of a round that <em>starts</em> after he joined,
- * together with everybody else who waited for it. At most one round is under way.
+ * Coalesces many callers into one round: each gets the result of a round that <em>starts</em> after it joined, shared
+ * with all other waiters. At most one round is in flight.
  */
 final class SharedRound<T> {
     private final Supplier<CompletableFuture<T>> round;

@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Pulls a copy of another node's state.
+ * Pulls a snapshot from another node.
  *
- * <p>The files are gathered in one folder, which gets its final name only when all of them are on the disk. From then on
- * the log may be cut behind the copy, so a copy under its final name is installed also after a crash.
+ * <p>The files are collected in one folder, which gets its final name only when all of them are on disk. From then on
+ * the log may be truncated up to the snapshot, so a snapshot under its final name is installed even after a crash.
  */
 final class SnapshotFetch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetch.class);
@@ -44,7 +44,7 @@ final class SnapshotFetch implements AutoCloseable {
         this.complete = folder.resolve("snapshot-received");
     }
 
-    /** The folder of a whole copy that a crash kept from being installed. */
+    /** The folder of a complete snapshot that was not installed before a crash. */
     Optional<Path> leftover() {
         return disk.exists(complete) ? Optional.of(complete) : Optional.empty();
     }
@@ -60,7 +60,7 @@ final class SnapshotFetch implements AutoCloseable {
         try {
             Position position = new Position(listing.varint(), listing.varint());
             disk.delete(gathering);
-            disk.makeFolders(gathering);
+            disk.createFolders(gathering);
             long bytes = pullFiles(remote, listing);
             disk.forceFolder(gathering);
             disk.delete(complete);

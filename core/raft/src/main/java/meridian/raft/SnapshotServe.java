@@ -17,7 +17,7 @@ import meridian.net.Transport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets other members pull a copy of this node's state, file by file and piece by piece. */
+/** Serves snapshots of this node's state to other members, file by file in chunks. */
 final class SnapshotServe implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotServe.class);
     private static final int OPEN_MAX = 2;
@@ -56,11 +56,11 @@ final class SnapshotServe implements AutoCloseable {
         transport.serve(RaftServices.SNAPSHOT_CLOSE, (from, request) -> onReader(() -> close(request)));
     }
 
-    private CompletableFuture<byte[]> onReader(Supplier<byte[]> answer) {
-        return CompletableFuture.supplyAsync(answer, reader);
+    private CompletableFuture<byte[]> onReader(Supplier<byte[]> response) {
+        return CompletableFuture.supplyAsync(response, reader);
     }
 
-    /** Answers with an id, the position, and the files' names and sizes. */
+    /** Responds with an id, the position, and the files' names and sizes. */
     private byte[] openSnapshot() {
         closeIdle();
         if (open.size() >= OPEN_MAX) {
@@ -103,7 +103,7 @@ final class SnapshotServe implements AutoCloseable {
         return new byte[0];
     }
 
-    /** Whoever stopped in the middle never says that it is done; what it read stays on the disk until then. */
+    /** A reader that aborts never closes its snapshot, which stays on disk until this runs. */
     void closeUnused() {
         if (open.isEmpty()) {
             // Most nodes never need the thread.

@@ -36,7 +36,7 @@ final class Cluster implements AutoCloseable {
             Duration.ofMillis(10),
             Duration.ofMillis(2));
 
-    /** Whoever waits as long calls no election in a test by itself. */
+    /** Timeouts so long that they trigger no election during a test. */
     private static final RaftConfig.Timeouts PATIENT = new RaftConfig.Timeouts(
             Duration.ofMinutes(10),
             Duration.ofMinutes(20),
@@ -63,7 +63,7 @@ final class Cluster implements AutoCloseable {
 
     final Switchboard switchboard = new Switchboard();
 
-    /** What made nodes give up. */
+    /** The nodes' fatal errors. */
     final List<String> failures = new CopyOnWriteArrayList<>();
 
     /** As though all had agreed on them. */
@@ -131,7 +131,7 @@ final class Cluster implements AutoCloseable {
         unstarted.add(new UnstartedMember(address(name), learner));
     }
 
-    /** Adds and starts a member, which is one when this returns. */
+    /** Adds and starts a member; it has joined when this returns. */
     Node join(String name, boolean learner) {
         add(name, learner);
         Node node = start(name);

@@ -48,8 +48,8 @@ class ClusterBootstrapTest {
     }
 
     @Test
-    void nobody_founds_a_cluster_while_a_node_with_data_is_still_starting() throws Exception {
-        Machine.disk().makeFolders(config(member("n1", 1)).groupFolder());
+    void no_node_bootstraps_while_a_node_with_data_is_still_starting() throws Exception {
+        Machine.disk().createFolders(config(member("n1", 1)).groupFolder());
         ClusterBootstrap starting = start(member("n1", 1));
         ClusterBootstrap second = start(member("n2", 2));
         ClusterBootstrap third = start(member("n3", 2));

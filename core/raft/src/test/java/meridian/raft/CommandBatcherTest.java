@@ -76,7 +76,7 @@ class CommandBatcherTest {
     }
 
     @Test
-    void a_lone_command_leaves_at_once_and_those_behind_it_leave_together() {
+    void a_lone_command_is_sent_at_once_and_later_ones_are_batched() {
         for (int i = 0; i < 5; i++) {
             add(1);
         }
@@ -86,7 +86,7 @@ class CommandBatcherTest {
     }
 
     @Test
-    void a_second_batch_leaves_early_when_it_is_worth_it() {
+    void a_large_second_batch_is_sent_early() {
         for (int i = 0; i < 129; i++) {
             add(1);
         }
@@ -109,7 +109,7 @@ class CommandBatcherTest {
     }
 
     @Test
-    void after_a_batch_the_next_one_waits_for_as_many_as_were_answered() {
+    void the_next_batch_lingers_for_as_many_commands_as_were_completed() {
         answerNine(100);
         addAll(8);
         assertThat(sizes()).containsExactly(1, 9);
@@ -128,7 +128,7 @@ class CommandBatcherTest {
     }
 
     @Test
-    void and_never_longer_than_configured() {
+    void the_next_batch_lingers_no_longer_than_configured() {
         answerNine(1_000_000);
         assertThat(timerNanos).containsExactly(1_000L);
     }
@@ -147,7 +147,7 @@ class CommandBatcherTest {
     }
 
     @Test
-    void when_nobody_comes_back_the_next_command_leaves_at_once_after_the_wait() {
+    void after_an_idle_linger_the_next_command_is_sent_at_once() {
         answerNine(100);
         timers.getFirst().run();
         add(1);
@@ -155,7 +155,7 @@ class CommandBatcherTest {
     }
 
     @Test
-    void what_goes_with_others_waits_for_them() {
+    void a_low_urgency_command_waits_for_others() {
         add(1, Urgency.WITH_OTHERS);
         add(1, Urgency.WITH_OTHERS);
         assertThat(sizes()).isEmpty();
@@ -164,7 +164,7 @@ class CommandBatcherTest {
     }
 
     @Test
-    void it_leaves_alone_when_nobody_comes() {
+    void a_low_urgency_command_is_sent_alone_after_its_timeout() {
         add(1, Urgency.WITH_OTHERS);
         add(1, Urgency.WITH_OTHERS);
         assertThat(timerNanos).containsExactly(COMPANY_DELAY);
@@ -173,7 +173,7 @@ class CommandBatcherTest {
     }
 
     @Test
-    void a_timer_whose_commands_are_gone_sends_nothing_and_hurries_nobody() {
+    void a_stale_timer_sends_nothing_and_ends_no_wait() {
         add(1, Urgency.WITH_OTHERS);
         add(1);
         underWay.getFirst().complete(null);
@@ -203,7 +203,7 @@ class CommandBatcherTest {
     }
 
     @Test
-    void more_commands_than_may_wait_are_refused() {
+    void commands_over_the_queue_limit_are_refused() {
         CommandBatcher small = batcher(limits(2, 300, 10_000), batch -> new CompletableFuture<>());
         List<CompletableFuture<Outcome<Applied>>> all = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
@@ -217,7 +217,7 @@ class CommandBatcherTest {
     }
 
     @Test
-    void what_waits_when_it_closes_was_not_applied() {
+    void commands_queued_at_close_are_not_applied() {
         add(1);
         CompletableFuture<Outcome<Applied>> waiting = add(1);
         batcher.close();
@@ -226,7 +226,7 @@ class CommandBatcherTest {
     }
 
     @Test
-    void between_regions_batches_follow_each_other_at_even_distances() {
+    void between_regions_batches_are_pipelined_at_even_intervals() {
         add(1);
         now = 90;
         underWay.getFirst().complete(null);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("node")
 class DurableAppendsTest {
-    /** Where Ratis' thread that writes the log begins. */
+    /** The entry point of Ratis' log writer thread. */
     private static final String LOG_WRITER = "SegmentedRaftLogWorker.runWorker";
 
     private static final int RESENDS = 4;
@@ -80,7 +80,7 @@ class DurableAppendsTest {
     }
 
     @Test
-    void entries_that_take_the_place_of_others_count_only_once_they_are_on_the_disk() {
+    void replacing_entries_count_only_once_they_are_on_disk() {
         try (Cluster cluster = new Cluster(folder, 3)) {
             cluster.resendsSoon();
             cluster.startAll();
@@ -120,7 +120,7 @@ class DurableAppendsTest {
     }
 
     @Test
-    void a_node_whose_log_waited_for_the_disk_goes_on_behind_a_snapshot() {
+    void a_node_whose_log_waited_for_the_disk_continues_after_a_snapshot() {
         try (Cluster cluster = new Cluster(folder, 3, RatisReplicatorTest.limits(64, 1))) {
             cluster.resendsSoon();
             cluster.startAll();
@@ -140,13 +140,13 @@ class DurableAppendsTest {
                 cluster.write(cluster.leader(), "line " + i + " " + "x".repeat(100));
             }
             cutLog(cluster, restarted);
-            int told = cluster.switchboard.sent(RaftServices.NOTIFY_SNAPSHOT, slow.member.node());
+            int reported = cluster.switchboard.sent(RaftServices.NOTIFY_SNAPSHOT, slow.member.node());
             cluster.switchboard.heal();
             Cluster.await(
                     "it is told again to take a snapshot, or took it",
                     () -> restarted.ledger.installs() > 0
                             || cluster.switchboard.sent(RaftServices.NOTIFY_SNAPSHOT, slow.member.node())
-                                    > told + RESENDS);
+                                    > reported + RESENDS);
             assertThat(restarted.ledger.installs()).isZero();
             diskWorks.countDown();
             Cluster.await("it takes a snapshot", () -> restarted.ledger.installs() > 0);

@@ -20,7 +20,7 @@ class ElectionTest {
     Path folder;
 
     @Test
-    void two_candidates_that_hear_of_each_other_at_once_do_not_split_the_vote() {
+    void two_simultaneous_candidates_do_not_split_the_vote() {
         try (Cluster cluster = new Cluster(folder, 3)) {
             cluster.electsSlowly();
             cluster.startAll();
@@ -46,7 +46,7 @@ class ElectionTest {
     }
 
     @Test
-    void the_tie_break_does_not_keep_the_only_one_who_reaches_a_majority_from_winning() {
+    void the_tie_break_does_not_block_the_only_candidate_that_reaches_a_majority() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
             Node gone = cluster.leader();
             cluster.write(gone, "line");
@@ -54,7 +54,7 @@ class ElectionTest {
             Node first = cluster.follower();
             Node second = cluster.thirdBeside(gone, first);
 
-            // The first can answer, but its own requests for a vote get no answer.
+            // The first node can respond, but its own vote requests get no response.
             cluster.switchboard.intercept(
                     second.member.node(), RaftServices.VOTE, _ -> (_, _) -> new CompletableFuture<>());
             cluster.switchboard.lose(RaftServices.VOTE);

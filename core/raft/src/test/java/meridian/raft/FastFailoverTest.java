@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Leaders that come without a timeout: these groups would wait ten minutes for one. */
+/** Elections without a timeout: these groups' election timeout is ten minutes. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("node")
 class FastFailoverTest {
@@ -18,7 +18,7 @@ class FastFailoverTest {
     Path folder;
 
     @Test
-    void a_group_that_starts_has_a_leader_as_soon_as_a_majority_is_there() {
+    void a_starting_group_has_a_leader_as_soon_as_a_majority_is_up() {
         try (Cluster cluster = new Cluster(folder, 3)) {
             cluster.nobodyCallsElections();
             cluster.startAll();
@@ -31,7 +31,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void a_leader_whose_process_has_ended_is_replaced_without_a_timeout() {
+    void a_leader_whose_process_has_exited_is_replaced_without_a_timeout() {
         try (Cluster cluster = new Cluster(folder, 5)) {
             cluster.nobodyCallsElections();
             cluster.startAll();
@@ -47,7 +47,7 @@ class FastFailoverTest {
     }
 
     @Test
-    void who_comes_back_disturbs_no_leader() {
+    void a_returning_node_does_not_disrupt_the_leader() {
         try (Cluster cluster = new Cluster(folder, 3)) {
             cluster.nobodyCallsElections();
             cluster.startAll();

@@ -20,7 +20,7 @@ class LeaderCheckTest {
     Path folder;
 
     @Test
-    void a_leader_that_stood_still_while_another_took_over_does_not_answer_with_the_past() {
+    void a_paused_and_deposed_leader_serves_no_stale_read() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
             Node old = cluster.leader();
             Node next = cluster.follower();
@@ -43,16 +43,16 @@ class LeaderCheckTest {
         return node.replicator.status().term();
     }
 
-    /** A real division, but the process stands still for a while right after it was said to lead. */
+    /** A real division, but the process pauses right after it reports being the leader. */
     private static RaftServer.Division pausing(RaftServer.Division division, Runnable meanwhile) {
         DivisionInfo info = division.getInfo();
         AtomicBoolean paused = new AtomicBoolean();
         DivisionInfo pausing = around(DivisionInfo.class, (_, method, arguments) -> {
-            Object answer = method.invoke(info, arguments);
+            Object response = method.invoke(info, arguments);
             if (method.getName().equals("isLeaderReady") && !paused.getAndSet(true)) {
                 meanwhile.run();
             }
-            return answer;
+            return response;
         });
         return around(
                 RaftServer.Division.class,

@@ -9,7 +9,7 @@ import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Machine;
 
-/** The simplest state machine there is: it remembers all commands in order, and answers with how many there are. */
+/** A minimal state machine: records all commands in order, and returns their count. */
 final class Ledger implements StateMachine {
     private static final String FILE = "ledger";
 
@@ -33,7 +33,7 @@ final class Ledger implements StateMachine {
     Ledger(Path folder, List<UnstartedMember> unstarted) {
         this.folder = folder;
         this.unstarted = unstarted;
-        disk.makeFolders(folder);
+        disk.createFolders(folder);
         if (disk.exists(folder.resolve(FILE))) {
             load(folder.resolve(FILE));
         }
@@ -63,7 +63,7 @@ final class Ledger implements StateMachine {
         return featureLevel;
     }
 
-    /** As though its group had newer commands than those of other nodes know. */
+    /** As if its group used newer commands than other nodes support. */
     void featureLevel(int level) {
         featureLevel = level;
     }
@@ -122,7 +122,7 @@ final class Ledger implements StateMachine {
     @Override
     public synchronized Snapshot snapshot() {
         Path copy = folder.resolve("snapshot-" + ++snapshots);
-        disk.makeFolders(copy);
+        disk.createFolders(copy);
         disk.replace(copy.resolve(FILE), encode());
         Position position = applied;
         return new Snapshot() {
@@ -151,7 +151,7 @@ final class Ledger implements StateMachine {
         installs++;
     }
 
-    /** How often the state came from another node. */
+    /** The number of installed snapshots. */
     synchronized int installs() {
         return installs;
     }

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import meridian.base.Disk;
 import meridian.base.Machine;
+import meridian.raft.log.LogCheck;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -19,7 +20,7 @@ class LogCheckTest {
     Path folder;
 
     @Test
-    void what_a_killed_node_had_written_is_on_the_disk_before_it_counts() {
+    void the_writes_of_a_killed_node_are_synced_before_they_count() {
         Disk disk = Machine.disk();
         Member self;
         try (Cluster cluster = Cluster.started(folder, 1)) {
@@ -48,8 +49,8 @@ class LogCheckTest {
     /** The real disk, and a list of the files that were forced after they had been opened again. */
     private static Disk noting(Disk disk, List<Path> forced) {
         return around(Disk.class, (_, method, arguments) -> {
-            Object answer = method.invoke(disk, arguments);
-            if (answer instanceof Disk.Appender appender) {
+            Object response = method.invoke(disk, arguments);
+            if (response instanceof Disk.Appender appender) {
                 return around(Disk.Appender.class, (_, called, given) -> {
                     if (called.getName().equals("force")) {
                         forced.add((Path) arguments[0]);
@@ -57,7 +58,7 @@ class LogCheckTest {
                     return called.invoke(appender, given);
                 });
             }
-            return answer;
+            return response;
         });
     }
 

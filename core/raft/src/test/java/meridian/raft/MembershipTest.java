@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Members that come and go. */
+/** Membership changes. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("node")
 class MembershipTest {
@@ -24,7 +24,7 @@ class MembershipTest {
     Path folder;
 
     @Test
-    void members_come_as_learners_get_a_vote_and_go() {
+    void members_join_as_learners_are_promoted_and_removed() {
         try (Cluster cluster = Cluster.started(folder, 1)) {
             cluster.write(cluster.leader(), "alone");
             Node leader = cluster.leader();
@@ -64,7 +64,7 @@ class MembershipTest {
     }
 
     @Test
-    void nobody_comes_in_who_was_not_added_or_takes_the_name_of_a_member() {
+    void a_node_that_was_not_added_or_reuses_a_member_name_cannot_join() {
         try (Cluster cluster = Cluster.started(folder, 1)) {
             Node leader = cluster.leader();
             Member stranger = cluster.start("n2").member;
@@ -79,7 +79,7 @@ class MembershipTest {
     }
 
     @Test
-    void nobody_comes_in_who_runs_a_version_that_is_too_old() {
+    void a_node_with_too_old_a_version_cannot_join() {
         try (Cluster cluster = Cluster.started(folder, 1)) {
             Node leader = cluster.leader();
             leader.ledger.featureLevel(2);
@@ -95,7 +95,7 @@ class MembershipTest {
     }
 
     @Test
-    void a_node_that_waits_comes_in_as_soon_as_it_is_added() {
+    void a_waiting_node_joins_as_soon_as_it_is_added() {
         try (Cluster cluster = Cluster.started(folder, 1)) {
             Node waiting = cluster.start("n2");
             cluster.add("n2", false);
@@ -133,7 +133,7 @@ class MembershipTest {
     }
 
     @Test
-    void a_member_whose_log_stops_by_itself_does_not_take_itself_for_removed() {
+    void a_member_whose_log_stops_does_not_assume_that_it_was_removed() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
             Node follower = cluster.follower();
             follower.replicator.division.close();
@@ -143,9 +143,9 @@ class MembershipTest {
         }
     }
 
-    /** Ratis takes whoever knows no members for a voter, who stands for election when nobody is heard of. */
+    /** Ratis treats a node that knows no members as a voter, which stands for election on a timeout. */
     @Test
-    void a_learner_survives_that_the_leader_changes_and_nobody_is_heard_of() {
+    void a_learner_survives_a_leader_change_without_heartbeats() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
             Node leader = cluster.leader();
             Node added = cluster.join("n4", true);
@@ -164,7 +164,9 @@ class MembershipTest {
         }
     }
 
-    /** The timer wants the lock that the promotion holds, and Ratis waits for the timer's end without letting go. */
+    /**
+     * The timer needs the lock that the promotion holds, and Ratis waits for the timer to exit without releasing it.
+     */
     @Test
     void a_learner_is_promoted_just_when_its_election_timer_wakes() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
@@ -192,7 +194,7 @@ class MembershipTest {
     }
 
     @Test
-    void a_learner_that_was_promoted_stands_for_election_when_nobody_is_heard_of() {
+    void a_promoted_learner_stands_for_election_on_a_timeout() {
         try (Cluster cluster = Cluster.started(folder, 1)) {
             Node added = cluster.join("n2", true);
             cluster.awaitSame();

@@ -11,7 +11,7 @@ import meridian.base.NodeId;
 import org.apache.ratis.conf.RaftProperties;
 import org.junit.jupiter.api.Test;
 
-/** A promise rests on each of these: whoever changes one changes it here too, on purpose. */
+/** Each of these backs a guarantee: changing one deliberately requires changing it here too. */
 class RaftSettingsTest {
     private static final Map<String, String> EXPECTED = Map.ofEntries(
             Map.entry("raft.rpc.type", "meridian.raft.NodeRpcType"),
@@ -29,7 +29,7 @@ class RaftSettingsTest {
             Map.entry("raft.server.threadpool.proxy.cached", "false"));
 
     @Test
-    void the_settings_that_carry_promises_have_not_drifted() {
+    void the_settings_that_back_guarantees_have_not_drifted() {
         Member self = new Member(new NodeId("n1"), 1, new Address("127.0.0.1", 1), "", "", false);
         RaftProperties properties =
                 RaftSettings.properties(RaftConfig.of(Path.of("data"), "test", self, List.of(self)));

@@ -17,6 +17,7 @@ import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.base.Urgency;
 import meridian.raft.Cluster.Node;
+import meridian.raft.log.DamagedLog;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.util.LifeCycle;
 import org.junit.jupiter.api.Tag;
@@ -55,7 +56,7 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void what_may_wait_for_others_is_written_from_any_node_though_nobody_comes() {
+    void a_lone_low_urgency_command_is_written_from_any_node() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
             for (String name : List.of("n1", "n2", "n3")) {
                 Node node = cluster.node(name);
@@ -69,7 +70,7 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void a_read_barrier_on_any_node_sees_what_was_acknowledged_before() {
+    void a_read_barrier_on_any_node_sees_all_acknowledged_writes() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
             for (int i = 0; i < 30; i++) {
                 cluster.write(cluster.leader(), "line " + i);
@@ -81,7 +82,7 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void what_one_node_has_shown_is_not_hidden_by_a_leader_that_is_slow_to_apply() {
+    void a_value_read_on_one_node_is_not_hidden_by_a_leader_that_is_slow_to_apply() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
             Node leader = cluster.leader();
             Node follower = cluster.follower();
@@ -101,7 +102,7 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void a_leader_that_is_cut_off_serves_no_reads_and_the_others_go_on() {
+    void a_partitioned_leader_serves_no_reads_and_the_others_continue() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
             Node old = cluster.leader();
             cluster.write(old, "before");
@@ -118,12 +119,12 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void nobody_goes_on_waiting_for_a_leader_when_another_leads() {
+    void no_request_keeps_waiting_for_a_former_leader() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
             Node old = cluster.leader();
             Node other = cluster.follower();
             cluster.write(other, "before");
-            // The vote of a node that has nothing yet does not count beside those that have.
+            // An empty node's vote does not count alongside those of nodes with data.
             cluster.awaitSame();
             cluster.switchboard.holdTheLineFor(RaftServices.SUBMIT, RaftServices.READ_INDEX);
             cluster.switchboard.cut(other.member.node(), old.member.node());
@@ -141,7 +142,7 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void what_was_acknowledged_is_there_after_all_nodes_restart() {
+    void acknowledged_writes_survive_a_restart_of_all_nodes() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
             for (int i = 0; i < 20; i++) {
                 cluster.write(cluster.leader(), "line " + i);
@@ -204,7 +205,7 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void leadership_moves_where_it_is_sent() {
+    void leadership_is_transferred_to_the_target() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
             Node follower = cluster.follower();
             NodeId target = follower.member.node();
@@ -216,15 +217,15 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void a_question_reaches_the_leader_from_every_node() {
+    void a_query_reaches_the_leader_from_every_node() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
             cluster.leader();
             cluster.nodes
                     .values()
-                    .forEach(node -> node.replicator.answer(question -> CompletableFuture.completedFuture(
+                    .forEach(node -> node.replicator.respond(question -> CompletableFuture.completedFuture(
                             Bytes.utf8(question.toUtf8() + " " + node.member.node()))));
             for (Node node : cluster.nodes.values()) {
-                assertThat(Cluster.get(node.replicator.askLeader(Bytes.utf8("who leads?")))
+                assertThat(Cluster.get(node.replicator.callLeader(Bytes.utf8("who leads?")))
                                 .toUtf8())
                         .isEqualTo("who leads? " + cluster.leader().member.node());
             }
@@ -271,7 +272,7 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void an_empty_node_comes_in_however_long_that_takes_and_though_it_stops_meanwhile() {
+    void an_empty_node_joins_despite_delays_and_restarts() {
         try (Cluster cluster = new Cluster(folder, 3, limits(64, 1))) {
             cluster.startAll();
             for (int i = 0; i < 50; i++) {
@@ -298,7 +299,7 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void a_node_goes_on_though_the_log_of_the_others_begins_right_behind_what_it_has() {
+    void a_node_continues_when_the_log_of_the_others_starts_right_after_its_state() {
         try (Cluster cluster = new Cluster(folder, 3, limits(64, 1))) {
             cluster.startAll();
             cluster.write(cluster.leader(), "before " + "x".repeat(100));
@@ -322,7 +323,9 @@ class RatisReplicatorTest {
         }
     }
 
-    /** A new leader begins a new file of the log, and files that are done go when their entries are durable elsewhere. */
+    /**
+     * A new leader starts a new log segment, and closed segments are purged once their entries are durable elsewhere.
+     */
     private static void cutLog(Cluster cluster) {
         cluster.transfer(cluster.leader(), cluster.follower());
         cluster.write(cluster.leader(), "by the new leader");
@@ -335,7 +338,7 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void a_leader_that_was_cut_off_comes_back_though_the_others_cut_their_log() {
+    void a_partitioned_leader_rejoins_after_the_others_truncated_their_log() {
         try (Cluster cluster = new Cluster(folder, 3, limits(64, 1))) {
             cluster.startAll();
             for (int i = 0; i < 10; i++) {
@@ -356,7 +359,7 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void a_write_whose_answer_cannot_be_read_has_an_unknown_outcome() {
+    void a_write_with_an_unreadable_response_has_an_unknown_outcome() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
             Node leader = cluster.leader();
             Node follower = cluster.follower();
@@ -371,7 +374,7 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void a_read_fails_when_the_answers_of_the_others_cannot_be_read() {
+    void a_read_fails_when_the_responses_are_unreadable() {
         try (Cluster cluster = Cluster.started(folder, 3)) {
             Node leader = cluster.leader();
             cluster.write(leader, "before");
@@ -386,7 +389,7 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void a_member_that_pulls_a_snapshot_goes_on_though_another_leads_that_would_not_have_sent_it_one() {
+    void a_member_pulling_a_snapshot_continues_under_a_new_leader_that_would_send_none() {
         try (Cluster cluster = new Cluster(folder, 3, limits(64, 1))) {
             Node back = pullWhileAnotherLeads(cluster);
             cluster.switchboard.heal();
@@ -396,7 +399,7 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void a_member_that_pulls_a_snapshot_is_not_pressed_to_take_entries_meanwhile() {
+    void a_member_pulling_a_snapshot_is_not_flooded_with_entries() {
         int writes = 50;
         try (Cluster cluster = new Cluster(folder, 3, limits(64, 1))) {
             NodeId pulling = pullWhileAnotherLeads(cluster).member.node();
@@ -436,7 +439,7 @@ class RatisReplicatorTest {
     }
 
     @Test
-    void a_cluster_that_was_stopped_before_anybody_led_it_starts_again() {
+    void a_cluster_stopped_before_its_first_election_starts_again() {
         try (Cluster cluster = new Cluster(folder, 3)) {
             cluster.switchboard.lose(RaftServices.VOTE);
             cluster.startAll();

@@ -18,7 +18,7 @@ class SnapshotServeTest {
     Path folder;
 
     @Test
-    void a_snapshot_that_nobody_reads_any_more_leaves_the_disk() {
+    void an_abandoned_snapshot_is_deleted() {
         Switchboard switchboard = new Switchboard();
         Disk disk = Machine.disk();
         AtomicLong nanos = new AtomicLong();

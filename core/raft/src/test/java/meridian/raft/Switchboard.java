@@ -26,7 +26,7 @@ import meridian.net.Transport;
 import meridian.net.TransportException;
 import meridian.net.TransportException.Delivery;
 
-/** Joins the nodes of a test in one process. Links can be cut, per direction: what is sent then is lost silently. */
+/** In-process network for the nodes of a test. Links can be cut per direction: messages are then dropped silently. */
 final class Switchboard {
     private final Map<NodeId, Line> lines = new ConcurrentHashMap<>();
     private final Set<List<NodeId>> cuts = ConcurrentHashMap.newKeySet();
@@ -54,27 +54,27 @@ final class Switchboard {
         }
     }
 
-    /** Requests to this service are lost silently, whoever sends them. */
+    /** Silently drops all requests to this service. */
     void lose(Service service) {
         lost.add(service);
     }
 
-    /** Requests to this service arrive when all is healed. */
+    /** Holds requests to this service until the network is healed. */
     void hold(Service service) {
         late.add(service);
     }
 
-    /** Whoever waits for an answer to these goes on waiting, whatever timeout it named. */
+    /** Calls to these services keep waiting, regardless of their timeouts. */
     void holdTheLineFor(Service... services) {
         held.addAll(Set.of(services));
     }
 
-    /** Puts something around what a node does with the requests to this service. */
+    /** Wraps a node's handler for this service. */
     void intercept(NodeId node, Service service, UnaryOperator<Transport.Handler> around) {
         Objects.requireNonNull(lines.get(node)).handlers.compute(service.number(), (_, was) -> around.apply(was));
     }
 
-    /** How many wait like that, or have. */
+    /** The number of calls held so far. */
     int callsHeld() {
         return callsHeld.get();
     }
@@ -140,16 +140,16 @@ final class Switchboard {
             if (other == null || !other.open) {
                 return CompletableFuture.failedFuture(new TransportException(Delivery.NONE, peer + " is down"));
             }
-            CompletableFuture<byte[]> answer = new CompletableFuture<>();
+            CompletableFuture<byte[]> response = new CompletableFuture<>();
             if (carries(node, peer) && !lost.contains(service)) {
-                Runnable arrival = () -> other.loop.execute(() -> other.receive(node, service, request, answer));
+                Runnable arrival = () -> other.loop.execute(() -> other.receive(node, service, request, response));
                 if (late.contains(service)) {
                     waiting.add(arrival);
                 } else {
                     arrival.run();
                 }
             }
-            answer.whenComplete((bytes, failure) -> {
+            response.whenComplete((bytes, failure) -> {
                 if (!carries(peer, node)) {
                     return;
                 } else if (failure == null) {
@@ -168,17 +168,18 @@ final class Switchboard {
             return reply;
         }
 
-        private void receive(NodeId from, Service service, byte[] request, CompletableFuture<byte[]> answer) {
+        private void receive(NodeId from, Service service, byte[] request, CompletableFuture<byte[]> response) {
             Handler handler = handlers.get(service.number());
             if (handler == null || !open) {
-                answer.completeExceptionally(new TransportException(Delivery.NONE, service.name() + " is not served"));
+                response.completeExceptionally(
+                        new TransportException(Delivery.NONE, service.name() + " is not served"));
                 return;
             }
             handler.handle(from, request).whenComplete((bytes, failure) -> {
                 if (failure == null) {
-                    answer.complete(bytes);
+                    response.complete(bytes);
                 } else {
-                    answer.completeExceptionally(
+                    response.completeExceptionally(
                             new TransportException(Delivery.FAILED, String.valueOf(failure.getMessage())));
                 }
             });

@@ -28,12 +28,12 @@ record BucketStorage(S3Client s3, ObjectName prefix, Disk disk) implements Remot
         // An empty object has no range at all.
         Map<String, String> range =
                 from == 0 && to == END ? Map.of() : Map.of("Range", "bytes=" + from + "-" + (to == END ? "" : to - 1));
-        S3Client.Answer answer = s3.send("GET", object(name), Map.of(), range, S3Client.NO_BODY);
-        if (answer.status() == 404) {
-            answer.bytes();
+        S3Client.Response response = s3.send("GET", object(name), Map.of(), range, S3Client.NO_BODY);
+        if (response.status() == 404) {
+            response.bytes();
             return Optional.empty();
         }
-        return Optional.of(answer.orFail(object(name)).body());
+        return Optional.of(response.orFail(object(name)).body());
     }
 
     @Override

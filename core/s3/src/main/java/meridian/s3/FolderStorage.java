@@ -23,7 +23,7 @@ record FolderStorage(Disk disk, Path folder) implements RemoteStorage {
     private void write(String name, Consumer<Disk.Appender> content) {
         Path draft = folder.resolve(name + ".part");
         Path parent = draft.resolveSibling("");
-        disk.makeFolders(parent);
+        disk.createFolders(parent);
         try (Disk.Appender out = disk.create(draft)) {
             disk.hide(draft);
             content.accept(out);

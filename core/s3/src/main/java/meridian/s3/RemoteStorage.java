@@ -5,11 +5,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Files outside the cluster, by names with slashes. All calls block; they throw {@link Failure} or {@link UncheckedIOException}. */
+/**
+ * File storage outside the cluster, with slash-separated names. All calls block; they throw {@link Failure} or {@link
+ * UncheckedIOException}.
+ */
 public interface RemoteStorage {
     long END = Long.MAX_VALUE;
 
-    /** It is there whole and durably, or not at all. */
+    /** Atomic and durable. */
     void put(String name, Path file);
 
     void put(String name, byte[] content);
@@ -17,9 +20,9 @@ public interface RemoteStorage {
     /** @param to exclusive, or {@link #END} */
     Optional<InputStream> open(String name, long from, long to);
 
-    /** Everything, sorted. */
+    /** All names, sorted. */
     List<String> names();
 
-    /** Does nothing if it is not there. */
+    /** Does nothing if it does not exist. */
     void delete(String name);
 }

@@ -27,7 +27,7 @@ import meridian.base.Hashes;
 import meridian.base.Machine;
 import meridian.command.Failure;
 
-/** As much of a client as commands, backups and tiered storage need: each request is a presigned URL. It tries nothing twice. */
+/** A minimal S3 client for commands, backups and tiered storage: each request is a presigned URL. It never retries. */
 public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLSocketFactory> tls, Duration timeout) {
     public static final byte[] NO_BODY = {};
     public static final String TOKEN_HEADER = "x-meridian-token";
@@ -40,7 +40,7 @@ public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLS
     }
 
     /** @param etag with its quotes; empty if there is none */
-    public record Answer(int status, String etag, long length, InputStream body) {
+    public record Response(int status, String etag, long length, InputStream body) {
         public byte[] bytes() {
             try (body) {
                 return body.readAllBytes();
@@ -49,8 +49,8 @@ public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLS
             }
         }
 
-        /** @throws Failure with what the server says, unless it is done */
-        Answer orFail(ObjectName name) {
+        /** @throws Failure with the server's error, unless it succeeded */
+        Response orFail(ObjectName name) {
             if (status < 300) {
                 return this;
             }
@@ -67,7 +67,7 @@ public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLS
         }
     }
 
-    /** Asks a node for the access key that belongs to a token. Meridian's own; not for other providers. */
+    /** Requests a token's access key from a node. A Meridian extension; not for other providers. */
     public S3Client withKeyOf(String token) {
         Xml key = send(endpoint + "/?access-key", "POST", Map.of(TOKEN_HEADER, token), NO_BODY)
                 .orFail(new ObjectName("", ""))
@@ -88,7 +88,7 @@ public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLS
                 expires);
     }
 
-    public Answer send(
+    public Response send(
             String method, ObjectName name, Map<String, String> query, Map<String, String> headers, byte[] body) {
         return send(url(method, name, query, Duration.ofHours(2)), method, headers, body);
     }
@@ -97,7 +97,7 @@ public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLS
         return Objects.requireNonNullElse(URLConnection.guessContentTypeFromName(name), "application/octet-stream");
     }
 
-    private Answer send(String url, String method, Map<String, String> headers, byte[] body) {
+    private Response send(String url, String method, Map<String, String> headers, byte[] body) {
         try {
             HttpURLConnection http = (HttpURLConnection) URI.create(url).toURL().openConnection();
             tls.ifPresent(sockets -> ((HttpsURLConnection) http).setSSLSocketFactory(sockets));
@@ -115,7 +115,7 @@ public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLS
                 }
             }
             int status = http.getResponseCode();
-            return new Answer(
+            return new Response(
                     status,
                     Objects.requireNonNullElse(http.getHeaderField("ETag"), ""),
                     http.getContentLengthLong(),
@@ -127,8 +127,8 @@ public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLS
         }
     }
 
-    /** @throws Failure with what the node says, unless it is done */
-    public Answer call(String method, ObjectName name, Map<String, String> query, byte[] body) {
+    /** @throws Failure with the node's error, unless it succeeded */
+    public Response call(String method, ObjectName name, Map<String, String> query, byte[] body) {
         return send(
                         method,
                         name,
@@ -140,7 +140,7 @@ public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLS
                 .orFail(name);
     }
 
-    /** @param progress hears how many bytes have gone */
+    /** @param progress receives the number of bytes sent */
     public void upload(Disk disk, Path file, ObjectName name, LongConsumer progress) {
         long size = disk.size(file);
         if (size <= PART_BYTES) {
@@ -153,13 +153,13 @@ public record S3Client(URI endpoint, String region, AccessKey key, Optional<SSLS
         try {
             for (long at = 0; at < size; at += step) {
                 String number = Long.toString(at / step + 1);
-                Answer part =
+                Response part =
                         call("PUT", name, Map.of("uploadId", id, "partNumber", number), disk.read(file, at, step));
                 parts.child("Part").add("PartNumber", number).add("ETag", part.etag());
                 part.bytes();
                 progress.accept(Math.min(size, at + step));
             }
-            // AWS may answer 200 first, and fail in the body.
+            // AWS may respond with 200 first, and report an error in the body.
             Xml result =
                     call("POST", name, Map.of("uploadId", id), parts.document()).xml();
             if (result.text("ETag").isEmpty()) {

@@ -69,7 +69,7 @@ public enum S3Error {
         }
     }
 
-    /** Ends a request with this answer. */
+    /** Fails a request with this error. */
     public static final class Raised extends RuntimeException {
         private final S3Error error;
 

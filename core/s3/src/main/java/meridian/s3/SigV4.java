@@ -28,7 +28,7 @@ public final class SigV4 {
     public static final String UNSIGNED = "UNSIGNED-PAYLOAD";
     public static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
-    /** What providers without regions take. */
+    /** The region for providers without regions. */
     public static final String ANY_REGION = "us-east-1";
 
     public static final Duration EXPIRES_MAX = Duration.ofDays(7);
@@ -48,7 +48,7 @@ public final class SigV4 {
         this.key = derived;
     }
 
-    /** A URL with which anybody can make this one request for a while. */
+    /** A presigned URL for this one request, valid for a limited time. */
     public static String presign(
             AccessKey key,
             String region,
@@ -135,7 +135,7 @@ public final class SigV4 {
             mac.init(new SecretKeySpec(key, "HmacSHA256"));
             return mac.doFinal(text.getBytes(StandardCharsets.UTF_8));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has HMAC-SHA256", e);
+            throw new IllegalStateException("every JDK has HMAC-SHA256", e);
         }
     }
 }

@@ -19,7 +19,7 @@ import meridian.server.config.Kinds;
  * A folder, or a bucket of any provider.
  *
  * @param url an absolute path, or {@code https://HOST/BUCKET/PREFIX}
- * @param credentials a file; nothing for the environment
+ * @param credentials a file; empty for the environment
  */
 public record StorageLocation(String url, String region, Optional<Path> credentials, Optional<Path> authorities) {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -44,7 +44,10 @@ public record StorageLocation(String url, String region, Optional<Path> credenti
                                 Kinds.FILE,
                                 "A file that sets `AWS_ACCESS_KEY_ID` and `AWS_SECRET_ACCESS_KEY`, read at each use. Without it they come from the environment.")
                         .map(fields.folder()::resolve),
-                fields.optional("authorities", Kinds.FILE, "PEM file with the authorities to trust, instead of Java's.")
+                fields.optional(
+                                "authorities",
+                                Kinds.FILE,
+                                "PEM file with the trusted CA certificates, instead of Java's.")
                         .map(fields.folder()::resolve));
     }
 
@@ -53,7 +56,7 @@ public record StorageLocation(String url, String region, Optional<Path> credenti
             return new FolderStorage(disk, Path.of(url));
         }
         URI uri = URI.create(url.endsWith("/") ? url : url + "/");
-        // The signed host must be the one that is sent, which lacks the usual port.
+        // The signed host must match the Host header, which omits the default port.
         String endpoint = (uri.getScheme() + "://" + uri.getRawAuthority())
                 .replaceFirst(url.startsWith("https") ? ":443$" : ":80$", "");
         AccessKey key = new AccessKey(credential("AWS_ACCESS_KEY_ID", disk), credential("AWS_SECRET_ACCESS_KEY", disk));

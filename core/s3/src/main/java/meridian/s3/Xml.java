@@ -12,7 +12,7 @@ import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 
-/** An element, as far as S3 needs one. Documents with a DTD are refused. */
+/** A minimal XML element for S3. Documents with a DTD are refused. */
 public final class Xml {
     private static final int ELEMENTS_MAX = 50_000;
     private static final int DEPTH_MAX = 10;
@@ -79,7 +79,7 @@ public final class Xml {
         return at(child).text;
     }
 
-    /** What is not understood must not be ignored. */
+    /** Unknown elements must not be ignored. */
     public Xml only(String... known) {
         children.forEach(child -> S3Error.NotImplemented.unless(
                 List.of(known).contains(child.name), child.name + " is not implemented in " + name + "."));

@@ -2,12 +2,12 @@ package meridian.server;
 
 import java.util.function.Supplier;
 
-/** Answers one kind of request. Each request has a thread of its own, which it may keep waiting. */
+/** Handles one kind of request. Each request has its own thread, and may block. */
 @FunctionalInterface
 public interface AdminHandler {
-    AdminResponse answer(AdminRequest question);
+    AdminResponse respond(AdminRequest question);
 
-    static AdminHandler of(Supplier<AdminResponse> answer) {
-        return _ -> answer.get();
+    static AdminHandler of(Supplier<AdminResponse> response) {
+        return _ -> response.get();
     }
 }

@@ -9,13 +9,13 @@ import java.util.Optional;
 import meridian.base.Bytes;
 
 /**
- * What somebody wants of a page.
+ * An admin HTTP request.
  *
- * @param query what stands behind the question mark, or nothing
- * @param headers by their names in small letters
- * @param from the address the request came from
- * @param secure did it come over TLS?
- * @param certified the name in the certificate that was shown, if any was asked for
+ * @param query the query string, or empty
+ * @param headers by lower-case name
+ * @param from the client's address
+ * @param secure whether it came over TLS
+ * @param certified the name in the client certificate, if one was requested
  */
 public record AdminRequest(
         String method,
@@ -26,7 +26,7 @@ public record AdminRequest(
         String from,
         boolean secure,
         Optional<String> certified) {
-    /** The cookie in which a browser keeps the token of its login. */
+    /** The cookie with a browser's login token. */
     public static final String TOKEN_COOKIE = "meridian-token";
 
     private static final String BEARER = "Bearer ";
@@ -40,7 +40,7 @@ public record AdminRequest(
         return authorization.startsWith(BEARER) ? authorization.substring(BEARER.length()) : authorization;
     }
 
-    /** Says who asks, if anybody says so. */
+    /** The caller's token, if any. */
     public Optional<String> token() {
         return header("authorization").map(AdminRequest::token).or(this::tokenOfBrowser);
     }
@@ -54,12 +54,12 @@ public record AdminRequest(
                 .findFirst();
     }
 
-    /** @param name in small letters */
+    /** @param name in lower case */
     public Optional<String> header(String name) {
         return Optional.ofNullable(headers.get(name));
     }
 
-    /** What the query says of it. */
+    /** A query parameter. */
     public Optional<String> parameter(String name) {
         return Optional.ofNullable(
                         new QueryStringDecoder(query, false).parameters().get(name))

@@ -6,10 +6,10 @@ import java.util.Optional;
 import meridian.base.Bytes;
 
 /**
- * What a page answers.
+ * An admin HTTP response.
  *
- * @param headers beside those that every answer has
- * @param stream what comes behind the body
+ * @param headers in addition to the standard ones
+ * @param stream streamed after the body
  */
 public record AdminResponse(
         int status, String contentType, Bytes body, Map<String, String> headers, Optional<HttpStream> stream) {

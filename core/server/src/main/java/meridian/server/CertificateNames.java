@@ -11,14 +11,14 @@ import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 
-/** Whom a certificate is made out to. */
+/** The names that a certificate is issued to. */
 public final class CertificateNames {
     /** The type of DNS names among a certificate's alternative names (RFC 5280, section 4.2.1.6). */
     private static final int DNS_NAME = 2;
 
     private CertificateNames() {}
 
-    /** The common name in its subject; nothing if it has none, or an empty one. */
+    /** The subject's common name; empty if it is missing or blank. */
     public static Optional<String> common(X509Certificate certificate) {
         try {
             return new LdapName(certificate.getSubjectX500Principal().getName())
@@ -33,7 +33,7 @@ public final class CertificateNames {
         }
     }
 
-    /** For which hosts it is; nothing if it does not say. */
+    /** The host names; empty if it lists none. */
     static Optional<List<String>> hosts(X509Certificate certificate) throws CertificateParsingException {
         Collection<List<?>> alternatives = certificate.getSubjectAlternativeNames();
         return Optional.ofNullable(alternatives)

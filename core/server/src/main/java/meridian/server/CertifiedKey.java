@@ -16,10 +16,10 @@ import meridian.base.Bytes;
 /**
  * A certificate with its key.
  *
- * @param chain the certificate, behind it those that vouch for it
+ * @param chain the certificate, followed by its issuers
  */
 public record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
-    /** @throws GeneralSecurityException when these are no certificate and key, or not of each other */
+    /** @throws GeneralSecurityException if the certificate or key is invalid, or they do not match */
     public static CertifiedKey parse(Bytes certificate, Bytes key) throws GeneralSecurityException {
         List<X509Certificate> chain = certificates(certificate);
         X509Certificate own = chain.getFirst();
@@ -62,7 +62,7 @@ public record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
         }
     }
 
-    /** For which hosts it is, in small letters; the common name only counts where there are no others (RFC 6125). */
+    /** Its lower-case host names; the common name counts only if there are no others (RFC 6125). */
     public List<String> names() throws GeneralSecurityException {
         X509Certificate own = chain.getFirst();
         return CertificateNames.hosts(own)

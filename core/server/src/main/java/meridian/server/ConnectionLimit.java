@@ -15,16 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How many connections a port has at most, all together and from each client. When it has as many, a new one takes the place
- * of the oldest that has not asked for anything yet, of the client that has most of these: so silent connections take the
- * port away from nobody.
+ * A port's connection limit, in total and per client. At the limit, a new connection evicts the oldest one that has not
+ * sent a request yet, of the client with the most such connections: so idle connections cannot exhaust the port.
  */
 public final class ConnectionLimit {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionLimit.class);
 
     private final Map<AddressBlock, Client> clients = new HashMap<>();
 
-    /** Those with silent connections, who has most of them last. */
+    /** Clients with silent connections, sorted by ascending count. */
     private final TreeSet<Client> silent = new TreeSet<>(Comparator.<Client>comparingInt(client -> client.silent.size())
             .thenComparingLong(client -> client.block.prefix()));
 
@@ -38,7 +37,7 @@ public final class ConnectionLimit {
         this.limit = limit;
     }
 
-    /** Takes effect immediately, but closes nobody. */
+    /** Takes effect immediately, but closes no connection. */
     public synchronized void change(Limit next, int nextPerClient) {
         limit = next;
         perClientMax = nextPerClient;
@@ -66,8 +65,8 @@ public final class ConnectionLimit {
             this.client = client;
         }
 
-        /** It has asked for something that makes sense, and keeps its place from now on. */
-        public void asked() {
+        /** It has sent a valid request, and is no longer evictable. */
+        public void requested() {
             if (isSilent) {
                 synchronized (ConnectionLimit.this) {
                     speak(this);
@@ -76,9 +75,9 @@ public final class ConnectionLimit {
         }
 
         /**
-         * Counts it as another client's, for whom it was made by a proxy that is trusted.
+         * Attributes it to the client behind a trusted proxy.
          *
-         * @return false if that client has as many as it may have
+         * @return false if that client is at its limit
          */
         public boolean isOf(InetAddress other) {
             synchronized (ConnectionLimit.this) {
@@ -87,7 +86,7 @@ public final class ConnectionLimit {
         }
     }
 
-    /** Counts a connection until it closes. Null if there is no place for it; whoever asks closes it then. */
+    /** Counts a connection until it closes. Null if it is over the limit; the caller then closes it. */
     public @Nullable Connection admit(Channel channel) {
         AddressBlock block = channel.remoteAddress() instanceof InetSocketAddress remote && remote.getAddress() != null
                 ? AddressBlock.of(remote.getAddress())
@@ -95,7 +94,7 @@ public final class ConnectionLimit {
         return admit(channel, block, false);
     }
 
-    /** As above for a connection of a trusted proxy, which may have as many as there are. */
+    /** As above for a trusted proxy, which has no per-client limit. */
     public @Nullable Connection admitProxy(Channel channel) {
         return admit(channel, AddressBlock.UNKNOWN, true);
     }
@@ -127,14 +126,11 @@ public final class ConnectionLimit {
         return connection;
     }
 
-    /** The warning comes again only after it has been rather empty. */
+    /** The warning is repeated only after the count has dropped substantially. */
     private void warn() {
         if (!isFull) {
             isFull = true;
-            LOG.warn(
-                    "there are {} connections already, and new ones take the place of silent ones: raise {}",
-                    count,
-                    limit.name());
+            LOG.warn("{} connections are open, and new ones evict silent ones: raise {}", count, limit.name());
         }
     }
 
@@ -147,7 +143,7 @@ public final class ConnectionLimit {
         return connection;
     }
 
-    /** For the first word of a connection. */
+    /** Waits for the connection's first request. */
     private void listen(Connection connection) {
         Client client = connection.client;
         silent.remove(client);
@@ -174,7 +170,7 @@ public final class ConnectionLimit {
     }
 
     private synchronized void closed(Connection connection) {
-        // Who had to give way was taken off then.
+        // An evicted connection was already removed.
         if (!connection.isOver) {
             remove(connection);
         }
@@ -210,7 +206,7 @@ public final class ConnectionLimit {
         return count;
     }
 
-    /** How many found no place. */
+    /** The number of refused connections. */
     public synchronized long refused() {
         return refused;
     }

@@ -28,8 +28,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that carry all connections of a process. Nothing that blocks may run on them. Each server has its own
- * {@link Sockets} there.
+ * The event loops for all connections of a process. Nothing that blocks may run on them. Each server has its own {@link
+ * Sockets} there.
  */
 public final class EventLoops implements AutoCloseable {
     private static final long CLOSING_SECONDS_MAX = 5;
@@ -44,16 +44,16 @@ public final class EventLoops implements AutoCloseable {
 
     /** The Netty transport. Not io_uring: in Netty 4.2.21 it corrupts the native heap, even in a plain echo server. */
     public enum Io {
-        /** The fastest that is certain to work here: epoll on Linux, else what Java has. */
+        /** The fastest reliable one here: epoll on Linux, otherwise Java NIO. */
         AUTO,
         EPOLL,
         NIO
     }
 
     /**
-     * One way to ask the kernel for events, and the classes of channels that go with it.
+     * An I/O multiplexer and its channel classes.
      *
-     * @param userTimeout the option for data that nobody confirms, where there is one
+     * @param userTimeout the TCP_USER_TIMEOUT option, if supported
      */
     private record Kernel(
             IoHandlerFactory io,
@@ -96,8 +96,8 @@ public final class EventLoops implements AutoCloseable {
     }
 
     /**
-     * @param threads 0 for as many as there are processors
-     * @throws IllegalArgumentException when this machine has no such way to ask the kernel
+     * @param threads 0 for one per processor
+     * @throws IllegalArgumentException if this machine does not support the transport
      */
     public static EventLoops start(int threads, Io io) {
         return new EventLoops(threads == 0 ? Runtime.getRuntime().availableProcessors() : threads, Kernel.of(io));
@@ -141,17 +141,17 @@ public final class EventLoops implements AutoCloseable {
         return kernel.datagrams.get();
     }
 
-    /** How long, in milliseconds, the other end may leave data unconfirmed; only where the kernel can be told. */
+    /** The timeout for unacknowledged data, in milliseconds; only if the kernel supports it. */
     public Optional<ChannelOption<Integer>> userTimeout() {
         return Optional.ofNullable(kernel.userTimeout);
     }
 
-    /** May several sockets listen on one port, so that the kernel spreads what comes over them? */
+    /** Whether several sockets can share a port, with the kernel balancing between them. */
     public boolean sharesPorts() {
         return kernel.userTimeout != null;
     }
 
-    /** Ends the threads. Whoever has sockets there closes them before. */
+    /** Stops the threads. Close their sockets first. */
     @Override
     public void close() {
         group.shutdownGracefully(0, CLOSING_SECONDS_MAX, TimeUnit.SECONDS)

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import meridian.base.Bytes;
 
-/** What files hold at one moment. Those that cannot be read are not there. */
+/** A snapshot of file contents. Unreadable files are omitted. */
 public record FileContents(Map<Path, Bytes> byFile) {
     public Bytes get(Path file) throws GeneralSecurityException {
         Bytes content = byFile.get(file);

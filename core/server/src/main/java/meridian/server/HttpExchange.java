@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the one request of a connection. Every connection is closed after its answer: nothing can pile up on it. */
+/**
+ * Serves the single request of a connection. Every connection is closed after its response, so requests cannot queue up
+ * on it.
+ */
 final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(HttpExchange.class);
     private static final String ALL_BELOW = "/*";
@@ -30,11 +33,11 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
     private final Listener.Client client;
     private final boolean onLoopback;
     private final Semaphore streams;
-    private boolean asked;
+    private boolean requested;
 
     /**
-     * @param onLoopback is nobody asked who he is, because only this machine reaches the port?
-     * @param streams a permit for each answer that goes on and on
+     * @param onLoopback whether clients are unauthenticated because only this machine reaches the port
+     * @param streams a permit for each streaming response
      */
     HttpExchange(Map<String, AdminHandler> pages, Listener.Client client, boolean onLoopback, Semaphore streams) {
         this.pages = pages;
@@ -45,22 +48,22 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
 
     @Override
     protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-        if (asked) {
+        if (requested) {
             return;
         }
-        asked = true;
-        client.slot().asked();
+        requested = true;
+        client.slot().requested();
         HttpResponder responder = new HttpResponder(context, streams);
         if (request.decoderResult().isFailure()) {
             responder.send(AdminResponse.text(AdminResponse.BAD_REQUEST, "This is not HTTP."));
         } else if (isFromAnotherSite(request.headers())) {
-            responder.send(AdminResponse.text(AdminResponse.FORBIDDEN, "Pages of other sites have no business here."));
+            responder.send(AdminResponse.text(AdminResponse.FORBIDDEN, "Cross-site requests are not allowed."));
         } else {
-            answer(context.channel(), responder, request);
+            respond(context.channel(), responder, request);
         }
     }
 
-    private void answer(Channel channel, HttpResponder responder, FullHttpRequest request) {
+    private void respond(Channel channel, HttpResponder responder, FullHttpRequest request) {
         QueryStringDecoder uri = new QueryStringDecoder(request.uri());
         AdminHandler page = page(request.method() + " " + uri.path());
         if (page == null) {
@@ -79,7 +82,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
                 address(channel),
                 channel.pipeline().get(SslHandler.class) != null,
                 client.certificateName());
-        Thread.ofVirtual().name("http " + uri.path()).start(() -> responder.send(answer(page, question)));
+        Thread.ofVirtual().name("http " + uri.path()).start(() -> responder.send(respond(page, question)));
     }
 
     private static String address(Channel channel) {
@@ -88,9 +91,9 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
                 : "";
     }
 
-    private static AdminResponse answer(AdminHandler page, AdminRequest question) {
+    private static AdminResponse respond(AdminHandler page, AdminRequest question) {
         try {
-            return page.answer(question);
+            return page.respond(question);
         } catch (RuntimeException e) {
             LOG.warn("{} failed", question.path(), e);
             return AdminResponse.text(AdminResponse.UNAVAILABLE, "It failed: " + e.getMessage());
@@ -98,9 +101,9 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
     }
 
     /**
-     * A browser says which site a page comes from that asks for something, except where it is the one that it asks. The name
-     * of that one may be anything: whoever owns a name can let it lead to this machine (DNS rebinding). So where nobody is
-     * asked for a certificate, only names count that cannot be another's.
+     * A browser sends the origin of a cross-origin request, but not of a same-origin one. That host name may be
+     * anything: its owner can point it to this machine (DNS rebinding). So without client certificates, only names that
+     * cannot belong to others are accepted.
      */
     private boolean isFromAnotherSite(HttpHeaders headers) {
         String host = headers.get(HttpHeaderNames.HOST, "");
@@ -110,7 +113,7 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
         return isForeignPage || isWithinAnotherPage(headers) || (onLoopback && !host.isEmpty() && !isThisMachine(host));
     }
 
-    /** Without an origin comes what a page shows or loads without reading it. Who follows a link to here is welcome. */
+    /** Embedded resources and frames come without an origin. Following a link to here is allowed. */
     private static boolean isWithinAnotherPage(HttpHeaders headers) {
         String site = headers.get("sec-fetch-site", "none");
         return site.endsWith("-site") && !headers.get("sec-fetch-mode", "").equals("navigate");
@@ -136,14 +139,15 @@ final class HttpExchange extends SimpleChannelInboundHandler<FullHttpRequest> {
     private AdminResponse nothingHere(String path) {
         boolean otherMethod = pages.keySet().stream().anyMatch(known -> known.endsWith(" " + path));
         return otherMethod
-                ? AdminResponse.text(AdminResponse.METHOD_NOT_ALLOWED, "Not with this method.")
-                : AdminResponse.text(AdminResponse.NOT_FOUND, "Nothing here. There is " + String.join(", ", pages.keySet()));
+                ? AdminResponse.text(AdminResponse.METHOD_NOT_ALLOWED, "Method not allowed.")
+                : AdminResponse.text(
+                        AdminResponse.NOT_FOUND, "Not found. Available: " + String.join(", ", pages.keySet()));
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (!(cause instanceof IOException)) {
-            LOG.debug("a connection to the operators' port was closed: {}", cause.toString());
+            LOG.debug("a connection to the admin port was closed: {}", cause.toString());
         }
         context.close();
     }

@@ -21,57 +21,57 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the answer of a connection, and closes that behind it.
+ * Writes a connection's response, and then closes it.
  *
- * @param streams a permit for each answer that goes on and on
+ * @param streams a permit for each streaming response
  */
 record HttpResponder(ChannelHandlerContext context, Semaphore streams) {
     private static final Logger LOG = LoggerFactory.getLogger(HttpResponder.class);
 
-    /** Who takes nothing for so long does not read any more. */
+    /** A client that reads nothing for this long is considered gone. */
     private static final int READER_SECONDS_MAX = 30;
 
-    /** Those with a stream keep the thread that calls. */
-    void send(AdminResponse answer) {
-        if (answer.stream().isEmpty()) {
-            sendWhole(answer);
+    /** Streaming responses block the calling thread. */
+    void send(AdminResponse response) {
+        if (response.stream().isEmpty()) {
+            sendWhole(response);
         } else if (streams.tryAcquire()) {
             try {
-                sendOnAndOn(answer, answer.stream().get());
+                sendOnAndOn(response, response.stream().get());
             } finally {
                 streams.release();
             }
         } else {
-            sendWhole(AdminResponse.text(AdminResponse.UNAVAILABLE, "Too many follow already what happens here."));
+            sendWhole(AdminResponse.text(AdminResponse.UNAVAILABLE, "Too many open event streams."));
         }
     }
 
-    private void sendWhole(AdminResponse answer) {
+    private void sendWhole(AdminResponse reply) {
         DefaultFullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1,
-                HttpResponseStatus.valueOf(answer.status()),
-                Unpooled.wrappedBuffer(answer.body().array()));
-        describe(answer, response.headers());
-        response.headers().set(HttpHeaderNames.CONTENT_LENGTH, answer.body().length());
+                HttpResponseStatus.valueOf(reply.status()),
+                Unpooled.wrappedBuffer(reply.body().array()));
+        describe(reply, response.headers());
+        response.headers().set(HttpHeaderNames.CONTENT_LENGTH, reply.body().length());
         context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
     }
 
-    private void sendOnAndOn(AdminResponse answer, HttpStream stream) {
+    private void sendOnAndOn(AdminResponse response, HttpStream stream) {
         Thread writer = Thread.currentThread();
         context.channel().closeFuture().addListener(_ -> writer.interrupt());
         DefaultHttpResponse head =
-                new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(answer.status()));
-        describe(answer, head.headers());
+                new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(response.status()));
+        describe(response, head.headers());
         context.writeAndFlush(head);
         try {
-            // Who reads says nothing.
+            // A streaming client sends nothing.
             context.pipeline().remove(ReadTimeoutHandler.class);
-            write(answer.body());
+            write(response.body());
             stream.write(this::write);
         } catch (InterruptedException | NoSuchElementException _) {
-            // Nobody reads it any more; of a closed connection, nothing is left.
+            // The client is gone, and a closed connection needs no cleanup.
         } catch (RuntimeException e) {
-            LOG.warn("a stream broke off", e);
+            LOG.warn("a stream was aborted", e);
         } finally {
             context.close();
         }
@@ -84,12 +84,12 @@ record HttpResponder(ChannelHandlerContext context, Semaphore streams) {
         }
     }
 
-    /** What is told here is for this site alone, and is nothing but what it says it is. */
-    private static void describe(AdminResponse answer, HttpHeaders headers) {
-        headers.set(HttpHeaderNames.CONTENT_TYPE, answer.contentType())
+    /** Security headers: same-site only, and no content sniffing. */
+    private static void describe(AdminResponse response, HttpHeaders headers) {
+        headers.set(HttpHeaderNames.CONTENT_TYPE, response.contentType())
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE)
                 .set("x-content-type-options", "nosniff")
                 .set("cross-origin-resource-policy", "same-origin");
-        answer.headers().forEach(headers::set);
+        response.headers().forEach(headers::set);
     }
 }

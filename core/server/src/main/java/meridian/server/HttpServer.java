@@ -13,15 +13,15 @@ import java.util.concurrent.TimeUnit;
 import meridian.base.Address;
 
 /**
- * The HTTP server for whoever operates something here: one event loop, few connections, small requests. Pages of other
- * sites, which an operator's browser may show, get nothing from it.
+ * The admin HTTP server: one event loop, few connections, small requests. Cross-site requests from an operator's
+ * browser are rejected.
  */
 public final class HttpServer implements AutoCloseable {
     private static final int REQUEST_BYTES_MAX = 64 << 10;
     private static final int CONNECTIONS_MAX = 128;
     private static final int SILENCE_SECONDS_MAX = 30;
 
-    /** Answers that go on and on must leave connections for others. */
+    /** Streaming responses must leave connections for other requests. */
     private static final int STREAMS_MAX = 48;
 
     private final Semaphore streams = new Semaphore(STREAMS_MAX);
@@ -39,11 +39,11 @@ public final class HttpServer implements AutoCloseable {
     }
 
     /**
-     * Listens from now on.
+     * Starts listening.
      *
-     * @param tls ends with the server
-     * @param pages what answers which request, by method and path, such as {@code GET /health}; {@code /services/*} takes
-     *     all that lies below
+     * @param tls closed with the server
+     * @param pages handlers by method and path, such as {@code GET /health}; {@code /services/*} matches all paths
+     *     below
      * @throws Listener.PortUnavailable if the address cannot be bound
      */
     public static HttpServer start(

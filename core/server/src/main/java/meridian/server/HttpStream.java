@@ -3,17 +3,17 @@ package meridian.server;
 import meridian.base.Bytes;
 
 /**
- * What an answer goes on with for as long as somebody reads it. It has the thread of its request, which is interrupted when
- * nobody does any more.
+ * A streaming response body, written while the client reads. It runs on its request's thread, which is interrupted when
+ * the client disconnects.
  */
 @FunctionalInterface
 public interface HttpStream {
     void write(Reader reader) throws InterruptedException;
 
-    /** Who reads it. */
+    /** The receiving client. */
     @FunctionalInterface
     interface Reader {
-        /** Returns when it is on its way, and waits for who reads slowly. */
+        /** Returns once it is sent; blocks for a slow client. */
         void send(Bytes part) throws InterruptedException;
     }
 }

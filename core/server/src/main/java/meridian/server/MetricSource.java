@@ -8,14 +8,14 @@ import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
 /**
- * Something that metrics are read off.
+ * A source of metrics.
  *
- * @param <T> what it looks like at one moment
+ * @param <T> its snapshot type
  */
 public final class MetricSource<T> {
     private final MeterRegistry registry;
     private final Supplier<T> source;
-    private Consumer<T> looked = _ -> {};
+    private Consumer<T> polled = _ -> {};
     private volatile T latest;
 
     MetricSource(MeterRegistry registry, Supplier<T> source) {
@@ -27,15 +27,15 @@ public final class MetricSource<T> {
     void poll() {
         T now = source.get();
         latest = now;
-        looked.accept(now);
+        polled.accept(now);
     }
 
-    /** For metrics of what comes and goes: called at each scrape, it can add them when it sees something for the first time. */
-    public void whenLooked(Consumer<T> listener) {
-        looked = listener;
+    /** For dynamic metrics: called at each scrape, so it can register them on first sight. */
+    public void sampledAt(Consumer<T> listener) {
+        polled = listener;
     }
 
-    /** @param tags names and values in turn */
+    /** @param tags alternating names and values */
     public MetricSource<T> gauge(String name, String help, ToDoubleFunction<T> value, String... tags) {
         Gauge.builder(name, this, observed -> value.applyAsDouble(observed.latest))
                 .description(help)
@@ -44,7 +44,7 @@ public final class MetricSource<T> {
         return this;
     }
 
-    /** As above, for what never becomes less. */
+    /** As above, for monotonic values. */
     public MetricSource<T> counter(String name, String help, ToDoubleFunction<T> value, String... tags) {
         FunctionCounter.builder(name, this, observed -> value.applyAsDouble(observed.latest))
                 .description(help)

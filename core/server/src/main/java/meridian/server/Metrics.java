@@ -38,7 +38,7 @@ public final class Metrics implements AutoCloseable {
         this.ticker = ticker;
     }
 
-    /** Also tells of the process itself: memory, garbage, threads, processors. */
+    /** Adds process metrics: memory, garbage collection, threads, processors. */
     public Metrics withProcess() {
         new JvmMemoryMetrics().bindTo(registry);
         new JvmThreadMetrics().bindTo(registry);
@@ -47,12 +47,12 @@ public final class Metrics implements AutoCloseable {
         return this;
     }
 
-    /** For counters and timers of what happens. */
+    /** For counters and timers. */
     public MeterRegistry registry() {
         return registry;
     }
 
-    /** How long something takes, as a histogram. The name is as Prometheus has it, and ends with the unit: seconds. */
+    /** Registers a latency histogram. The name is the Prometheus name, and ends with the unit: seconds. */
     public void durations(String name, String help, Durations durations) {
         collect(() -> {
             ClassicHistogramBuckets buckets = ClassicHistogramBuckets.of(Durations.steps(), durations.counts());
@@ -64,9 +64,9 @@ public final class Metrics implements AutoCloseable {
     }
 
     /**
-     * One number for each thing that the source knows at a scrape. The name is as Prometheus has it.
+     * One gauge for each entry that the source has at a scrape. The name is the Prometheus name.
      *
-     * @return takes it back: there can be only one of a name
+     * @return an action that unregisters it: names must be unique
      */
     public Runnable gauges(String name, String help, String label, Supplier<Map<String, Double>> source) {
         return collect(() -> new GaugeSnapshot(
@@ -82,14 +82,14 @@ public final class Metrics implements AutoCloseable {
         return () -> registry.getPrometheusRegistry().unregister(collector);
     }
 
-    /** For numbers that are read off something: it is looked at once per scrape, so that they belong together. */
+    /** For values from one source, which is read once per scrape so that they are consistent. */
     public <T> MetricSource<T> observe(Supplier<T> source) {
         MetricSource<T> added = new MetricSource<>(registry, source);
         observed.add(added);
         return added;
     }
 
-    /** Brings what is read off something up to date, for those who ask the registry. */
+    /** Refreshes the observed sources, for direct readers of the registry. */
     public synchronized void poll() {
         observed.forEach(MetricSource::poll);
     }
@@ -101,13 +101,13 @@ public final class Metrics implements AutoCloseable {
         return page;
     }
 
-    /** For clients, of whom there may be many: no older than a second. */
+    /** Cached for up to a second, for potentially many clients. */
     public synchronized String recent() {
         return page.isEmpty() || ticker.since(scraped).compareTo(RECENT) > 0 ? scrape() : page;
     }
 
-    /** What Prometheus asks for. */
-    public AdminResponse answer() {
+    /** The Prometheus scrape response. */
+    public AdminResponse response() {
         return new AdminResponse(AdminResponse.OK, PROMETHEUS, Bytes.utf8(scrape()));
     }
 

@@ -60,7 +60,7 @@ final class PemKey {
         return outer.toByteArray();
     }
 
-    /** How many bytes follow the first byte of a length. */
+    /** The number of bytes after the first byte of a length. */
     private static int lengthBytes(byte[] encoded, int at) {
         int first = encoded[at] & 0xff;
         return first < LONG_LENGTH ? 0 : first - LONG_LENGTH;

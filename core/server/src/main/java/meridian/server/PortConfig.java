@@ -4,20 +4,23 @@ import java.util.Optional;
 import meridian.base.Address;
 
 /**
- * Where to listen, and the TLS of that port.
+ * A port's listen address and TLS settings.
  *
- * @param tls none for plain text
+ * @param tls empty for plaintext
  */
 public record PortConfig(Address listen, Optional<TlsFiles> tls) {
-    /** Can other machines reach it, and nobody asks them for anything? With TLS they have to show a certificate or log in. */
+    /**
+     * Whether other machines can reach it without authentication. With TLS they must present a certificate or log in.
+     */
     public boolean isOpen() {
         return !listen.isLoopback() && tls.isEmpty();
     }
 
-    /** What is wrong if it is open. */
+    /** The error message if it is open. */
     public Optional<String> exposure(String setting, String tlsSection) {
         return isOpen()
-                ? Optional.of(setting + ": '" + listen + "' can be reached from other machines, which demands TLS and a"
+                ? Optional.of(setting + ": '" + listen
+                        + "' can be reached from other machines, which requires TLS and a"
                         + " login: set " + tlsSection + ".certificate, .key and .authorities, whose certificates are"
                         + " then asked for, or listen on 127.0.0.1")
                 : Optional.empty();
@@ -34,7 +37,7 @@ public record PortConfig(Address listen, Optional<TlsFiles> tls) {
         return (tls.isPresent() ? "https://" : "http://") + listen;
     }
 
-    /** For ports that hide nothing on loopback, where there is nobody to hide from. */
+    /** Drops TLS on loopback, for ports that need no confidentiality there. */
     public PortConfig plainOnLoopback() {
         return listen.isLoopback() ? new PortConfig(listen, Optional.empty()) : this;
     }

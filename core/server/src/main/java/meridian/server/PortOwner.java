@@ -18,8 +18,8 @@ import java.util.stream.Stream;
 import meridian.base.Address;
 
 /**
- * Finds out which process listens on a port, so that a refusal can name it. Reads what Linux shows under {@code /proc};
- * elsewhere, and about processes of others, it knows nothing.
+ * Finds the process that listens on a port, so that an error can name it. Reads Linux's {@code /proc}; on other
+ * systems, and for other users' processes, it finds nothing.
  */
 public final class PortOwner {
     private static final String LISTENING = "0A";
@@ -30,10 +30,10 @@ public final class PortOwner {
     private PortOwner() {}
 
     /**
-     * Starts what listens. Most often a port cannot be had because somebody else has it, so say who.
+     * Starts a listener. A bind usually fails because the port is in use, so the error names its owner.
      *
-     * @param setting what the address is called in the configuration
-     * @throws Refusal when it cannot be started
+     * @param setting the address's name in the configuration
+     * @throws Refusal if it cannot be started
      */
     public static <T> T claim(String setting, Address address, Supplier<T> start) {
         try {
@@ -47,9 +47,9 @@ public final class PortOwner {
         }
     }
 
-    /** The sentence for an address that cannot be listened on. */
+    /** The error message for an address that cannot be bound. */
     public static String refusal(String setting, Address address, Throwable reason) {
-        if (!isOurs(address)) {
+        if (!isOwn(address)) {
             return setting + " " + address
                     + ": this machine has no such address. Choose one that it has, or 0.0.0.0 for all.";
         }
@@ -60,7 +60,7 @@ public final class PortOwner {
                         + "): choose another port.");
     }
 
-    private static boolean isOurs(Address address) {
+    private static boolean isOwn(Address address) {
         try {
             InetAddress wanted = InetAddress.getByName(address.host());
             return wanted.isAnyLocalAddress()
@@ -109,7 +109,7 @@ public final class PortOwner {
         return Optional.empty();
     }
 
-    /** Another user's process does not show what it holds, and any may end while it is looked at: then it does not. */
+    /** False for another user's process, whose descriptors are hidden, and for one that exits during the check. */
     private static boolean holdsAny(Path process, Set<String> sockets) {
         try (DirectoryStream<Path> handles = Files.newDirectoryStream(process.resolve("fd"))) {
             for (Path handle : handles) {

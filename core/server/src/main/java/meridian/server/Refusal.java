@@ -5,16 +5,16 @@ import java.nio.file.Path;
 import java.util.function.Function;
 import meridian.base.Disk;
 
-/** What will not start, with a message for its operator that says why and what to do. */
+/** A startup error, with a message that gives the operator the cause and the remedy. */
 public final class Refusal extends RuntimeException {
     public Refusal(String message) {
         super(message);
     }
 
     /**
-     * Reads a file that a setting names, or refuses with what is wrong with it.
+     * Reads a file that a setting names, or refuses with the error.
      *
-     * @param parser throws {@link IllegalArgumentException} for what makes no sense
+     * @param parser throws {@link IllegalArgumentException} for invalid content
      */
     public static <T> T unlessReadable(String setting, Path file, Disk disk, Function<byte[], T> parser) {
         try {

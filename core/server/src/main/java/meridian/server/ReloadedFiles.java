@@ -17,7 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * TLS reload, and the same for whatever else is built from files: it is built again when they change, without a restart. Files that cannot be used are told of once, and what was built before stays.
+ * Hot reload for TLS and anything else built from files: it is rebuilt when they change, without a restart. Unusable
+ * files are reported once, and the previous value stays in use.
  */
 public final class ReloadedFiles<T> implements AutoCloseable {
     static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -32,7 +33,7 @@ public final class ReloadedFiles<T> implements AutoCloseable {
     private FileContents used;
     private volatile T current;
 
-    /** Builds it from what the files hold. */
+    /** Builds the value from the files' contents. */
     @FunctionalInterface
     public interface Builder<T> {
         T build(FileContents contents) throws GeneralSecurityException, SSLException;
@@ -56,14 +57,14 @@ public final class ReloadedFiles<T> implements AutoCloseable {
     }
 
     /**
-     * @param setting what the files are called in the configuration
-     * @throws IllegalArgumentException when the files cannot be used
+     * @param setting the files' name in the configuration
+     * @throws IllegalArgumentException if the files cannot be used
      */
     public static <T> ReloadedFiles<T> open(String setting, Collection<Path> files, Disk disk, Builder<T> builder) {
         return open(setting, files, disk, builder, INTERVAL);
     }
 
-    /** @param interval how often it looks whether the files have changed */
+    /** @param interval how often it polls the files for changes */
     public static <T> ReloadedFiles<T> open(
             String setting, Collection<Path> files, Disk disk, Builder<T> builder, Duration interval) {
         ReloadedFiles<T> opened = new ReloadedFiles<>(setting, files, disk, builder);
@@ -79,7 +80,7 @@ public final class ReloadedFiles<T> implements AutoCloseable {
                 poll();
             }
         } catch (InterruptedException _) {
-            // Nobody but a process that ends interrupts this thread.
+            // This thread is only interrupted at shutdown.
         }
     }
 
@@ -87,7 +88,7 @@ public final class ReloadedFiles<T> implements AutoCloseable {
         return current;
     }
 
-    /** Files that are still being replaced do not belong together yet, so only what is found twice is used. */
+    /** Files that are still being replaced may not match yet, so only contents seen twice are used. */
     void poll() {
         FileContents before = found;
         found = read();
@@ -118,7 +119,7 @@ public final class ReloadedFiles<T> implements AutoCloseable {
         return new FileContents(contents);
     }
 
-    /** Looks at the files no more. */
+    /** Stops polling the files. */
     @Override
     public void close() {
         closed.countDown();

@@ -23,7 +23,7 @@ import meridian.base.Address;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What one server has on the event loops of the process: its sockets and its timers, which all end with it. */
+/** One server's sockets and timers on the process's event loops, which are all closed with it. */
 public final class Sockets implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Sockets.class);
     private static final long CLOSING_SECONDS_MAX = 5;
@@ -42,7 +42,7 @@ public final class Sockets implements AutoCloseable {
         return new Sockets(loops, false);
     }
 
-    /** For a server that is all there is in a process: the event loops are its own, and end with it. */
+    /** For a standalone server: it owns the event loops, and closes them. */
     public static Sockets alone(int threads, EventLoops.Io io) {
         return new Sockets(EventLoops.start(threads, io), true);
     }
@@ -56,12 +56,12 @@ public final class Sockets implements AutoCloseable {
         return loops;
     }
 
-    /** Closes this channel, too, when all ends. */
+    /** Registers the channel to be closed with the others. */
     public void keep(Channel channel) {
         channels.add(channel);
     }
 
-    /** @param connection prepares each that is accepted; the same for all, so usually a {@link ChannelInitializer} */
+    /** @param connection initializes each accepted channel; shared by all, so usually a {@link ChannelInitializer} */
     public ServerBootstrap server(ChannelHandler connection) {
         return new ServerBootstrap()
                 .group(loops.group())
@@ -76,7 +76,7 @@ public final class Sockets implements AutoCloseable {
                 });
     }
 
-    /** @throws UncheckedIOException when the port cannot be had */
+    /** @throws UncheckedIOException if the port cannot be bound */
     public Channel listen(ServerBootstrap server, Address address) {
         ChannelFuture bound = server.bind(new InetSocketAddress(address.host(), address.port()))
                 .awaitUninterruptibly();
@@ -88,7 +88,7 @@ public final class Sockets implements AutoCloseable {
         return bound.channel();
     }
 
-    /** For connections to others, made on the given loop; it lacks a handler. */
+    /** For outbound connections on the given loop; it lacks a handler. */
     public Bootstrap client(EventLoop loop) {
         return new Bootstrap().group(loop).channelFactory(() -> kept(loops.newClient()));
     }
@@ -103,7 +103,7 @@ public final class Sockets implements AutoCloseable {
         return channel;
     }
 
-    /** Does something again and again on one of the loops, beginning after a first pause; also if it fails once. */
+    /** Runs a task periodically on one of the loops, after an initial delay; continues after a failure. */
     public void every(Duration pause, Runnable task) {
         every(loops.next(), pause, task);
     }
@@ -113,24 +113,23 @@ public final class Sockets implements AutoCloseable {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("what is done every {} ms failed this time", pause.toMillis(), e);
+                LOG.error("a periodic task (every {} ms) failed", pause.toMillis(), e);
             }
         };
         timers.add(loop.scheduleWithFixedDelay(careful, pause.toNanos(), pause.toNanos(), TimeUnit.NANOSECONDS));
     }
 
-    /** Closes all of them, and each that comes later. Returns when that is done, so it must not be called on an event loop. */
+    /** Closes all current and future channels. Blocks until done, so it must not be called on an event loop. */
     public void closeAll() {
         timers.forEach(timer -> timer.cancel(false));
         channels.close().awaitUninterruptibly(CLOSING_SECONDS_MAX, TimeUnit.SECONDS);
-        // Who wants to know of the end of a channel hears of it on its loop, maybe after us: what they do then counts,
-        // too.
+        // Close listeners run on the channel's loop, possibly after us: wait for them too.
         loops.all().stream()
                 .filter(loop -> !loop.isShuttingDown())
                 .forEach(loop -> loop.submit(() -> {}).awaitUninterruptibly(CLOSING_SECONDS_MAX, TimeUnit.SECONDS));
     }
 
-    /** As above, and ends the event loops if there is nobody else on them. */
+    /** As above, and stops the event loops if it owns them. */
     @Override
     public void close() {
         closeAll();

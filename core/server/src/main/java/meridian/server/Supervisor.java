@@ -77,7 +77,7 @@ public final class Supervisor implements AutoCloseable {
     public enum State {
         STARTING,
         READY,
-        /** It does not respond, or it has ended and is not ready again yet. */
+        /** It does not respond, or it has exited and is not ready again yet. */
         FAILED
     }
 
@@ -102,7 +102,7 @@ public final class Supervisor implements AutoCloseable {
         return status;
     }
 
-    /** Stops the process in order at the next poll, and starts it again. That is no failure. */
+    /** Stops the process gracefully at the next poll, and starts it again. This is not a failure. */
     public void restart() {
         restarting = true;
     }
@@ -127,7 +127,7 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
-    /** Returns why the process has ended. */
+    /** Returns why the process exited. */
     private String runOnce() throws InterruptedException {
         try {
             Process process = launch(program.command());
@@ -185,7 +185,7 @@ public final class Supervisor implements AutoCloseable {
                 lastLogLine = line.startsWith("\t") ? lastLogLine : brief;
             }
         } catch (IOException _) {
-            // The process has ended.
+            // The process has exited.
         }
     }
 
@@ -216,7 +216,7 @@ public final class Supervisor implements AutoCloseable {
         return lastLogLine.isEmpty() ? error : error + " (last logged: " + lastLogLine + ")";
     }
 
-    /** Zero where the kernel does not tell. */
+    /** Zero if the kernel does not report it. */
     private long residentBytes(Process process) {
         try {
             byte[] text = ports.disk().read(Path.of("/proc", Long.toString(process.pid()), "status"));

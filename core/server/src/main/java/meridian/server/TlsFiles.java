@@ -18,19 +18,19 @@ import meridian.server.config.Kinds;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What proves who a port is, and who may come: PEM files.
+ * A port's TLS PEM files.
  *
- * @param authorities whose certificates others have to show; none where they need not show any
+ * @param authorities the CAs for peer certificates; empty if none are required
  */
 public record TlsFiles(Path certificate, Path key, Optional<Path> authorities) {
-    /** Makes of the files what a port speaks. */
+    /** Builds a port's TLS context from the files. */
     @FunctionalInterface
-    public interface Maker<T> {
-        /** @param authorities empty where others need not show a certificate */
-        T make(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException;
+    public interface Factory<T> {
+        /** @param authorities empty if no peer certificate is required */
+        T create(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException;
     }
 
-    /** @param authorities what stands under that name in the same group, which each kind of port reads for itself */
+    /** @param authorities the key of that name in the same group, which each kind of port reads itself */
     public static TlsFiles read(Fields fields, Optional<Path> authorities) {
         Path folder = fields.folder();
         return new TlsFiles(
@@ -42,17 +42,17 @@ public record TlsFiles(Path certificate, Path key, Optional<Path> authorities) {
     }
 
     /**
-     * TLS that is made anew when the files change. For the next connection.
+     * TLS that is rebuilt when the files change, for subsequent connections.
      *
-     * @param setting what the files are called in the configuration
-     * @param maker makes a {@link SslContext}, or several
+     * @param setting the files' name in the configuration
+     * @param maker builds one or more {@link SslContext}
      * @throws IllegalArgumentException if the files cannot be used
      */
-    public <T> ReloadedFiles<T> open(String setting, Disk disk, Maker<T> maker) {
+    public <T> ReloadedFiles<T> open(String setting, Disk disk, Factory<T> maker) {
         return open(setting, disk, maker, ReloadedFiles.INTERVAL);
     }
 
-    <T> ReloadedFiles<T> open(String setting, Disk disk, Maker<T> maker, Duration interval) {
+    <T> ReloadedFiles<T> open(String setting, Disk disk, Factory<T> maker, Duration interval) {
         List<Path> files = new ArrayList<>(List.of(certificate, key));
         authorities.ifPresent(files::add);
         return ReloadedFiles.open(
@@ -61,7 +61,7 @@ public record TlsFiles(Path certificate, Path key, Optional<Path> authorities) {
                 disk,
                 contents -> {
                     CertifiedKey identity = contents.identity(certificate, key);
-                    return maker.make(
+                    return maker.create(
                             identity, authorities.isPresent() ? contents.certificates(authorities.get()) : List.of());
                 },
                 interval);

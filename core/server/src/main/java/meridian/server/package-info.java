@@ -1,4 +1,4 @@
-/** What every port needs once: shares of connections for each client, TLS files that are read again, pages for operators. */
+/** Shared server infrastructure: per-client connection limits, TLS reload, admin pages. */
 @NullMarked
 package meridian.server;
 

@@ -28,7 +28,7 @@ class ConnectionLimitTest {
     }
 
     @Test
-    void the_oldest_silent_one_of_whoever_has_most_gives_way() {
+    void the_oldest_silent_connection_of_the_client_with_most_is_evicted() {
         EmbeddedChannel other = admitted("10.0.0.1");
         EmbeddedChannel first = admitted("10.0.0.2");
         EmbeddedChannel second = admitted("10.0.0.2");
@@ -44,12 +44,12 @@ class ConnectionLimitTest {
     }
 
     @Test
-    void who_has_asked_for_something_keeps_his_place() {
+    void a_connection_that_sent_a_request_is_not_evicted() {
         for (int i = 0; i < 4; i++) {
             ConnectionLimit.Connection connection = limit.admit(from("10.0.0." + i));
             assertThat(connection).isNotNull();
-            connection.asked();
-            connection.asked();
+            connection.requested();
+            connection.requested();
         }
         assertThat(limit.admit(from("10.0.0.9"))).isNull();
         assertThat(limit.refused()).isEqualTo(1);
@@ -70,7 +70,7 @@ class ConnectionLimitTest {
     }
 
     @Test
-    void whoever_leaves_makes_room() {
+    void a_closed_connection_frees_its_slot() {
         for (int i = 0; i < 100; i++) {
             admitted("10.0.0.1").close();
         }

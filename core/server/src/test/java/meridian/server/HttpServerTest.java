@@ -44,7 +44,8 @@ class HttpServerTest {
                         throw new IllegalStateException("out of order");
                     }),
                     "POST /echo",
-                    question -> AdminResponse.text(AdminResponse.OK, question.body().toUtf8()),
+                    question ->
+                            AdminResponse.text(AdminResponse.OK, question.body().toUtf8()),
                     "GET /things/*",
                     question -> AdminResponse.text(AdminResponse.OK, question.path() + " " + question.query()),
                     "GET /who",
@@ -52,12 +53,12 @@ class HttpServerTest {
                                     AdminResponse.OK, question.token().orElse("nobody") + " from " + question.from())
                             .with("set-cookie", "a=b"),
                     "GET /news",
-                    _ -> AdminResponse.events(this::tell)));
+                    _ -> AdminResponse.events(this::report)));
     private final Semaphore news = new Semaphore(0);
     private final CountDownLatch over = new CountDownLatch(1);
     private final HttpClient client = HttpClient.newHttpClient();
 
-    private void tell(HttpStream.Reader reader) throws InterruptedException {
+    private void report(HttpStream.Reader reader) throws InterruptedException {
         try {
             while (true) {
                 reader.send(Bytes.utf8("data: new\n\n"));
@@ -76,11 +77,11 @@ class HttpServerTest {
     }
 
     @Test
-    void a_page_is_answered() throws Exception {
-        HttpResponse<String> answer = get("/hello?with=query");
+    void a_page_is_served() throws Exception {
+        HttpResponse<String> response = get("/hello?with=query");
 
-        assertThat(answer.statusCode()).isEqualTo(AdminResponse.OK);
-        assertThat(answer.body()).isEqualTo("hello\n");
+        assertThat(response.statusCode()).isEqualTo(AdminResponse.OK);
+        assertThat(response.body()).isEqualTo("hello\n");
     }
 
     @Test
@@ -96,11 +97,11 @@ class HttpServerTest {
     }
 
     @Test
-    void a_page_that_fails_says_so() throws Exception {
-        HttpResponse<String> answer = get("/broken");
+    void a_failing_page_reports_an_error() throws Exception {
+        HttpResponse<String> response = get("/broken");
 
-        assertThat(answer.statusCode()).isEqualTo(AdminResponse.UNAVAILABLE);
-        assertThat(answer.body()).contains("out of order");
+        assertThat(response.statusCode()).isEqualTo(AdminResponse.UNAVAILABLE);
+        assertThat(response.body()).contains("out of order");
     }
 
     @Test
@@ -109,7 +110,7 @@ class HttpServerTest {
     }
 
     @Test
-    void garbage_is_answered_and_disturbs_nobody() throws Exception {
+    void garbage_gets_an_error_and_affects_no_other_client() throws Exception {
         try (Socket socket =
                 new Socket(InetAddress.getLoopbackAddress(), server.address().port())) {
             OutputStream out = socket.getOutputStream();
@@ -122,20 +123,20 @@ class HttpServerTest {
     }
 
     @Test
-    void a_page_may_stand_for_all_that_lie_below_it() throws Exception {
+    void a_wildcard_page_serves_all_paths_below_it() throws Exception {
         assertThat(get("/things/a/b?c=d").body()).isEqualTo("/things/a/b c=d\n");
         assertThat(get("/things").statusCode()).isEqualTo(AdminResponse.NOT_FOUND);
     }
 
     @Test
-    void a_port_in_use_cannot_be_had() {
+    void a_port_in_use_cannot_be_bound() {
         assertThatThrownBy(() -> HttpServer.start(loops, "admin.listen", server.address(), Optional.empty(), Map.of()))
                 .isInstanceOf(UncheckedIOException.class);
     }
 
     /** One browser shows pages of many sites. */
     @Test
-    void pages_of_other_sites_get_nothing() throws Exception {
+    void cross_site_requests_are_rejected() throws Exception {
         String here = "Host: " + server.address() + "\r\n";
         assertThat(raw("POST /echo", here + "Origin: https://evil.example\r\n")).startsWith("HTTP/1.1 403");
         assertThat(raw("POST /echo", here + "Origin: null\r\n")).startsWith("HTTP/1.1 403");
@@ -152,7 +153,7 @@ class HttpServerTest {
     }
 
     @Test
-    void a_page_learns_who_asks_from_a_header_or_a_cookie() throws Exception {
+    void a_page_gets_the_token_from_a_header_or_a_cookie() throws Exception {
         assertThat(raw("GET /who", "")).contains("set-cookie: a=b").endsWith("\r\n\r\nnobody from 127.0.0.1\n");
         assertThat(raw("GET /who", "Cookie: a=b; meridian-token=secret\r\n")).contains("secret from");
         assertThat(raw("GET /who", "Cookie: meridian-token=secret\r\nAuthorization: Bearer other\r\n"))
@@ -160,7 +161,7 @@ class HttpServerTest {
     }
 
     @Test
-    void an_answer_goes_on_until_its_reader_leaves() throws Exception {
+    void a_stream_continues_until_its_client_disconnects() throws Exception {
         try (Socket socket = connect()) {
             socket.getOutputStream().write("GET /news HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             BufferedReader lines =
@@ -181,7 +182,7 @@ class HttpServerTest {
     }
 
     @Test
-    void those_who_read_on_and_on_leave_connections_for_others() throws Exception {
+    void streams_leave_connections_for_other_requests() throws Exception {
         List<Socket> readers = new ArrayList<>();
         try {
             String first = "HTTP/1.1 200";
@@ -215,7 +216,7 @@ class HttpServerTest {
     }
 
     @Test
-    void silent_connections_keep_nobody_from_asking() throws Exception {
+    void silent_connections_do_not_block_requests() throws Exception {
         List<Socket> silent = new ArrayList<>();
         try {
             for (int i = 0; i < 300; i++) {

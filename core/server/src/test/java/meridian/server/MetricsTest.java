@@ -19,7 +19,7 @@ class MetricsTest {
     }
 
     @Test
-    void durations_are_a_histogram_whose_steps_hold_all_that_took_less() {
+    void durations_are_a_cumulative_histogram() {
         Durations durations = new Durations();
         metrics.durations("work_seconds", "How long work took", durations);
         durations.add(TimeUnit.MILLISECONDS.toNanos(3));
@@ -39,7 +39,7 @@ class MetricsTest {
     }
 
     @Test
-    void there_is_a_number_for_each_thing_that_is_there_now() {
+    void there_is_a_gauge_for_each_current_entry() {
         Map<String, Double> lags = new HashMap<>(Map.of("a", 1.0, "b", 2.0));
         Runnable takeBack = metrics.gauges("lag", "How far behind", "group", () -> lags);
         assertThat(metrics.scrape()).contains("lag{group=\"a\"} 1.0", "lag{group=\"b\"} 2.0");
@@ -50,7 +50,7 @@ class MetricsTest {
     }
 
     @Test
-    void a_process_tells_what_it_takes_of_the_machine() {
+    void a_process_reports_its_resource_usage() {
         assertThat(metrics.withProcess().scrape())
                 .containsPattern("process_cpu_seconds_total [0-9.]*[1-9]")
                 .containsPattern("process_open_fds [1-9]")

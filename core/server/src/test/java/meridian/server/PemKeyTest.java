@@ -39,7 +39,7 @@ class PemKeyTest {
         return Arrays.copyOfRange(key, inner, key.length);
     }
 
-    /** Where the content begins of what begins here. */
+    /** The offset of the content of the element at this offset. */
     private static int content(byte[] encoded, int at) {
         int length = encoded[at + 1];
         return at + 2 + (length < 0 ? length & 0x7f : 0);

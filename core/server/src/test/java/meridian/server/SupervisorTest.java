@@ -122,7 +122,7 @@ class SupervisorTest {
             assertThat(child.info().command()).isPresent();
             node.destroyForcibly();
 
-            // A process that has ended has no command, also before it is reaped.
+            // An exited process has no command, even before it is reaped.
             while (child.info().command().isPresent()) {
                 assertThat(Thread.interrupted()).as("timed out").isFalse();
                 LockSupport.parkNanos(1_000_000);

@@ -55,7 +55,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void what_cannot_work_replaces_nothing_until_it_can() throws Exception {
+    void invalid_files_replace_nothing_until_they_are_valid() throws Exception {
         try (ReloadedFiles<SslContext> files = open()) {
             SslContext first = files.current();
             write("clients.crt", "");
@@ -82,7 +82,7 @@ class TlsFilesTest {
     }
 
     @Test
-    void a_port_does_not_open_with_them_either() throws Exception {
+    void a_port_does_not_open_with_invalid_files() throws Exception {
         write("node.key", bundle().getPrivateKeyPEM());
         assertThatThrownBy(this::open).hasMessageContaining("client.tls cannot be used");
     }

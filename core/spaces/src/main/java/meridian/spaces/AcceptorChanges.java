@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces an acceptor that has lost its folder, is draining or has left the cluster: joint epoch, migration, next epoch. The leader of the first
- * group does it, and the next one begins the migration again.
+ * Replaces an acceptor that has lost its folder, is draining or has left the cluster: joint epoch, migration, next
+ * epoch. Runs on the leader of the system group; a new leader restarts the migration.
  */
 final class AcceptorChanges {
     private static final Logger LOG = LoggerFactory.getLogger(AcceptorChanges.class);
@@ -32,7 +32,7 @@ final class AcceptorChanges {
     private KeyRange left = KeyRange.ALL;
 
     interface Migration {
-        /** Completes with what is left. */
+        /** Completes with the remaining range. */
         CompletableFuture<Outcome<Optional<KeyRange>>> run(Configuration joint, KeyRange range);
     }
 
@@ -45,17 +45,19 @@ final class AcceptorChanges {
 
     CompletableFuture<Boolean> step(Catalogue catalogue) {
         return census.take()
-                .thenCompose(heard -> catalogue
+                .thenCompose(received -> catalogue
                         .space(number)
-                        .map(space -> step(space, new SpaceHealth(catalogue, heard)))
+                        .map(space -> step(space, new SpaceHealth(catalogue, received)))
                         .orElse(NOTHING));
     }
 
     private CompletableFuture<Boolean> step(Space space, SpaceHealth survey) {
         Configuration now = space.paxos().orElseThrow();
         if (now.isJoint()) {
-            Predicate<AcceptorId> answers = each -> survey.answers(number, each);
-            return now.spare(answers) < 0 && now.aborted().spare(answers) >= 0 ? advance(now.aborted()) : migrate(now);
+            Predicate<AcceptorId> responses = each -> survey.responses(number, each);
+            return now.spare(responses) < 0 && now.aborted().spare(responses) >= 0
+                    ? advance(now.aborted())
+                    : migrate(now);
         }
         List<AcceptorId> next = new ArrayList<>(now.acceptors());
         for (int i = 0; i < next.size(); i++) {
@@ -68,7 +70,7 @@ final class AcceptorChanges {
         return NOTHING;
     }
 
-    /** Nothing for one that answers, or is merely down. */
+    /** Empty if the acceptor responds, or is merely down. */
     private Optional<AcceptorId> successor(AcceptorId acceptor, Space space, SpaceHealth survey) {
         Configuration now = space.paxos().orElseThrow();
         List<Site> sites = changes.first().stayingSites(survey.catalogue());
@@ -79,7 +81,7 @@ final class AcceptorChanges {
         VoterPlacement placement = new VoterPlacement(space.home(), space.survival());
         Stream<NodeId> candidates = changes.first().nodes().contains(acceptor.node())
                         && !changes.first().draining().get().contains(acceptor.node())
-                ? Stream.of(acceptor.node()).filter(_ -> !survey.answers(number, acceptor))
+                ? Stream.of(acceptor.node()).filter(_ -> !survey.responses(number, acceptor))
                 : sites.stream().filter(site -> placement.fits(site, staying)).map(Site::node);
         return candidates
                 .flatMap(node -> survey

@@ -35,7 +35,7 @@ final class AcceptorThread implements AutoCloseable {
     private final Acceptor acceptor;
     private final Consumer<Throwable> fatal;
     private final Queue<Batch> queue = new ConcurrentLinkedQueue<>();
-    private final Semaphore room = new Semaphore(QUEUED_BYTES_MAX);
+    private final Semaphore capacity = new Semaphore(QUEUED_BYTES_MAX);
     private final ExecutorService thread = new ThreadPoolExecutor(
             1,
             1,
@@ -48,7 +48,7 @@ final class AcceptorThread implements AutoCloseable {
     private volatile long retired;
     private boolean broken;
 
-    private record Batch(List<Request.Envelope> requests, int bytes, CompletableFuture<byte[]> answer) {}
+    private record Batch(List<Request.Envelope> requests, int bytes, CompletableFuture<byte[]> response) {}
 
     AcceptorThread(long incarnation, RocksRegisters storage, Consumer<Throwable> fatal) {
         this.storage = storage;
@@ -57,10 +57,10 @@ final class AcceptorThread implements AutoCloseable {
     }
 
     /**
-     * @param message an epoch, the acceptor that is meant, and requests to the end
-     * @return the size of the space, and a response for each
+     * @param message an epoch, the target acceptor, and the requests
+     * @return the size of the space, and a response for each request
      */
-    CompletableFuture<byte[]> answer(byte[] message) {
+    CompletableFuture<byte[]> respond(byte[] message) {
         ByteReader in = new ByteReader(message);
         long epoch = in.varint();
         AcceptorId to = PaxosCodec.acceptor(in);
@@ -68,12 +68,12 @@ final class AcceptorThread implements AutoCloseable {
         while (in.hasMore()) {
             batch.requests.add(new Request.Envelope(epoch, to, PaxosCodec.request(in)));
         }
-        if (!room.tryAcquire(message.length)) {
+        if (!capacity.tryAcquire(message.length)) {
             return CompletableFuture.failedFuture(new IllegalStateException("the acceptor's disk does not keep up"));
         }
         queue.add(batch);
         turns.signal();
-        return batch.answer;
+        return batch.response;
     }
 
     void retire(long epoch) {
@@ -93,7 +93,7 @@ final class AcceptorThread implements AutoCloseable {
                 commit();
             }
         } catch (RuntimeException e) {
-            // Nobody knows what is on the disk after a failed fsync.
+            // The disk's content is unknown after a failed fsync.
             broken = true;
             fatal.accept(e);
         }
@@ -106,12 +106,12 @@ final class AcceptorThread implements AutoCloseable {
             batches.add(queue.remove());
             requests.addAll(batches.getLast().requests);
         }
-        Iterator<Response> responses = acceptor.answer(requests).iterator();
+        Iterator<Response> responses = acceptor.respond(requests).iterator();
         for (Batch batch : batches) {
             ByteWriter out = new ByteWriter(1 << 8).varint(storage.header().bytes());
             batch.requests.forEach(_ -> PaxosCodec.write(out, responses.next()));
-            room.release(batch.bytes);
-            batch.answer.complete(out.toArray());
+            capacity.release(batch.bytes);
+            batch.response.complete(out.toArray());
         }
     }
 

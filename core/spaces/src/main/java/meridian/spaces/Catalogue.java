@@ -13,20 +13,21 @@ import meridian.cluster.Site;
 import meridian.raft.Member;
 
 /**
- * The nodes' regions and the spaces: a part of the first group's state that no range of keys shows. Every node has it.
+ * The nodes' regions and the spaces: a part of the system group's state that is outside all key ranges. Every node has
+ * it.
  *
  * @param home of the default space; empty if its leader may be anywhere
- * @param lastNumber of the space that was made last
+ * @param lastNumber of the most recently created space
  * @param deletions of spaces whose names are not free yet
  */
 record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spaces, List<Deletion> deletions) {
     private static final int FORMAT = 1;
 
     /**
-     * A node that has not heard of a deletion goes on serving the space, and a region that is cut off may have its majority.
-     * So the name stays taken until every member has let go: else two groups would answer for the same keys.
+     * A node that has not seen a deletion keeps serving the space, and a partitioned region may hold its majority. The
+     * name thus stays reserved until every member has released it; otherwise two groups would serve the same keys.
      *
-     * @param holders have not said yet that they have deleted their replica
+     * @param holders have not yet confirmed that they deleted their replica
      */
     record Deletion(int number, String name, List<NodeId> holders) {}
 
@@ -46,12 +47,12 @@ record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spac
         return sites.stream().map(Site::region).distinct().count() > 1;
     }
 
-    /** A catalogue that is behind does not know a space yet, which is something else. */
+    /** Differs from a space that a lagging catalogue does not know yet. */
     boolean isDeleted(int number) {
         return number <= lastNumber && spaces.stream().noneMatch(each -> each.number() == number);
     }
 
-    /** Empty for a node that has not said yet. */
+    /** Empty if the node has not announced it yet. */
     String region(NodeId node) {
         return sites.stream()
                 .filter(each -> each.node().equals(node))
@@ -66,7 +67,7 @@ record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spac
                 .toList();
     }
 
-    /** Without those who are members no more. */
+    /** Drops the sites of former members. */
     Catalogue with(Site site, List<Member> members) {
         List<Site> next = new ArrayList<>(sitesOf(members));
         next.removeIf(each -> each.node().equals(site.node()));
@@ -101,7 +102,7 @@ record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spac
                 .toList();
     }
 
-    /** The node holds these groups no more, and neither does who is no member. */
+    /** Records that the node no longer holds these groups; former members hold none either. */
     Catalogue releasing(NodeId node, Set<Integer> numbers, List<NodeId> members) {
         List<Deletion> next = new ArrayList<>();
         for (Deletion each : deletions) {

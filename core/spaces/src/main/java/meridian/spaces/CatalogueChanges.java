@@ -18,7 +18,7 @@ import meridian.protocol.CreateSpaceRequest;
 import meridian.raft.Member;
 import meridian.store.Reply;
 
-/** Checks what is asked for against the newest catalogue, and writes the next one by compare-and-set. */
+/** Validates requests against the latest catalogue, and writes the next one by compare-and-set. */
 record CatalogueChanges(SystemGroup first, SpacesConfig config) {
     private static final int ATTEMPTS_MAX = 10;
     private static final int PORT_MAX = 65_000;
@@ -28,8 +28,8 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
         return change(catalogue -> catalogue.with(site, first.members()), ATTEMPTS_MAX);
     }
 
-    CompletableFuture<Reply<Boolean>> create(CreateSpaceRequest request, Map<NodeId, NodeState> heard) {
-        return change(catalogue -> catalogue.with(space(request, new SpaceHealth(catalogue, heard))), ATTEMPTS_MAX);
+    CompletableFuture<Reply<Boolean>> create(CreateSpaceRequest request, Map<NodeId, NodeState> received) {
+        return change(catalogue -> catalogue.with(space(request, new SpaceHealth(catalogue, received))), ATTEMPTS_MAX);
     }
 
     private Space space(CreateSpaceRequest request, SpaceHealth survey) {
@@ -59,20 +59,20 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 .toList();
     }
 
-    /** Founds the spaces of a backup, all at once, when all members are there. */
-    CompletableFuture<Reply<Boolean>> restore(Catalogue backup, Map<NodeId, NodeState> heard) {
+    /** Creates all spaces of a backup at once, when all members are up. */
+    CompletableFuture<Reply<Boolean>> restore(Catalogue backup, Map<NodeId, NodeState> received) {
         return change(
                 catalogue -> {
                     List<Site> sites = catalogue.sitesOf(first.members());
                     require(catalogue.lastNumber() == 0, "they are restored already");
                     require(
                             sites.stream()
-                                            .filter(each -> heard.containsKey(each.node()))
+                                            .filter(each -> received.containsKey(each.node()))
                                             .count()
                                     == first.members().size(),
                             "a member is missing");
                     require(
-                            heard.values().stream()
+                            received.values().stream()
                                             .map(NodeState::backup)
                                             .distinct()
                                             .count()
@@ -85,13 +85,13 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                             backup.lastNumber(),
                             sites,
                             backup.spaces().stream()
-                                    .map(each -> restored(each, sites, new SpaceHealth(catalogue, heard)))
+                                    .map(each -> restored(each, sites, new SpaceHealth(catalogue, received)))
                                     .toList());
                 },
                 ATTEMPTS_MAX);
     }
 
-    /** Where the regions or zones of old are lacking, it lives on what there is. */
+    /** If the original regions or zones are missing, uses the available ones. */
     private Space restored(Space old, List<Site> sites, SpaceHealth survey) {
         String home = sites.stream().anyMatch(each -> each.region().equals(old.home()))
                 ? old.home()
@@ -125,13 +125,13 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 List.of());
     }
 
-    /** Only from the epoch before it. */
+    /** Only from the preceding epoch. */
     CompletableFuture<Reply<Boolean>> advance(int number, Configuration next) {
         return change(
                 catalogue -> catalogue.with(catalogue
                         .space(number)
                         .filter(space -> space.paxos().orElseThrow().epoch() + 1 == next.epoch())
-                        .orElseThrow(() -> new IllegalArgumentException("that epoch is over"))
+                        .orElseThrow(() -> new IllegalArgumentException("that epoch is outdated"))
                         .with(next)),
                 ATTEMPTS_MAX);
     }
@@ -149,7 +149,7 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
         require(
                 holders.isEmpty(),
                 "the deleted space " + name + " may still be served by " + holders
-                        + ": try again when they have heard of it, or remove those that are gone for good");
+                        + ": retry once they have seen the deletion, or remove those that are permanently gone");
         require(catalogue.spaces().size() < config.max(), "spaces.max allows " + config.max() + " spaces");
         require(List.of("", "raft", "paxos").contains(request.getKind()), "a space is of the kind raft or paxos");
         require(
@@ -162,12 +162,12 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 "another space has port " + port);
     }
 
-    /** Those that answer, near the home. */
+    /** Responsive nodes near the home region. */
     private List<NodeId> voters(VoterPlacement placement, SpaceHealth survey) {
         List<Member> members = first.members();
         Map<String, Double> distances = survey.roundTripMillis(placement.home());
         List<Site> sites = first.stayingSites(survey.catalogue()).stream()
-                .filter(site -> survey.heard().containsKey(site.node()))
+                .filter(site -> survey.received().containsKey(site.node()))
                 .sorted(Comparator.<Site>comparingDouble(
                                 site -> distances.getOrDefault(site.region(), Double.MAX_VALUE))
                         .thenComparing(Site::node))
@@ -178,8 +178,8 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 .toList();
         placement
                 .lack(sites)
-                .ifPresent(lack -> require(
-                        false, lack + (silent.isEmpty() ? "" : "; or wait for " + silent + ", not heard of yet")));
+                .ifPresent(lack ->
+                        require(false, lack + (silent.isEmpty() ? "" : "; or wait for " + silent + ", not seen yet")));
         return placement.voters(sites).stream().map(Site::node).toList();
     }
 
@@ -187,7 +187,7 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
         return change(catalogue -> catalogue.deleting(find(name, catalogue), first.nodes()), ATTEMPTS_MAX);
     }
 
-    /** Says that this node has deleted its replicas of these groups, if anybody waits for that. */
+    /** Confirms that this node has deleted its replicas of these groups, if a deletion is waiting for that. */
     CompletableFuture<?> release(Set<Integer> deleted) {
         Set<Integer> numbers = Set.copyOf(deleted);
         UnaryOperator<Catalogue> release =
@@ -222,20 +222,20 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
     }
 
     private static Space find(String name, Catalogue catalogue) {
-        require(!name.equals(Spaces.DEFAULT), "the default space is always there");
+        require(!name.equals(Spaces.DEFAULT), "the default space always exists");
         return catalogue.space(name).orElseThrow(() -> new IllegalArgumentException("there is no space " + name));
     }
 
-    private static void require(boolean condition, String complaint) {
+    private static void require(boolean condition, String errorMessage) {
         if (!condition) {
-            throw new IllegalArgumentException(complaint);
+            throw new IllegalArgumentException(errorMessage);
         }
     }
 
     private CompletableFuture<Reply<Boolean>> change(UnaryOperator<Catalogue> change, int attempts) {
         if (attempts == 0) {
             return CompletableFuture.completedFuture(
-                    Reply.notApplied(Outcome.Refusal.OVERTAKEN, "others change the catalogue all the time"));
+                    Reply.notApplied(Outcome.Refusal.OVERTAKEN, "too many concurrent catalogue changes"));
         }
         return first.control()
                 .catchUp()

@@ -27,7 +27,7 @@ import meridian.store.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Keeps open on this node the groups that the catalogue has. Each has a virtual thread, from its opening to its end. */
+/** Keeps the catalogue's groups open on this node. Each group has a virtual thread while it is open. */
 final class GroupHost implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GroupHost.class);
     private static final Duration STEP = Duration.ofSeconds(1);
@@ -73,7 +73,7 @@ final class GroupHost implements AutoCloseable {
                         term -> group.space.reconcile(first.catalogue(), term).get());
     }
 
-    /** Opens those that are on the disk before it returns: a node with damaged data does not start. */
+    /** Opens the groups on disk before it returns: a node with corrupt data does not start. */
     void start() throws InterruptedException {
         for (Space space : first.catalogue().spaces()) {
             if (SpaceFolder.hasData(space, first, node)) {
@@ -97,7 +97,7 @@ final class GroupHost implements AutoCloseable {
         return census;
     }
 
-    /** Nothing as long as this node cannot serve it. */
+    /** Empty while this node cannot serve it. */
     Optional<GroupControl> group(int number) {
         return Optional.ofNullable(served.get(number))
                 .map(group -> group.space instanceof RaftSpace raft ? raft.control() : null);
@@ -133,7 +133,7 @@ final class GroupHost implements AutoCloseable {
         return closing.getCount() > 0;
     }
 
-    /** Ends all pauses. */
+    /** Wakes all paused threads. */
     private void wake() {
         changedAt = node.ports().ticker().nanos();
         nextChange.getAndSet(new CountDownLatch(1)).countDown();
@@ -153,7 +153,8 @@ final class GroupHost implements AutoCloseable {
                 Optional<Catalogue> restored = SpaceBackup.pending(catalogue, node);
                 if (announcement.isDone() && restored.isPresent()) {
                     announcement = census.take()
-                            .thenCompose(heard -> new CatalogueChanges(first, config).restore(restored.get(), heard));
+                            .thenCompose(
+                                    received -> new CatalogueChanges(first, config).restore(restored.get(), received));
                 }
                 Objects.requireNonNull(served.get(0)).space.refresh(catalogue);
                 threads.values().removeIf(thread -> !thread.isAlive());
@@ -170,11 +171,14 @@ final class GroupHost implements AutoCloseable {
                         .forEach(space -> threads.computeIfAbsent(space.number(), _ -> host(space, () -> open(space))));
             } while (pause());
         } catch (InterruptedException | RuntimeException e) {
-            fail("spaces cannot be kept", e);
+            fail("failed to maintain spaces", e);
         }
     }
 
-    /** Completes when no member holds a deleted space of this name any more, or after a while. Who runs lets go within it. */
+    /**
+     * Completes when no member holds a deleted space of this name, or after a timeout within which running nodes
+     * release it.
+     */
     CompletableFuture<?> released(String name) {
         long begin = node.ports().ticker().nanos();
         return CompletableFuture.runAsync(
@@ -192,14 +196,14 @@ final class GroupHost implements AutoCloseable {
                 Thread::startVirtualThread);
     }
 
-    /** One that waits for others to have the space would wait for ever. */
+    /** A replica that waits for other nodes to have the space would otherwise wait forever. */
     private boolean hasEnded(int number) {
         Optional.ofNullable(opening.get(number)).ifPresent(Thread::interrupt);
         return !threads.containsKey(number);
     }
 
     private String advice(Space space) {
-        return "Space " + space.name() + " cannot be used. To get it anew from the others, delete spaces/"
+        return "Space " + space.name() + " cannot be used. To resync it from the other nodes, delete spaces/"
                 + space.number() + " in the data folder, or: ./meridian up --rejoin "
                 + node.links().self();
     }
@@ -211,7 +215,7 @@ final class GroupHost implements AutoCloseable {
     private void run(Space space, Callable<OpenSpace> opener) {
         try {
             if (serve(space, opener.call())) {
-                LOG.info("the group of space {} has gone on without this replica: beginning anew", space.name());
+                LOG.info("this replica was removed from the group of space {}: recreating it", space.name());
                 SpaceFolder.delete(node, space.number());
             }
         } catch (Exception e) {
@@ -245,7 +249,7 @@ final class GroupHost implements AutoCloseable {
         }
     }
 
-    /** On a platform thread: RocksDB checks every byte, and would keep a carrier from all virtual ones for as long. */
+    /** On a platform thread: RocksDB verifies every byte, and would pin a carrier thread that long. */
     private OpenSpace open(Space space) throws InterruptedException {
         FutureTask<OpenSpace> task = new FutureTask<>(() -> space.paxos().isPresent()
                 ? new PaxosSpace(space, first, config, node, census)

@@ -10,11 +10,11 @@ import meridian.paxos.Proposer;
 import meridian.raft.Member;
 
 /**
- * What a node says when it is asked how it is.
+ * A node's progress report.
  *
- * @param groups those that it serves, by their numbers
- * @param roundTrips to the nodes that it is connected to
- * @param backup tells apart those that nodes were restored from; 0 for none
+ * @param groups the groups that it serves, by number
+ * @param roundTrips to its connected peers
+ * @param backup identifies the backup that the node was restored from; 0 for none
  */
 record NodeState(Map<Integer, Progress> groups, Map<NodeId, Duration> roundTrips, long backup) {
     /** A replica that is further behind does not count. */
@@ -26,7 +26,7 @@ record NodeState(Map<Integer, Progress> groups, Map<NodeId, Duration> roundTrips
         }
     }
 
-    /** Is it that member, and has it nearly all that was committed? */
+    /** Whether this is that member, and it has nearly all committed entries. */
     boolean isReady(int group, Member member, long committed) {
         Progress progress = groups.get(group);
         return progress != null

@@ -11,7 +11,7 @@ interface OpenSpace extends AutoCloseable {
 
     NodeState.Progress progress();
 
-    /** Until it does it is not served: it could let anybody in. */
+    /** Until then the space is not served: it could admit any client. */
     boolean knowsUsers(Space space);
 
     /** Called several times a second. */
@@ -20,13 +20,15 @@ interface OpenSpace extends AutoCloseable {
     /** The group whose leader reconciles it. */
     Replicator.Status controller();
 
-    /** One step towards what the catalogue says. Called about once a second, when the step before has ended. */
+    /**
+     * One step towards the catalogue's desired state. Called about once a second, after the previous step has finished.
+     */
     CompletableFuture<?> reconcile(Catalogue catalogue, long term);
 
     /** For a backup. Blocks. */
     void export(Disk.Appender out, Disk disk);
 
-    /** Has the space gone on without this folder? */
+    /** Whether this replica was removed from the space. */
     default boolean isRemoved() {
         return false;
     }

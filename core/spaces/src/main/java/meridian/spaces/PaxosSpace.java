@@ -62,7 +62,7 @@ final class PaxosSpace implements OpenSpace, Registers {
                 new RocksRegisters(folder, config.storage(), node.ports().disk()),
                 fatal);
         links = new GroupTransport(node.links(), space.number());
-        links.serve(AcceptorThread.SERVICE, (_, batch) -> acceptor.answer(batch));
+        links.serve(AcceptorThread.SERVICE, (_, batch) -> acceptor.respond(batch));
         thread = new ProposerThread(
                 space.paxos().orElseThrow(), links, acceptor, node.ports(), config.paxosRequestsMax(), fatal);
         node.watchdog().watch("spaces", "paxos-acceptor", acceptor.executor());
@@ -81,7 +81,7 @@ final class PaxosSpace implements OpenSpace, Registers {
                 .findFirst();
     }
 
-    /** At odd times, so that acceptors do not get in each other's way. */
+    /** With jitter, so that acceptors do not conflict. */
     private void sweepLater() {
         Duration age = config.paxosTombstones();
         thread.after(
@@ -94,22 +94,22 @@ final class PaxosSpace implements OpenSpace, Registers {
 
     private CompletableFuture<Outcome<Optional<KeyRange>>> migrate(Configuration joint, KeyRange range) {
         thread.learn(joint);
-        return thread.ask(then -> proposer.migrate(range, rest -> then.accept(Outcome.applied(rest))));
+        return thread.request(then -> proposer.migrate(range, rest -> then.accept(Outcome.applied(rest))));
     }
 
     @Override
     public CompletableFuture<Outcome<Change.Applied>> change(Bytes key, Change change) {
-        return thread.ask(then -> proposer.change(key, change, then));
+        return thread.request(then -> proposer.change(key, change, then));
     }
 
     @Override
     public CompletableFuture<Outcome<Content>> read(Bytes key) {
-        return thread.ask(then -> proposer.read(key, then));
+        return thread.request(then -> proposer.read(key, then));
     }
 
     @Override
     public CompletableFuture<Outcome<Proposer.Page>> list(KeyRange range) {
-        return thread.ask(then -> proposer.list(range, then));
+        return thread.request(then -> proposer.list(range, then));
     }
 
     @Override
@@ -143,7 +143,7 @@ final class PaxosSpace implements OpenSpace, Registers {
         return new NodeState.Progress(incarnation, 0, proposer.counts());
     }
 
-    /** After a start the first group's state may be old, until it has heard of a leader once. */
+    /** After a start, the system group's state may be stale until it has seen a leader. */
     @Override
     public boolean knowsUsers(Space space) {
         return first.control().store().age().isPresent();

@@ -10,7 +10,7 @@ import meridian.cluster.Cluster;
 import meridian.cluster.Rpc;
 import meridian.net.Service;
 
-/** Asks all nodes for the progress of their replicas. Concurrent callers share one round. */
+/** Polls all nodes for the progress of their replicas. Concurrent callers share one round. */
 final class ProgressPoller {
     private static final Rpc.Spec<Boolean, NodeState> PROGRESS = new Rpc.Spec<>(
             Service.named("spaces-progress", Service.Lane.URGENT),

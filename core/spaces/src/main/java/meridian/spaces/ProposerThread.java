@@ -19,20 +19,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
+import meridian.base.Environment;
 import meridian.base.Limit;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
-import meridian.base.Environment;
 import meridian.base.SerialTask;
 import meridian.net.Transport;
 import meridian.paxos.AcceptorId;
 import meridian.paxos.Configuration;
-import meridian.paxos.ProposerRuntime;
 import meridian.paxos.PaxosCodec;
+import meridian.paxos.ProposerRuntime;
 import meridian.paxos.Request;
 import meridian.paxos.Response;
 
-/** Gives a proposer a thread, clocks and links. What it sends to one acceptor at one moment is one message. */
+/** Provides a proposer's thread, clocks and links. Concurrent requests to one acceptor are batched into one message. */
 final class ProposerThread implements ProposerRuntime, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
     private static final int BATCH_REQUESTS = 128;
@@ -50,14 +50,14 @@ final class ProposerThread implements ProposerRuntime, AutoCloseable {
     private final SerialTask turns = SerialTask.of(this::turn, thread);
     private final Map<Target, Batch> outbox = new HashMap<>();
 
-    /** What ends each request that is under way, should the space be closed. */
+    /** Cancels each in-flight request if the space is closed. */
     private final Set<Runnable> pending = ConcurrentHashMap.newKeySet();
 
     private volatile long bytes;
 
     private record Target(long epoch, AcceptorId acceptor) {}
 
-    private record Batch(ByteWriter message, List<Consumer<Response>> answers) {}
+    private record Batch(ByteWriter message, List<Consumer<Response>> responses) {}
 
     ProposerThread(
             Configuration first,
@@ -75,22 +75,22 @@ final class ProposerThread implements ProposerRuntime, AutoCloseable {
     }
 
     /** From any thread. */
-    <T> CompletableFuture<Outcome<T>> ask(Consumer<Consumer<Outcome<T>>> request) {
+    <T> CompletableFuture<Outcome<T>> request(Consumer<Consumer<Outcome<T>>> request) {
         if (!requests.allows(pending.size() + 1L)) {
             return CompletableFuture.completedFuture(
                     Outcome.notApplied(Outcome.Refusal.OVERLOADED, requests.exceeded(pending.size() + 1L)));
         }
-        CompletableFuture<Outcome<T>> answer = new CompletableFuture<>();
-        Runnable abandon = () -> answer.complete(Outcome.unknown("the space was closed on this node"));
+        CompletableFuture<Outcome<T>> response = new CompletableFuture<>();
+        Runnable abandon = () -> response.complete(Outcome.unknown("the space was closed on this node"));
         pending.add(abandon);
         execute(() -> request.accept(outcome -> {
             pending.remove(abandon);
-            answer.complete(outcome);
+            response.complete(outcome);
         }));
         if (thread.isShutdown()) {
             abandon.run();
         }
-        return answer;
+        return response;
     }
 
     void learn(Configuration known) {
@@ -119,7 +119,7 @@ final class ProposerThread implements ProposerRuntime, AutoCloseable {
     }
 
     @Override
-    public void send(Request.Envelope envelope, Consumer<Response> answer) {
+    public void send(Request.Envelope envelope, Consumer<Response> response) {
         Target target = new Target(envelope.epoch(), envelope.to());
         Batch batch = outbox.computeIfAbsent(
                 target,
@@ -127,8 +127,8 @@ final class ProposerThread implements ProposerRuntime, AutoCloseable {
                         PaxosCodec.write(new ByteWriter(1 << 10).varint(target.epoch), target.acceptor),
                         new ArrayList<>()));
         PaxosCodec.write(batch.message, envelope.request());
-        batch.answers.add(answer);
-        if (batch.answers.size() >= BATCH_REQUESTS || batch.message.length() >= BATCH_BYTES) {
+        batch.responses.add(response);
+        if (batch.responses.size() >= BATCH_REQUESTS || batch.message.length() >= BATCH_BYTES) {
             outbox.remove(target);
             flush(target, batch);
         }
@@ -136,17 +136,17 @@ final class ProposerThread implements ProposerRuntime, AutoCloseable {
 
     private void flush(Target target, Batch batch) {
         NodeId node = target.acceptor.node();
-        List<Consumer<Response>> answers = batch.answers;
+        List<Consumer<Response>> responses = batch.responses;
         CompletableFuture<byte[]> call = node.equals(links.self())
-                ? local.answer(batch.message.toArray()).orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                ? local.respond(batch.message.toArray()).orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                 : links.call(node, AcceptorThread.SERVICE, batch.message.toArray(), TIMEOUT);
         call.whenComplete((reply, failure) -> execute(() -> {
             if (failure == null) {
                 ByteReader in = new ByteReader(reply);
                 bytes = in.varint();
-                answers.forEach(answer -> answer.accept(PaxosCodec.response(in)));
+                responses.forEach(response -> response.accept(PaxosCodec.response(in)));
             } else {
-                answers.forEach(answer -> answer.accept(new Response.Unavailable()));
+                responses.forEach(response -> response.accept(new Response.Unavailable()));
             }
         }));
     }

@@ -16,7 +16,7 @@ final class RaftSpace implements OpenSpace {
     private final Reconciler reconciler;
     private CompletableFuture<?> refresh = CompletableFuture.completedFuture(true);
 
-    /** @param replica nothing for the first group, which the node opens and closes */
+    /** @param replica empty for the system group, which the node opens and closes */
     RaftSpace(int number, Optional<Replica> replica, SystemGroup first, ProgressPoller census) {
         this.replica = replica;
         this.self = replica.map(Replica::self).orElse(first.raft().self());

@@ -21,14 +21,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the leader of a group does so that it is as the catalogue says. One step at a time, and each may be repeated: the next leader
- * goes on from what it finds.
+ * Reconciles a group with the catalogue, on its leader. One idempotent step at a time: the next leader continues from
+ * the current state.
  */
 final class Reconciler {
     private static final Logger LOG = LoggerFactory.getLogger(Reconciler.class);
     private static final CompletableFuture<?> NOTHING = CompletableFuture.completedFuture(true);
 
-    /** A hand-over pauses writes. So its target has to be well for some looks, and one that fails is not tried again at once. */
+    /**
+     * A leadership transfer pauses writes. So its target must be healthy for several polls, and a failed transfer is
+     * not retried immediately.
+     */
     private static final int POLLS_BEFORE_HAND_OVER = 3;
 
     private static final int POLLS_AFTER_HAND_OVER = 10;
@@ -47,7 +50,7 @@ final class Reconciler {
         this.census = census;
     }
 
-    /** Called on the group's leader about once a second, when the step before has ended. */
+    /** Called on the group's leader about once a second, after the previous step has finished. */
     CompletableFuture<?> step(Catalogue catalogue, long term) {
         if (term != lastTerm) {
             lastTerm = term;
@@ -84,14 +87,14 @@ final class Reconciler {
                         members.unstarted().stream().map(UnstartedMember::peer))
                 .filter(peer -> !isNode(peer))
                 .findFirst()
-                .or(() -> indispensable(members.started(), staying));
+                .or(() -> required(members.started(), staying));
         return then(
                 promote(space, catalogue, staying),
                 _ -> gone.isPresent() ? remove(gone.get(), catalogue) : goHome(space.home(), catalogue));
     }
 
     /** A draining voter without which the others would have no majority. It leaves the group while it still runs. */
-    private static Optional<Address> indispensable(List<Member> members, List<Member> staying) {
+    private static Optional<Address> required(List<Member> members, List<Member> staying) {
         List<Member> voters = members.stream().filter(each -> !each.learner()).toList();
         long others = voters.stream().filter(staying::contains).count();
         return others == 0 || others > voters.size() / 2
@@ -112,7 +115,7 @@ final class Reconciler {
         return first.members().stream().anyMatch(each -> each.peer().equals(peer));
     }
 
-    /** Only if all are ready who are to get a vote: half of that could be worse than none. */
+    /** Only if all future voters are ready: a partial promotion could be worse than none. */
     private CompletableFuture<?> promote(Space space, Catalogue catalogue, List<Member> staying) {
         List<Site> voting = catalogue.sitesOf(
                 staying.stream().filter(each -> !each.learner()).toList());
@@ -135,7 +138,7 @@ final class Reconciler {
                         : NOTHING);
     }
 
-    /** Never the leader: Ratis would hold up its writers. And only by what the first group says now. */
+    /** Never the leader: Ratis would stall its writers. And only based on the system group's current state. */
     private CompletableFuture<?> remove(Address peer, Catalogue catalogue) {
         if (peer.equals(first.raft().self().peer())) {
             return survey(
@@ -181,11 +184,13 @@ final class Reconciler {
     private CompletableFuture<?> survey(
             Catalogue catalogue, BiFunction<SpaceHealth, Replicator.Status, CompletableFuture<?>> next) {
         Replicator.Status before = group.store().group();
-        return then(census.take(), heard -> next.apply(new SpaceHealth(catalogue, heard), before));
+        return then(census.take(), received -> next.apply(new SpaceHealth(catalogue, received), before));
     }
 
-    /** Not on the event loop that brings the answer: Ratis may keep its caller waiting. */
-    private static <T> CompletableFuture<?> then(CompletableFuture<T> asked, Function<T, CompletableFuture<?>> next) {
-        return asked.thenComposeAsync(answer -> next.apply(answer).thenApply(_ -> true), Thread::startVirtualThread);
+    /** Not on the event loop that delivers the response: Ratis may block its caller. */
+    private static <T> CompletableFuture<?> then(
+            CompletableFuture<T> requested, Function<T, CompletableFuture<?>> next) {
+        return requested.thenComposeAsync(
+                response -> next.apply(response).thenApply(_ -> true), Thread::startVirtualThread);
     }
 }

@@ -22,7 +22,7 @@ final class Replica implements AutoCloseable {
     private final GroupControl control;
     private volatile boolean removed;
 
-    /** Unless this node is a founder or has a log, it waits until another one has the space. */
+    /** Unless this node is an initial member or has a log, it waits until another node has the space. */
     Replica(Space space, SystemGroup first, SpacesConfig config, NodeContext node) throws InterruptedException {
         Environment ports = node.ports();
         Path folder = SpaceFolder.of(node, space.number());
@@ -70,7 +70,7 @@ final class Replica implements AutoCloseable {
         return control;
     }
 
-    /** Has the group gone on without it? */
+    /** Whether it was removed from the group. */
     boolean isRemoved() {
         return removed;
     }

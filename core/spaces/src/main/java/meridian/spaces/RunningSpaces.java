@@ -17,9 +17,9 @@ import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Site;
+import meridian.component.AdminAuth;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
-import meridian.component.AdminAuth;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
 import meridian.paxos.AcceptorId;
@@ -30,8 +30,8 @@ import meridian.protocol.SurveyResponse;
 import meridian.raft.Member;
 import meridian.raft.RaftConfig;
 import meridian.raft.Replicator;
-import meridian.server.AdminResponse;
 import meridian.server.AdminHandler;
+import meridian.server.AdminResponse;
 import meridian.server.Metrics;
 import meridian.server.Refusal;
 import meridian.store.GroupControl;
@@ -41,7 +41,7 @@ import meridian.store.StoreConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The spaces, as one node has them. */
+/** The spaces on one node. */
 final class RunningSpaces implements Spaces, RunningComponent {
     private static final Logger LOG = LoggerFactory.getLogger(RunningSpaces.class);
 
@@ -76,7 +76,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
                         catalogue -> catalogue.spaces().size())
                 .gauge(
                         "meridian.spaces.leaderless",
-                        "Spaces that this node cannot serve, or knows no leader of",
+                        "Spaces that are unavailable on this node or have no leader",
                         catalogue -> leaderless(catalogue).size());
         metrics.observe(host::proposers)
                 .counter(
@@ -85,7 +85,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
                         all -> sum(all, Proposer.Counts::proposals))
                 .counter(
                         "meridian.paxos.rounds",
-                        "Round trips to a majority that proposals took",
+                        "Majority round trips used by proposals",
                         all -> sum(all, Proposer.Counts::rounds))
                 .counter(
                         "meridian.paxos.conflicts",
@@ -139,7 +139,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
                 .thenCompose(current -> current instanceof Reply.Done<Boolean>
                         ? host.released(request.getName())
                                 .thenCompose(_ -> host.census().take())
-                                .thenCompose(heard -> changes.create(request, heard))
+                                .thenCompose(received -> changes.create(request, received))
                         : CompletableFuture.completedFuture(current));
     }
 
@@ -187,13 +187,14 @@ final class RunningSpaces implements Spaces, RunningComponent {
 
     @Override
     public CompletableFuture<SurveyResponse> survey() {
-        // Before the others are asked, or they would seem behind by what is written while one of them is waited for.
+        // Read before querying the other nodes, or they would seem to lag by the writes made while waiting for one of
+        // them.
         Catalogue catalogue = first.catalogue();
         Replicator.Status own = first.control().store().group();
         Map<Space, Optional<Replicator.Status>> groups = new LinkedHashMap<>();
         catalogue.spaces().forEach(space -> groups.put(space, group(space)));
-        return host.census().take().thenApply(heard -> {
-            SpaceHealth survey = new SpaceHealth(catalogue, heard);
+        return host.census().take().thenApply(received -> {
+            SpaceHealth survey = new SpaceHealth(catalogue, received);
             SurveyResponse.Builder all = SurveyResponse.newBuilder()
                     .addSpaces(survey.describe(
                             SpaceStatus.newBuilder().setName(DEFAULT).setHome(catalogue.home()), 0, own));
@@ -313,7 +314,8 @@ final class RunningSpaces implements Spaces, RunningComponent {
     @Override
     public Map<String, AdminHandler> pages() {
         return Map.of(
-                "GET /survey", guard.forUsers(_ -> AdminResponse.json(AdminResponse.OK, SpaceHealthText.json(survey().join()))));
+                "GET /survey",
+                guard.forUsers(_ -> AdminResponse.json(AdminResponse.OK, SpaceHealthText.json(survey().join()))));
     }
 
     @Override

@@ -11,13 +11,13 @@ import meridian.paxos.PaxosCodec;
 import meridian.raft.Member;
 
 /**
- * A keyspace, as the catalogue has it.
+ * A keyspace's catalogue entry.
  *
- * @param number of its group; never used again
+ * @param number of its group; never reused
  * @param port 0 for none
- * @param quotaBytes 0 for that of the default space
- * @param accessRevision of users and roles when it was made. A replica that has not come so far would let anybody in
- * @param paxos its acceptors; nothing if it is a Raft group
+ * @param quotaBytes 0 for the default space's quota
+ * @param accessRevision of users and roles at its creation. A replica behind this revision would admit any client
+ * @param paxos its acceptors; empty for a Raft group
  */
 record Space(
         int number,
@@ -31,7 +31,7 @@ record Space(
         Optional<Configuration> paxos) {
     static final String KIND_PREFIX = "space:";
 
-    /** Roles grant its keys as things of this kind. */
+    /** The resource kind under which roles grant its keys. */
     String permissionKind() {
         return KIND_PREFIX + name;
     }

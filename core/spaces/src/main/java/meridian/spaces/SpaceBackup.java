@@ -11,11 +11,11 @@ import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 import meridian.base.Disk;
+import meridian.base.Environment;
 import meridian.base.KeyRange;
 import meridian.base.Outcome;
-import meridian.base.Environment;
-import meridian.component.NodeContext;
 import meridian.component.HttpException;
+import meridian.component.NodeContext;
 import meridian.paxos.Acceptor;
 import meridian.paxos.Content;
 import meridian.paxos.Proposer;
@@ -30,8 +30,8 @@ import meridian.store.rocks.StorageConfig;
 import meridian.store.state.StoreMachine;
 
 /**
- * Spaces as files: a snapshot of each Raft space, the keys of each Paxos space, and the catalogue. A restored node keeps them until its
- * cluster has founded the spaces anew, under their old numbers.
+ * Backup files of spaces: a snapshot of each Raft space, the keys of each Paxos space, and the catalogue. A restored
+ * node keeps them until its cluster has recreated the spaces under their old numbers.
  */
 public final class SpaceBackup {
     public static final String DEFAULT = "default.snapshot";
@@ -61,7 +61,7 @@ public final class SpaceBackup {
                         .export(out, disk);
             }
         }
-        // The last, since no space may know newer users than the first group.
+        // Written last, since no space may have newer users than the system group.
         try (Disk.Appender out = disk.create(folder.resolve(DEFAULT))) {
             write(first.control(), out, disk);
         }
@@ -86,7 +86,7 @@ public final class SpaceBackup {
         }
     }
 
-    /** Each key as a majority has it when it is read. */
+    /** Writes each key's value from a quorum read. */
     static void write(Registers registers, Disk.Appender out) {
         for (Optional<KeyRange> rest = Optional.of(KeyRange.from(Bytes.EMPTY)); rest.isPresent(); ) {
             Proposer.Page page = await(registers.list(rest.get()));
@@ -111,20 +111,20 @@ public final class SpaceBackup {
         }
     }
 
-    private static <T> T await(CompletableFuture<Outcome<T>> asked) {
-        if (asked.join() instanceof Outcome.Applied<T>(T value)) {
+    private static <T> T await(CompletableFuture<Outcome<T>> requested) {
+        if (requested.join() instanceof Outcome.Applied<T>(T value)) {
             return value;
         }
-        throw new Refusal("a Paxos space cannot be read: " + asked.join());
+        throw new Refusal("a Paxos space cannot be read: " + requested.join());
     }
 
-    /** Makes of a file what a node keeps of its space. Throws if it cannot. */
+    /** Converts a backup file to a node's local state of the space. Throws on failure. */
     public static void load(Path file, Path folder, Disk disk) {
         if (file.toString().endsWith(SNAPSHOT)) {
             try (StoreMachine machine = StoreMachine.open(folder.resolve("store"), MEMORY, disk)) {
                 new SnapshotArchive(disk).extract(file, folder.resolve("extracted"));
                 machine.install(folder.resolve("extracted"));
-                machine.beginAnew(List.of());
+                machine.reset(List.of());
             }
         } else if (file.toString().endsWith(REGISTERS)) {
             loadRegisters(file, folder, disk);
@@ -133,7 +133,7 @@ public final class SpaceBackup {
         }
     }
 
-    /** Without the number behind it. */
+    /** Without the trailing ID. */
     private static Catalogue catalogue(Path file, Disk disk) {
         byte[] bytes = disk.read(file);
         if (bytes.length <= Long.BYTES) {
@@ -163,7 +163,7 @@ public final class SpaceBackup {
 
     /** Into the data folder of a node that has never run. */
     public static void place(Path file, Path data, Disk disk) {
-        disk.makeFolders(placed(data));
+        disk.createFolders(placed(data));
         disk.hide(placed(data));
         try (Disk.Appender out = disk.create(placed(data).resolve(file.getFileName()))) {
             disk.copy(file, out::write);
@@ -176,12 +176,12 @@ public final class SpaceBackup {
         return data.resolve("spaces").resolve(PLACED);
     }
 
-    /** Where it lies if the node was restored, beside the space's own folder. */
+    /** The file's path on a restored node, next to the space's own folder. */
     static Path placed(Space space, Path folder) {
         return folder.resolveSibling(PLACED).resolve(name(space));
     }
 
-    /** The random number behind the catalogue that this node was restored with; 0 if there is none. */
+    /** The random ID that follows the catalogue this node was restored with; 0 if there is none. */
     static long id(NodeContext node) {
         Disk disk = node.ports().disk();
         return disk.find(placed(node.folder()).resolve(CATALOGUE))
@@ -189,7 +189,7 @@ public final class SpaceBackup {
                 .orElse(0L);
     }
 
-    /** The spaces that this restored cluster has still to found. */
+    /** The spaces that this restored cluster has yet to create. */
     static Optional<Catalogue> pending(Catalogue current, NodeContext node) {
         Disk disk = node.ports().disk();
         return Optional.of(placed(node.folder()).resolve(CATALOGUE))

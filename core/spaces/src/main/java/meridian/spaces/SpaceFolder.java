@@ -9,7 +9,7 @@ import meridian.base.Environment;
 import meridian.component.NodeContext;
 import meridian.raft.Member;
 
-/** Where a node keeps its part of a space, and who it is there. */
+/** A node's folder and member identity for a space. */
 final class SpaceFolder {
     private static final String INCARNATION = "incarnation";
 
@@ -19,7 +19,7 @@ final class SpaceFolder {
         return node.folder().resolve("spaces").resolve(Integer.toString(number));
     }
 
-    /** Then it opens without anybody else. */
+    /** If so, it opens without other nodes. */
     static boolean hasData(Space space, SystemGroup first, NodeContext node) {
         Path folder = of(node, space.number());
         Disk disk = node.ports().disk();
@@ -34,7 +34,7 @@ final class SpaceFolder {
                                 .groupFolder()));
     }
 
-    /** All at once for whoever comes later: half of a folder would be a member that has forgotten its votes. */
+    /** Atomic: a partially deleted folder would be a member that has forgotten its votes. */
     static void delete(NodeContext node, int number) {
         Disk disk = node.ports().disk();
         Path folder = of(node, number);
@@ -45,7 +45,9 @@ final class SpaceFolder {
         }
     }
 
-    /** For a deleted space. After a crash the catalogue may have it again for a while: this node never founds it then. */
+    /**
+     * For a deleted space. After a crash it may briefly reappear in the catalogue; this node then never bootstraps it.
+     */
     static void retire(SystemGroup first, NodeContext node, int number) {
         Disk disk = node.ports().disk();
         if (!disk.exists(begun(first, number))) {
@@ -59,10 +61,10 @@ final class SpaceFolder {
     }
 
     /**
-     * A founder begins with its node's incarnation, and only once: that is noted beside the first group's log. Whoever has lost the
-     * folder afterwards is another member.
+     * An initial member starts with its node's incarnation, and only once: that is recorded next to the system group's
+     * log. After losing the folder it is a different member.
      *
-     * @param furnish makes what must be there wherever an incarnation is
+     * @param furnish creates the files that must exist along with an incarnation
      */
     static long incarnation(Space space, SystemGroup first, Path folder, Environment ports, Runnable furnish) {
         Disk disk = ports.disk();
@@ -74,7 +76,7 @@ final class SpaceFolder {
             boolean founds = !disk.exists(begun) && space.founders().stream().anyMatch(node::isSameAs);
             long drawn = founds ? node.incarnation() : ports.randomness().nextLong();
             disk.delete(folder);
-            disk.makeFolders(folder);
+            disk.createFolders(folder);
             disk.hide(folder);
             if (founds && disk.exists(backup)) {
                 SpaceBackup.load(backup, folder, disk);

@@ -18,9 +18,9 @@ import meridian.protocol.SpaceStatus;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
 
-/** Computes what can be lost now, from who votes and who answers. */
-record SpaceHealth(Catalogue catalogue, Map<NodeId, NodeState> heard) {
-    /** @param status gets what the catalogue does not tell */
+/** Computes the current fault tolerance from the voters and the responding nodes. */
+record SpaceHealth(Catalogue catalogue, Map<NodeId, NodeState> received) {
+    /** @param status receives the fields that are not in the catalogue */
     SpaceStatus describe(SpaceStatus.Builder status, int number, Replicator.Status group) {
         for (Member member : group.members()) {
             status.addReplicas(ReplicaStatus.newBuilder()
@@ -38,7 +38,7 @@ record SpaceHealth(Catalogue catalogue, Map<NodeId, NodeState> heard) {
                 .forEach(status::addCanLose);
         return status.setSpareVoters(spare(replicas, _ -> true))
                 .setLeader(group.leader()
-                        .filter(heard::containsKey)
+                        .filter(received::containsKey)
                         .map(NodeId::name)
                         .orElse(""))
                 .build();
@@ -60,7 +60,7 @@ record SpaceHealth(Catalogue catalogue, Map<NodeId, NodeState> heard) {
                             .setNode(node.name())
                             .setRegion(catalogue.region(node))
                             .setVoter(acceptor.isPresent())
-                            .setReady(acceptor.map(each -> answers(number, each))
+                            .setReady(acceptor.map(each -> responses(number, each))
                                     .orElse(progress(number, node).isPresent()))
                             .setProposals(counts.proposals())
                             .setRounds(counts.rounds())
@@ -71,27 +71,28 @@ record SpaceHealth(Catalogue catalogue, Map<NodeId, NodeState> heard) {
                 .map(Site::region)
                 .distinct()
                 .sorted()
-                .filter(region -> paxos.spare(each -> answers(number, each)
+                .filter(region -> paxos.spare(each -> responses(number, each)
                                 && !catalogue.region(each.node()).equals(region))
                         >= 0)
                 .forEach(status::addCanLose);
         return status.clearHome()
-                .setSpareVoters(paxos.spare(each -> answers(number, each)))
+                .setSpareVoters(paxos.spare(each -> responses(number, each)))
                 .setPaxos(PaxosStatus.newBuilder().setEpoch(paxos.epoch()).setJoint(paxos.isJoint()))
                 .build();
     }
 
     Optional<NodeState.Progress> progress(int number, NodeId node) {
-        return Optional.ofNullable(heard.get(node)).map(state -> state.groups().get(number));
+        return Optional.ofNullable(received.get(node))
+                .map(state -> state.groups().get(number));
     }
 
-    boolean answers(int number, AcceptorId acceptor) {
+    boolean responses(int number, AcceptorId acceptor) {
         return progress(number, acceptor.node())
                 .filter(each -> each.incarnation() == acceptor.incarnation())
                 .isPresent();
     }
 
-    /** How many more than a majority are ready, of those that are left. */
+    /** The number of ready voters beyond a majority, among those that are left. */
     private static int spare(List<ReplicaStatus> replicas, Predicate<ReplicaStatus> left) {
         List<ReplicaStatus> voters =
                 replicas.stream().filter(ReplicaStatus::getVoter).toList();
@@ -103,13 +104,13 @@ record SpaceHealth(Catalogue catalogue, Map<NodeId, NodeState> heard) {
     }
 
     boolean isReady(int number, Member member, Replicator.Status group) {
-        NodeState state = heard.get(member.node());
+        NodeState state = received.get(member.node());
         return state != null && state.isReady(number, member, group.committed());
     }
 
-    /** Could it be elected? */
+    /** Whether it could be elected. */
     boolean reachesMajority(Member member, Replicator.Status group) {
-        NodeState state = heard.get(member.node());
+        NodeState state = received.get(member.node());
         List<Member> voters =
                 group.members().stream().filter(each -> !each.learner()).toList();
         return state != null
@@ -128,15 +129,15 @@ record SpaceHealth(Catalogue catalogue, Map<NodeId, NodeState> heard) {
         return RegionStatus.newBuilder()
                 .setName(name)
                 .setNodes(nodes.size())
-                .setNodesUp((int) nodes.stream().filter(heard::containsKey).count())
+                .setNodesUp((int) nodes.stream().filter(received::containsKey).count())
                 .putAllRoundTripMillis(roundTripMillis(name))
                 .build();
     }
 
     Map<String, Double> roundTripMillis(String from) {
         Map<String, Double> shortest = new TreeMap<>();
-        heard.forEach((node, state) -> state.roundTrips().forEach((peer, time) -> {
-            if (catalogue.region(node).equals(from) && heard.containsKey(peer)) {
+        received.forEach((node, state) -> state.roundTrips().forEach((peer, time) -> {
+            if (catalogue.region(node).equals(from) && received.containsKey(peer)) {
                 shortest.merge(catalogue.region(peer), time.toNanos() / 1e6, Math::min);
             }
         }));

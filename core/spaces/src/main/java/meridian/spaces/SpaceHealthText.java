@@ -14,7 +14,7 @@ import meridian.protocol.ReplicaStatus;
 import meridian.protocol.SpaceStatus;
 import meridian.protocol.SurveyResponse;
 
-/** A survey in words, the same for commands and the console. */
+/** Formats a survey, for both commands and the console. */
 public final class SpaceHealthText {
     private SpaceHealthText() {}
 
@@ -58,7 +58,7 @@ public final class SpaceHealthText {
         if (space.getSpareVoters() > 0) {
             losses.addFirst("any node");
         }
-        return losses.isEmpty() ? "nothing" : String.join(" or ", losses);
+        return losses.isEmpty() ? "no voter" : String.join(" or ", losses);
     }
 
     private static boolean survivesAnyRegion(SpaceStatus space) {
@@ -67,7 +67,7 @@ public final class SpaceHealthText {
                         .allMatch(each -> space.getCanLoseList().contains(each.getRegion()));
     }
 
-    /** Would it survive now what it was made to survive? */
+    /** Whether it currently meets its survival goal. */
     private static boolean keepsPromise(SpaceStatus space) {
         return switch (space.getSurvive()) {
             case "region" -> survivesAnyRegion(space);

@@ -7,15 +7,18 @@ import meridian.protocol.SurveyResponse;
 import meridian.store.Reply;
 import meridian.store.Store;
 
-/** The spaces of the cluster, for faces, and for components that want a group of their own. It asks nobody who they are. */
+/** The cluster's spaces, for protocol adapters and for components that need their own group. Does no authentication. */
 public interface Spaces {
-    /** That of the first group. */
+    /** The system group's space. */
     String DEFAULT = "default";
 
-    /** What the names of components' own spaces begin with. Clients can neither make, use nor delete these. */
+    /** Name prefix of components' own spaces. Clients cannot create, use or delete these. */
     String INTERNAL = "meridian-";
 
-    /** Done when the catalogue has it. Nodes open it a moment later. What makes no sense is not applied, with the reason. */
+    /**
+     * Completes when the space is in the catalogue; nodes open it shortly after. An invalid request is not applied,
+     * with the reason.
+     */
     CompletableFuture<Reply<Boolean>> create(CreateSpaceRequest request);
 
     CompletableFuture<Reply<Boolean>> delete(String name);
@@ -27,16 +30,16 @@ public interface Spaces {
     /** Writes all but the internal ones into the folder, as {@link SpaceBackup} has them. Blocks. */
     void export(Path folder);
 
-    /** About what that takes. */
+    /** Approximate size of the export. */
     long exportBytes();
 
-    /** Is it in the catalogue, as far as this node knows? */
+    /** Whether it is in this node's catalogue. */
     boolean exists(String name);
 
-    /** Tells of the spaces that can be served here, now and later. */
+    /** Reports the spaces that this node can serve, now and later. */
     void listen(Listener listener);
 
-    /** Called on a thread that may wait. */
+    /** Called on a thread that may block. */
     interface Listener {
         /** @param port on which this node is to serve it; 0 for none */
         void opened(String name, Store store, int port);

@@ -3,6 +3,7 @@ package meridian.spaces;
 import java.util.List;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.command.HelpTopic;
 import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
@@ -18,7 +19,7 @@ public final class SpacesComponent implements Component<SpacesConfig> {
 
     @Override
     public String meaning() {
-        return "Keyspaces in replication groups of their own, placed by region.";
+        return "Keyspaces with separate replication groups, placed by region.";
     }
 
     @Override
@@ -42,5 +43,10 @@ public final class SpacesComponent implements Component<SpacesConfig> {
     @Override
     public List<CommandEntry> commands(CommandContext context) {
         return List.of(SpaceCommand.group(context));
+    }
+
+    @Override
+    public HelpTopic helpTopic() {
+        return HelpTopic.CLUSTER;
     }
 }

@@ -6,9 +6,9 @@ import meridian.server.config.Kinds;
 import meridian.store.rocks.StorageConfig;
 
 /**
- * The section {@code spaces}.
+ * The {@code spaces} section.
  *
- * @param refresh how often a replica asks how far its leader is, where there are several regions
+ * @param refresh how often a replica polls its leader's progress in a multi-region cluster
  */
 public record SpacesConfig(int max, long memory, Duration refresh, int paxosRequestsMax, Duration paxosTombstones) {
     private static final long MEMORY_MIN = 4 << 20;
@@ -25,23 +25,23 @@ public record SpacesConfig(int max, long memory, Duration refresh, int paxosRequ
                         "max",
                         Kinds.COUNT_OR_NONE,
                         "15",
-                        "How many there may be besides the default one. Each has a log of its own, with its own fsyncs."),
+                        "Maximum number of spaces besides the default one. Each has its own log and its own fsyncs."),
                 fields.value("memory", Kinds.BYTES, "16MiB", "Write buffer and caches of each space."),
                 fields.value(
                         "refresh",
                         Kinds.PERIOD,
                         "250ms",
-                        "Where there are several regions, each replica asks so often how far its leader is. A read is answered at once if it allows an age of this and two linearizable reads."),
+                        "How often each replica polls its leader's progress in a multi-region cluster. A read is served immediately if it allows a staleness of this plus two linearizable reads."),
                 fields.value(
                         "paxos-requests-max",
                         Kinds.COUNT,
                         "1024",
-                        "Reads and writes that a node has under way in one Paxos space."),
+                        "Maximum in-flight reads and writes per node in one Paxos space."),
                 fields.value(
                         "paxos-tombstones",
                         Kinds.PERIOD,
                         "10m",
-                        "A Paxos space remembers a deleted key for so long at least, and looks for older ones about as often."));
+                        "Minimum retention of tombstones in a Paxos space, and the approximate interval of their collection."));
     }
 
     StorageConfig storage() {

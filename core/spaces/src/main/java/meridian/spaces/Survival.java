@@ -3,7 +3,7 @@ package meridian.spaces;
 import java.util.Arrays;
 import java.util.Locale;
 
-/** What a space has to outlive. */
+/** A space's survival goal. */
 enum Survival {
     /** One voter. */
     NONE,

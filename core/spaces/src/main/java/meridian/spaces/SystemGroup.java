@@ -14,7 +14,10 @@ import meridian.raft.RaftConfig;
 import meridian.store.GroupControl;
 import meridian.store.StoreConfig;
 
-/** The group that all nodes belong to, which has the default space and the catalogue. Further groups take after it. */
+/**
+ * The group that all nodes belong to, which holds the default space and the catalogue. Other groups inherit its
+ * settings.
+ */
 record SystemGroup(
         GroupControl control, RaftConfig raft, StoreConfig store, AccessConfig access, Supplier<Set<NodeId>> draining) {
     Catalogue catalogue() {
@@ -29,7 +32,7 @@ record SystemGroup(
         return members().stream().map(Member::node).distinct().toList();
     }
 
-    /** Where the members are that may get replicas. */
+    /** The sites of the members that may get replicas. */
     List<Site> stayingSites(Catalogue catalogue) {
         Set<NodeId> leaving = draining.get();
         return catalogue.sitesOf(members()).stream()
@@ -37,7 +40,7 @@ record SystemGroup(
                 .toList();
     }
 
-    /** Nodes that share a host keep the distance that their ports for the default space have. */
+    /** Nodes that share a host keep the same port offsets as in the default space. */
     int ownPort(Space space) {
         URI own = URI.create(raft.self().client());
         int lowest = space.founders().stream()
@@ -49,7 +52,7 @@ record SystemGroup(
         return space.port() == 0 ? 0 : space.port() + own.getPort() - lowest;
     }
 
-    /** Nobody asks for the past of an internal space, and what is set for clients must not break it. */
+    /** Internal spaces need no history, and limits set for clients must not break them. */
     StoreConfig limits(Space space) {
         if (space.name().startsWith(Spaces.INTERNAL)) {
             return new StoreConfig(

@@ -13,7 +13,7 @@ import meridian.cluster.Site;
 record VoterPlacement(String home, Survival survival) {
     static final int DOMAINS = 3;
 
-    /** The sentence that says what is missing where; nothing if the space can be as it is asked for. */
+    /** Describes the missing nodes; empty if the space can be placed as requested. */
     Optional<String> lack(List<Site> sites) {
         List<String> regions =
                 sites.stream().map(Site::region).distinct().sorted().toList();
@@ -26,16 +26,17 @@ record VoterPlacement(String home, Survival survival) {
                     + (zones == 1 ? "nodes in two more" : "a node in another one"));
         }
         if (survival == Survival.REGION && regions.size() < DOMAINS) {
-            return Optional.of("to survive a region takes 3, and nodes are only in " + String.join(" and ", regions)
-                    + ": add one node in " + (regions.size() == 1 ? "each of two more regions" : "a third region"));
+            return Optional.of("surviving the loss of a region requires 3 regions, but nodes are only in "
+                    + String.join(" and ", regions) + ": add one node in "
+                    + (regions.size() == 1 ? "each of two more regions" : "a third region"));
         }
         return Optional.empty();
     }
 
     /**
-     * As good as these nodes allow.
+     * The best placement that these nodes allow.
      *
-     * @param sites those that are preferred first
+     * @param sites in order of preference
      */
     List<Site> voters(List<Site> sites) {
         List<Site> chosen =
@@ -50,7 +51,7 @@ record VoterPlacement(String home, Survival survival) {
         return chosen.isEmpty() ? sites.stream().limit(1).toList() : chosen;
     }
 
-    /** Could it be an acceptor beside these? */
+    /** Whether the site can be an acceptor alongside these. */
     boolean fits(Site site, List<Site> others) {
         if (survival == Survival.NODE) {
             return !others.contains(site);

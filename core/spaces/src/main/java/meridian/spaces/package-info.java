@@ -1,4 +1,4 @@
-/** Keyspaces in replication groups of their own, and where their replicas and leaders are. */
+/** Keyspaces with their own replication groups, and the placement of their replicas and leaders. */
 @NullMarked
 package meridian.spaces;
 

@@ -54,10 +54,10 @@ class VoterPlacementTest {
     }
 
     @Test
-    void what_is_missing_is_said() {
+    void missing_nodes_are_reported() {
         assertThat(REGION.lack(sites("eu eu us us")))
                 .contains(
-                        "to survive a region takes 3, and nodes are only in eu and us: add one node in a third region");
+                        "surviving the loss of a region requires 3 regions, but nodes are only in eu and us: add one node in a third region");
         assertThat(REGION.lack(sites("us ap"))).contains("no node is in eu: the regions are ap, us");
     }
 }

@@ -11,35 +11,35 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 
 /**
- * Users, roles, and who may do what. As long as access control is off, everybody may change them and nobody is asked
- * who they are; when it is on, only users with the role {@code root} may.
+ * Users, roles and permissions. While access control is off, any client may change them without authentication; when it
+ * is on, only users with the role {@code root} may.
  */
 public interface Accounts {
-    /** Answered with the access revision. Passwords are set by the methods below. */
+    /** Returns the access revision. Passwords are set by the methods below. */
     CompletableFuture<Reply<Long>> change(AccessChange change);
 
-    /** From now on it matters who asks. There must be a user {@code root} with the role {@code root}. */
+    /** Enables access control. Requires a user {@code root} with the role {@code root}. */
     CompletableFuture<Reply<Long>> enable();
 
     /** @param password empty for a user who cannot log in with one */
     CompletableFuture<Reply<Long>> addUser(String name, String password);
 
-    /** All tokens the user has end with it. */
+    /** Invalidates all of the user's login tokens. */
     CompletableFuture<Reply<Long>> changePassword(String name, String password);
 
     CompletableFuture<Reply<Status>> status();
 
     /**
-     * May the caller do this with all keys of the range? Refused if not. Prefer to let the store find that out itself.
+     * Checks the caller's permission on the whole range; refused if it is missing. Prefer the store's own check.
      *
-     * @param lease what the caller wants to tie such keys to, or 0
+     * @param lease the lease that the caller wants to attach to such keys, or 0
      */
     CompletableFuture<Reply<Boolean>> mayUse(Permission.Action action, KeyRange range, long lease);
 
     /**
-     * May the caller do this with what is called so? Refused if not. For services whose resources are no keys.
+     * Checks the caller's permission on a named resource; refused if it is missing. For resources other than keys.
      *
-     * @param kind of what it is the name, such as {@code topic}
+     * @param kind the resource kind, such as {@code topic}
      */
     CompletableFuture<Reply<Boolean>> mayUse(String kind, Permission.Action action, Bytes name);
 
@@ -52,26 +52,26 @@ public interface Accounts {
     CompletableFuture<Reply<List<Permission>>> permissionsOf(String role);
 
     /**
-     * Makes a token for a program of the user's, who may do so without being root. It is good on every node wherever one
-     * of a login is, until its time is over, it is revoked by a {@link AccessChange.RevokeToken}, or the user is deleted.
+     * Creates an API token; users may create their own without being root. It is valid on every node wherever a login
+     * token is, until it expires, is revoked by a {@link AccessChange.RevokeToken}, or the user is deleted.
      *
-     * @param timeToLive zero for one that does not end by itself
+     * @param timeToLive zero for no expiry
      */
     CompletableFuture<Reply<ApiToken.Issued>> createToken(String user, String title, Duration timeToLive);
 
-    /** @param user whose; empty for all */
+    /** @param user the owner; empty for all users */
     CompletableFuture<Reply<List<ApiToken>>> tokens(String user);
 
     /**
-     * Answered with a token that every node accepts. Slow, and slower after failures.
+     * Returns a token that every node accepts. Slow, and slower after failures.
      *
-     * @param from the address the user comes from
+     * @param from the client's address
      */
     CompletableFuture<Reply<String>> login(String name, String password, String from);
 
     /**
-     * Who holds the token: nobody in particular while access control is off. Completed at once, except for a token that
-     * this node cannot read yet.
+     * Resolves a token to its caller: anonymous while access control is off. Completes immediately, unless this node
+     * cannot verify the token yet.
      */
     CompletableFuture<Reply<Caller>> identify(String token);
 

@@ -4,14 +4,14 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 
 /**
- * A condition on every key of a range. A single key that does not exist compares as version, revisions and lease 0, and
- * never holds for a value; a wider range without keys holds.
+ * A condition on every key of a range. A missing single key compares as version, revisions and lease 0, and fails any
+ * value comparison; a wider range without keys passes.
  *
- * @param number what version, revisions and lease are compared with
- * @param value what a value is compared with
+ * @param number the operand for version, revisions and lease
+ * @param value the operand for a value
  */
 public record Comparison(KeyRange range, Target target, Relation relation, long number, Bytes value) {
-    /** What of the key is compared. */
+    /** The compared field. */
     public enum Target {
         VERSION,
         CREATE_REVISION,
@@ -20,7 +20,7 @@ public record Comparison(KeyRange range, Target target, Relation relation, long 
         LEASE
     }
 
-    /** How the key's number or value must relate to the given one. */
+    /** The comparison operator. */
     public enum Relation {
         EQUAL,
         GREATER,

@@ -17,9 +17,8 @@ import meridian.store.state.StoreCommand;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has a session ready for whoever needs one. It is opened through the log when the first write comes, and again when
- * the state machine does not know it any more. All attempts to open one carry the same nonce, so that it does not
- * matter how many of them get through.
+ * Opens the deduplication session on demand: through the log at the first write, and again when the state machine has
+ * expired it. All attempts carry the same nonce, so opening is idempotent.
  */
 final class DedupSessionOpener implements AutoCloseable {
     private final Replicator replicator;
@@ -46,7 +45,7 @@ final class DedupSessionOpener implements AutoCloseable {
         this.onward = onward;
     }
 
-    /** Hands the submission on with the session, as soon as there is one. */
+    /** Forwards the submission with the session, as soon as there is one. */
     void use(PendingWrite<?> write) {
         long current = session;
         if (current == Command.NO_SESSION) {
@@ -57,7 +56,7 @@ final class DedupSessionOpener implements AutoCloseable {
         }
     }
 
-    /** The session, or none when the submission waits for it now. */
+    /** The session, or none if the submission was queued to wait for it. */
     private long join(PendingWrite<?> write) {
         boolean open;
         synchronized (this) {
@@ -113,14 +112,14 @@ final class DedupSessionOpener implements AutoCloseable {
         return ready;
     }
 
-    /** The state machine does not know this session: the next who comes opens another one. */
+    /** The state machine does not know this session: the next write opens a new one. */
     synchronized void expired(long old) {
         if (session == old) {
             session = Command.NO_SESSION;
         }
     }
 
-    /** Tells the state machine, if it can be reached, that it need not keep anything for this node any more. */
+    /** Closes the session in the state machine, best effort. */
     @Override
     public void close() {
         long last;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What a watcher wants to know of the changes in its range. */
+/** A watcher's event filter. */
 public record EventFilter(boolean withPuts, boolean withDeletes, boolean withPrevious) {
     public static EventFilter of(WatchQuery query) {
         return new EventFilter(query.withPuts(), query.withDeletes(), query.withPrevious());
@@ -17,7 +17,7 @@ public record EventFilter(boolean withPuts, boolean withDeletes, boolean withPre
         };
     }
 
-    /** The event as it is told. */
+    /** The event as delivered. */
     public WatchEvent trim(WatchEvent event) {
         return withPrevious || event.previous().isEmpty()
                 ? event

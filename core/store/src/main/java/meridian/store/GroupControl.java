@@ -5,11 +5,11 @@ import java.util.function.Supplier;
 import meridian.access.Access;
 import meridian.base.Bytes;
 import meridian.base.Outcome;
-import meridian.store.state.ResultCodec;
 import meridian.store.state.AppliedListener;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreCommand;
 
-/** What the node itself does with a store, where that is one of several. No caller gets it. */
+/** Node-internal control of one of several stores. Not exposed to clients. */
 public final class GroupControl {
     private final ReplicatedStore store;
     private final StoreEngine engine;
@@ -72,7 +72,7 @@ public final class GroupControl {
         });
     }
 
-    /** Makes this node refuse a login token. Returns whether it was a valid one. */
+    /** Revokes a login token on this node. Returns whether it was valid. */
     public boolean logOut(String token) {
         return engine.logins.tokens().revoke(token, access());
     }
@@ -82,7 +82,7 @@ public final class GroupControl {
         engine.logins.useTokens(other.engine.logins.tokens());
     }
 
-    /** Done with false if it is another one by now. */
+    /** Compare-and-set; completes with false if the catalogue has changed. */
     public CompletableFuture<Reply<Boolean>> changeCatalogue(Bytes expected, Bytes next) {
         return store.submit(new StoreCommand.ChangeCatalogue(expected, next), ResultCodec.NUMBER)
                 .thenApply(reply -> reply.map(set -> set == 1));
@@ -97,17 +97,22 @@ public final class GroupControl {
         return store.submit(new StoreCommand.AdoptAccess(access), ResultCodec.NUMBER);
     }
 
-    /** @param spread runs before a change of users or roles is answered; completes with whether all other stores have it */
+    /**
+     * @param spread runs before a change of users or roles is acknowledged; completes with whether all other stores
+     *     have it
+     */
     public void afterAccessChanges(Supplier<CompletableFuture<Boolean>> spread) {
         engine.accessChanged = spread;
     }
 
-    /** Takes the quota and the retention of history from it. They hold while this node leads. */
+    /** Reloads the quota and the history retention. They apply while this node is the leader. */
     public void reload(StoreConfig config) {
         engine.housekeeper.reload(config);
     }
 
-    /** Raises the feature level, unless a member does not answer or does not know it. Done with the level that holds. */
+    /**
+     * Raises the feature level, unless a member does not respond or does not support it. Returns the effective level.
+     */
     public CompletableFuture<Reply<Long>> raiseFeatureLevel(int level) {
         return engine.replicator
                 .commonFeatureLevel()
@@ -116,10 +121,10 @@ public final class GroupControl {
                         ? adoptFeatureLevel(level)
                         : CompletableFuture.completedFuture(Reply.notApplied(
                                 Outcome.Refusal.INVALID,
-                                common == 0 ? "a member does not answer" : "a member still runs an older version")));
+                                common == 0 ? "a member does not respond" : "a member still runs an older version")));
     }
 
-    /** One that all members are known to know, such as the first group's. */
+    /** Adopts a level that all members are known to support, such as the system group's. */
     public CompletableFuture<Reply<Long>> adoptFeatureLevel(int level) {
         return store.submit(new StoreCommand.RaiseFeatureLevel(level), ResultCodec.NUMBER);
     }

@@ -7,8 +7,8 @@ import meridian.base.NodeId;
 import meridian.base.Timestamp;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
-import meridian.store.state.ResultCodec;
 import meridian.store.state.FeatureLevel;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
 import meridian.store.state.StoreMachine;
@@ -17,14 +17,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What the leader does for all from time to time: it sets the group's quota to its own, forgets old history, and gives
- * a new group its {@link FeatureLevel}. A revision is a time, so "older than an hour" needs no notes about when which revision was.
+ * Periodic leader tasks: sets the group's quota to its own, compacts old history, and gives a new group its {@link
+ * FeatureLevel}. Revisions are timestamps, so time-based retention needs no revision-to-time mapping.
  */
 final class Housekeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeper.class);
     private static final Duration TICK = Duration.ofSeconds(1);
 
-    /** History is forgotten in steps of this part of the retention, because each compaction is work for all nodes. */
+    /**
+     * History is compacted in steps of this fraction of the retention, because each compaction costs work on all nodes.
+     */
     private static final int STEPS_PER_RETENTION = 10;
 
     private final StoreMachine machine;
@@ -93,12 +95,12 @@ final class Housekeeper implements AutoCloseable {
             if (common <= current) {
                 return CompletableFuture.completedFuture(null);
             }
-            LOG.info("all members know feature level {}: using it", common);
+            LOG.info("all members support feature level {}: using it", common);
             return submit(new StoreCommand.RaiseFeatureLevel(common));
         });
     }
 
-    /** The revision to compact to; no more than what is compacted already when there is nothing to do yet. */
+    /** The revision to compact to; at most the compacted revision if there is nothing to do yet. */
     private long compactionTarget(long revision, long compacted) {
         Duration retention = config.compactionRetention();
         if (retention.isZero()) {

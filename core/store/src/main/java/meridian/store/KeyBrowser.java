@@ -7,31 +7,31 @@ import java.util.concurrent.CompletableFuture;
 import meridian.base.Bytes;
 
 /**
- * Shows keys as people look at them: folder by folder, and one key through its past. Other than a {@link RangeQuery} it counts
- * nothing beyond what it shows, so a look costs the same however much there is. Without a leader it shows what this node has.
+ * Browses keys by folder, and the history of one key. Unlike a {@link RangeQuery} it counts nothing beyond what it
+ * returns, so its cost does not depend on the data size. Without a leader it reads this node's state.
  */
 public interface KeyBrowser {
-    /** Longer values are left out where there are many. */
+    /** Longer values are omitted from lists. */
     int PREVIEW_BYTES_MAX = 4 << 10;
 
-    CompletableFuture<Reply<Listing>> list(Look look);
+    CompletableFuture<Reply<Listing>> list(ListQuery sample);
 
     /** @param limit of versions, the newest first */
     CompletableFuture<Reply<History>> history(Bytes key, int limit);
 
     /**
-     * @param prefix what all keys begin with
-     * @param after the place where the look before ended
-     * @param delimiter ends the name of a folder; nothing to see keys only
+     * @param prefix the common prefix of all keys
+     * @param after where the previous page ended
+     * @param delimiter ends a folder name; empty to list keys only
      */
-    record Look(Bytes prefix, Optional<Bytes> after, Optional<Byte> delimiter, int limit) {}
+    record ListQuery(Bytes prefix, Optional<Bytes> after, Optional<Byte> delimiter, int limit) {}
 
     /**
-     * Keys and folders together are as many as the limit says at most.
+     * The limit applies to keys and folders together.
      *
-     * @param folders whole, with the delimiter at their end
-     * @param count of all keys that begin with the prefix, unless they are very many
-     * @param next where the next look begins, if there is more
+     * @param folders full names, including the trailing delimiter
+     * @param count of all keys with the prefix, unless there are too many
+     * @param next the start of the next page, if any
      */
     record Listing(List<Entry> keys, List<Bytes> folders, OptionalLong count, Optional<Bytes> next) {
         public Listing {
@@ -46,15 +46,13 @@ public interface KeyBrowser {
      */
     record Entry(KeyValue keyValue, int size) {}
 
-    /**
-     * @param isWhole is nothing forgotten, and nothing left out?
-     */
+    /** @param isWhole whether nothing was compacted or omitted */
     record History(List<Past> versions, boolean isWhole) {
         public History {
             versions = List.copyOf(versions);
         }
     }
 
-    /** @param ended the revision that overwrote or deleted it; 0 for what holds now */
+    /** @param ended the revision that overwrote or deleted it; 0 for the current version */
     record Past(Entry entry, long ended) {}
 }

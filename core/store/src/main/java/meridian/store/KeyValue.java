@@ -3,11 +3,11 @@ package meridian.store;
 import meridian.base.Bytes;
 
 /**
- * A key as it was after some change.
+ * A key-value pair at one revision.
  *
- * @param createRevision the revision that made the key, after its last deletion
+ * @param createRevision the revision that created the key, after its last deletion
  * @param modRevision the revision that wrote this value
- * @param version how often the key was written since it was made, from 1
- * @param lease the lease the key goes with, or 0
+ * @param version the number of writes since creation, from 1
+ * @param lease the attached lease, or 0
  */
 public record KeyValue(Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {}

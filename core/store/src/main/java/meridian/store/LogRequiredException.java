@@ -1,6 +1,6 @@
 package meridian.store;
 
-/** What a Paxos space cannot do. Thrown where there is no reply to say so in. */
+/** An operation that a Paxos space does not support. Thrown where there is no reply to carry the error. */
 public final class LogRequiredException extends RuntimeException {
     LogRequiredException(String what) {
         super(reason(what), null, false, false);

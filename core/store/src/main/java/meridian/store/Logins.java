@@ -19,7 +19,7 @@ import meridian.store.state.View;
 
 /** Turns passwords into tokens and tokens into callers. */
 final class Logins implements AutoCloseable {
-    /** Nobody is called so, or has such a password: it is not looked at, let alone remembered. */
+    /** Longer names and passwords are invalid: they are neither checked nor stored. */
     private static final int NAME_LENGTH_MAX = 4_096;
 
     private static final int PASSWORD_LENGTH_MAX = 4_096;
@@ -73,7 +73,7 @@ final class Logins implements AutoCloseable {
         });
     }
 
-    /** Passwords stay out of texts. */
+    /** Keeps passwords out of toString(). */
     private record Attempt(String name, String password, String from) {
         @Override
         public String toString() {
@@ -96,7 +96,7 @@ final class Logins implements AutoCloseable {
         return passwords.compareLater(client, () -> compare(access, header, attempt, client));
     }
 
-    /** Who may try is only known now: others of the same client may have failed while this one waited. */
+    /** Throttling is checked only now: other attempts of the same client may have failed while this one waited. */
     private Reply<String> compare(Access access, Reply.Header header, Attempt attempt, AddressBlock client) {
         if (!failures.admits(attempt.name, client)) {
             return new Reply.Refused<>(new StoreError.AccessRefused(AccessProblem.LOCKED_OUT));
@@ -107,7 +107,7 @@ final class Logins implements AutoCloseable {
             return new Reply.Refused<>(new StoreError.AccessRefused(AccessProblem.LOGIN_FAILED));
         }
         failures.succeeded(attempt.name, client);
-        // If the password was changed meanwhile, the token says of which one it is and is worth nothing.
+        // If the password changed meanwhile, the token refers to the old one and is invalid.
         return new Reply.Done<>(tokens.issue(access, user.get()), header);
     }
 
@@ -116,7 +116,7 @@ final class Logins implements AutoCloseable {
         return switch (read(token, access)) {
             case Tokens.Reading.Valid(Caller caller) -> CompletableFuture.completedFuture(reader.done(caller));
             case Tokens.Reading.Ended() -> refused(new StoreError.AccessRefused(AccessProblem.INVALID_TOKEN));
-            // This node may not have heard yet that access control was turned on, or off, or of the token.
+            // This node may not have applied the token, or the change of access control, yet.
             case Tokens.Reading.Unknown() -> reader.linearizable(true, view -> identify(token, view));
         };
     }

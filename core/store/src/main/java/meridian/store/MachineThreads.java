@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Real threads. Readers and hub are platform threads because most of what they do is calling RocksDB, and a virtual
- * thread in native code holds on to its carrier.
+ * Real threads. Readers and hub are platform threads because they mostly call RocksDB, and a virtual thread in native
+ * code pins its carrier.
  */
 final class MachineThreads implements Threads {
     private static final Logger LOG = LoggerFactory.getLogger(MachineThreads.class);
@@ -23,7 +23,7 @@ final class MachineThreads implements Threads {
     private final ScheduledThreadPoolExecutor timer;
     private final ThreadPoolExecutor readers;
 
-    /** Its queue has no bound of its own: the hub asks for one run at a time. */
+    /** Its queue needs no bound: the hub schedules one run at a time. */
     private final ExecutorService hub = OnDemandThread.named("store-watch-hub");
 
     /** @param timerThread runs until the store is closed */
@@ -46,11 +46,11 @@ final class MachineThreads implements Threads {
         try {
             timer.schedule(() -> run(action), pause.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException _) {
-            // The store is closed: nothing is done any more.
+            // The store is closed: the task is dropped.
         }
     }
 
-    /** The timer would keep a failure to itself. */
+    /** The timer would swallow the exception. */
     private static void run(Runnable action) {
         try {
             action.run();
@@ -69,7 +69,7 @@ final class MachineThreads implements Threads {
         return hub;
     }
 
-    /** Lets what runs come to its end, because it may be reading files that are about to be closed. */
+    /** Waits for running tasks, which may be reading files that are about to be closed. */
     @Override
     public void close() {
         timer.shutdownNow();

@@ -16,7 +16,7 @@ import meridian.store.state.StateCounters;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
 
-/** Changes who belongs to the group: those that run stand in the log, those that never ran yet in the state. */
+/** Membership changes: started members are recorded in the log, unstarted ones in the state. */
 final class MemberRequests {
     private final Replicator replicator;
     private final Submitter submitter;
@@ -32,12 +32,12 @@ final class MemberRequests {
                                 && !members.has(member.peer())
                         ? Reply.notApplied(
                                 Refusal.INVALID,
-                                "a group has room for " + StateCounters.PLACES_MAX
+                                "a group is limited to " + StateCounters.PLACES_MAX
                                         + " members that were added: remove those that never started")
                         : outcome);
     }
 
-    /** Its place goes first, so that it cannot come back by itself. */
+    /** Removes its reservation first, so that it cannot rejoin by itself. */
     CompletableFuture<Reply<Members>> remove(Address peer) {
         return submit(new StoreCommand.ForgetMember(peer)).thenCompose(outcome -> {
             Optional<NodeId> started = replicator.status().members().stream()

@@ -1,6 +1,6 @@
 package meridian.store;
 
-/** What was asked for is not for this caller. For the few requests that have no reply to say so in. */
+/** Permission denied. For the few requests that have no reply to carry the error. */
 public final class NotPermitted extends RuntimeException {
     private final transient StoreError error;
 

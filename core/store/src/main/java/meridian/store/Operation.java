@@ -6,8 +6,8 @@ import meridian.base.KeyRange;
 /** One step of a transaction. */
 public sealed interface Operation {
     /**
-     * @param keepValue write the value the key has already; refused if there is none
-     * @param keepLease leave the key with the lease it has already; refused if there is no such key
+     * @param keepValue keep the key's current value; refused if there is none
+     * @param keepLease keep the key's current lease; refused if the key does not exist
      */
     record Put(Bytes key, Bytes value, long lease, boolean withPrevious, boolean keepValue, boolean keepLease)
             implements Operation {

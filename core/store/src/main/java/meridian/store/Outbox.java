@@ -7,10 +7,10 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 
 /**
- * Messages for topics that a transaction sends: keys under one prefix, which are there if the transaction was done, and go when
- * they are sent. {@code PREFIX TOPIC/UNIQUE/KEY}, where the message's key may hold anything, or not be there.
+ * Transactional outbox: messages for topics, stored as keys under one prefix. They exist if the transaction committed,
+ * and are deleted once sent. {@code PREFIX TOPIC/UNIQUE/KEY}, where the message's key is arbitrary or absent.
  *
- * @param key the message's own
+ * @param key the message's key
  */
 public record Outbox(String topic, Optional<Bytes> key) {
     public static final String PREFIX = "meridian/kafka/outbox/";
@@ -18,7 +18,7 @@ public record Outbox(String topic, Optional<Bytes> key) {
 
     private static final byte SLASH = '/';
 
-    /** @param unique what no other message has that waits */
+    /** @param unique unique among the pending messages */
     public static Bytes key(String topic, String unique, Optional<Bytes> key) {
         byte[] start = (PREFIX + topic + "/" + unique + (key.isPresent() ? "/" : "")).getBytes(StandardCharsets.UTF_8);
         byte[] end = key.orElse(Bytes.EMPTY).array();
@@ -28,7 +28,7 @@ public record Outbox(String topic, Optional<Bytes> key) {
         return Bytes.wrap(whole);
     }
 
-    /** Reads what {@link #key} writes; nothing if it is something else. */
+    /** Parses the output of {@link #key}; empty for any other key. */
     public static Optional<Outbox> parse(Bytes whole) {
         int topic = PREFIX.length();
         int unique = next(whole, topic);

@@ -9,9 +9,8 @@ import meridian.store.state.CommandResult;
 import meridian.store.state.ResultCodec;
 
 /**
- * One write on its way, from the first attempt to its outcome: waiting for its (next) attempt, in flight, or ended. It
- * remembers whether an earlier attempt may have got through, because from then on "not applied" is no longer an answer
- * that it can give.
+ * One write, from the first attempt to its outcome: waiting for an attempt, in flight, or finished. It records whether
+ * an earlier attempt may have been applied, because it can then no longer report "not applied".
  */
 final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
     private final Bytes body;
@@ -32,7 +31,7 @@ final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
         this.deadlineNanos = deadlineNanos;
     }
 
-    /** Set once, before anybody else sees the submission. */
+    /** Set once, before the submission is published. */
     void number(long given) {
         this.number = given;
     }
@@ -53,8 +52,8 @@ final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
         return nowNanos - deadlineNanos >= 0;
     }
 
-    CommandResult<T> decode(Bytes answer) {
-        return codec.decode(answer);
+    CommandResult<T> decode(Bytes response) {
+        return codec.decode(response);
     }
 
     synchronized long session() {
@@ -65,12 +64,12 @@ final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
         return attempts;
     }
 
-    /** May an attempt have got through whose outcome is not known? */
+    /** Whether an attempt with an unknown outcome may have been applied. */
     synchronized boolean isDoubtful() {
         return doubtful;
     }
 
-    /** An attempt begins; false when the submission has ended meanwhile. */
+    /** Starts an attempt; false if the submission has already finished. */
     synchronized boolean begin(long inSession) {
         if (ended) {
             return false;
@@ -82,9 +81,9 @@ final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
     }
 
     /**
-     * The attempt failed; false when the submission has ended meanwhile.
+     * Records a failed attempt; false if the submission has already finished.
      *
-     * @param certain whether this attempt is known not to have got through
+     * @param certain whether this attempt is known not to have been applied
      */
     synchronized boolean failed(boolean certain) {
         inFlight = false;
@@ -92,15 +91,15 @@ final class PendingWrite<T> extends CompletableFuture<Reply<T>> {
         return !ended;
     }
 
-    /** Ends the submission; only the first one who tries may complete it. */
+    /** Finishes the submission; only the first caller may complete it. */
     synchronized boolean end() {
         boolean first = !ended;
         ended = true;
         return first;
     }
 
-    /** Ends the submission without an answer. Empty when it has ended already. */
-    synchronized Optional<Reply<T>> giveUp(Refusal refusal, String message) {
+    /** Finishes the submission without a result. Empty if it has already finished. */
+    synchronized Optional<Reply<T>> abort(Refusal refusal, String message) {
         if (!end()) {
             return Optional.empty();
         }

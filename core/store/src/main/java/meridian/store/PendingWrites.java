@@ -6,8 +6,8 @@ import meridian.base.Limit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The writes of this node that have no outcome yet, by their numbers. Numbers are given in the order of the deadlines,
- * so whoever is overdue is found at the low end.
+ * This node's pending writes, by sequence number. Numbers are assigned in deadline order, so overdue writes are at the
+ * low end.
  */
 final class PendingWrites {
     private final Limit limit;
@@ -20,7 +20,7 @@ final class PendingWrites {
         this.ring = new PendingWrite<?>[Math.toIntExact(limit.max())];
     }
 
-    /** Gives the submission a number of its own; false when the oldest one left is too far behind. */
+    /** Assigns a sequence number; false if the oldest pending write is too far behind. */
     synchronized boolean add(PendingWrite<?> write) {
         if (!limit.allows(next - lowest + 1)) {
             return false;
@@ -31,7 +31,7 @@ final class PendingWrites {
         return true;
     }
 
-    /** As many as the limit counts: all from the oldest without outcome on. */
+    /** The count that the limit applies to: all writes since the oldest pending one. */
     synchronized long count() {
         return next - lowest;
     }

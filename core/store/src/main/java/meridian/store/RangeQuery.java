@@ -3,12 +3,12 @@ package meridian.store;
 import meridian.base.KeyRange;
 
 /**
- * What to read.
+ * A range request.
  *
  * @param revision the revision to read at, or 0 for the newest
- * @param limit how many keys to return at most, or 0 for all; the count in the result ignores it
- * @param minMod leave out keys with a smaller modification revision; 0 for no such bound, as in the next three
- * @param serializable read what this node has applied, without asking the leader
+ * @param limit the maximum number of keys, or 0 for all; the count in the result ignores it
+ * @param minMod omit keys with a smaller modification revision; 0 for no bound, as in the next three
+ * @param serializable read this node's applied state, without contacting the leader
  */
 public record RangeQuery(
         KeyRange range,
@@ -23,7 +23,7 @@ public record RangeQuery(
         long minCreate,
         long maxCreate,
         boolean serializable) {
-    /** What to sort by. */
+    /** The sort field. */
     public enum SortTarget {
         KEY,
         VERSION,
@@ -32,14 +32,14 @@ public record RangeQuery(
         VALUE
     }
 
-    /** Which way. {@code NONE} by another target than the key means ascending, by key means the store's own order. */
+    /** The sort direction. {@code NONE} means the store's order for the key target, and ascending for other targets. */
     public enum SortOrder {
         NONE,
         ASCENDING,
         DESCENDING
     }
 
-    /** The newest state of a range, everything of it. */
+    /** The whole range at the newest revision. */
     public static RangeQuery of(KeyRange range) {
         return new RangeQuery(range, 0, 0, SortTarget.KEY, SortOrder.NONE, false, false, 0, 0, 0, 0, false);
     }

@@ -2,7 +2,7 @@ package meridian.store;
 
 import java.util.List;
 
-/** Transactions that write nothing, whatever their conditions say: any view can answer them without the log. */
+/** Read-only transactions, which write in neither branch: any view can serve them without the log. */
 final class ReadOnly {
     private ReadOnly() {}
 
@@ -25,7 +25,7 @@ final class ReadOnly {
         return true;
     }
 
-    /** May the transaction see an older state? As in etcd, if it has reads and all of them say so. */
+    /** Whether the transaction may see a stale state: as in etcd, if it has reads and all are serializable. */
     static boolean isSerializable(Transaction transaction) {
         boolean isEmpty =
                 transaction.then().isEmpty() && transaction.otherwise().isEmpty();

@@ -17,11 +17,11 @@ import meridian.store.state.StoreMachine;
 import meridian.store.state.View;
 
 /**
- * Answers from the newest view. What looks at one key is answered on the thread that is there already; what may look at
- * many goes to threads of its own, so that an event loop never waits for a long scan.
+ * Serves reads from the newest view. Single-key reads run on the calling thread; range reads run on a separate pool, so
+ * that an event loop never waits for a long scan.
  */
 public final class Reader implements AutoCloseable {
-    /** Whoever can bear more needs no such promise. */
+    /** Cap on the allowed staleness. */
     private static final Duration LAG_MAX = Duration.ofMinutes(1);
 
     private static final long NEVER = Long.MIN_VALUE;
@@ -32,7 +32,7 @@ public final class Reader implements AutoCloseable {
     private final Limit waiting;
     private final Ticker ticker;
 
-    /** What was done before this moment, on whichever node, is in the newest view. */
+    /** All writes completed before this time, on any node, are in the newest view. */
     private volatile long upToDateNanos = NEVER;
 
     private volatile boolean closed;
@@ -52,7 +52,7 @@ public final class Reader implements AutoCloseable {
                 : linearizable(isShort, view -> view.read(caller, query));
     }
 
-    /** @param transaction one that writes nothing */
+    /** @param transaction a read-only transaction */
     CompletableFuture<Reply<Store.TransactionResult>> read(Caller caller, Transaction transaction) {
         return ReadOnly.isSerializable(transaction)
                 ? local(false, view -> view.read(caller, transaction))
@@ -66,26 +66,26 @@ public final class Reader implements AutoCloseable {
                 : read(caller, query);
     }
 
-    /** By this node's monotonic clock: when the process is paused, time goes on. */
+    /** By this node's monotonic clock, which continues while the process is paused. */
     Optional<Duration> age() {
         long then = upToDateNanos;
         return then == NEVER ? Optional.empty() : Optional.of(ticker.since(then));
     }
 
-    /** Reads a state that contains everything that was done before the call. */
+    /** Reads a state that contains all writes completed before the call. */
     public <T> CompletableFuture<Reply<T>> linearizable(boolean isShort, Function<View, Reply<T>> question) {
-        long asked = ticker.nanos();
+        long requested = ticker.nanos();
         CompletableFuture<Position> barrier = replicator.readBarrier();
         return isShort
-                ? barrier.handle((_, problem) -> problem == null ? now(asked, question) : notRead(problem))
+                ? barrier.handle((_, problem) -> problem == null ? now(requested, question) : notRead(problem))
                 : barrier.handle((_, problem) -> problem == null
-                                ? elsewhere(() -> now(asked, question))
+                                ? elsewhere(() -> now(requested, question))
                                 : CompletableFuture.completedFuture(Reader.<T>notRead(problem)))
-                        .thenCompose(answer -> answer);
+                        .thenCompose(response -> response);
     }
 
-    private <T> Reply<T> now(long asked, Function<View, Reply<T>> question) {
-        upToDateNanos = asked;
+    private <T> Reply<T> now(long requested, Function<View, Reply<T>> question) {
+        upToDateNanos = requested;
         return now(question);
     }
 
@@ -98,7 +98,7 @@ public final class Reader implements AutoCloseable {
         return isShort ? CompletableFuture.completedFuture(now(question)) : elsewhere(() -> now(question));
     }
 
-    /** An answer that does not come from the state, with where this node is. */
+    /** A reply that does not come from the state, with this node's current header. */
     public <T> Reply<T> done(T value) {
         return now(view -> new Reply.Done<>(value, header(view)));
     }
@@ -129,7 +129,7 @@ public final class Reader implements AutoCloseable {
         return Reply.notApplied(Refusal.STOPPED, "the node is stopping");
     }
 
-    /** From now on no question is answered, also those that wait for their turn. */
+    /** Serves no more reads, including queued ones. */
     @Override
     public void close() {
         closed = true;

@@ -24,15 +24,15 @@ import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
 import meridian.store.state.TransactionCheck;
 
-/** A Paxos space as one caller may use it. The node that is asked checks permissions, limits and quota. */
+/** A Paxos space, bound to one caller. The receiving node checks permissions, limits and quota. */
 public final class RegisterStore implements Store {
-    /** Values travel whole in each round, and from each acceptor. */
+    /** Values are sent in full in each round, and by each acceptor. */
     private static final int REQUEST_BYTES_MAX = 64 << 10;
 
-    /** Each of them may put the value into the answer. */
+    /** Each step may add the value to the response. */
     private static final int STEPS_MAX = 16;
 
-    /** So long a node may go by users and roles that it could not confirm. */
+    /** How long a node may use users and roles that it could not confirm. */
     private static final Duration USERS_AGE_MAX = Duration.ofMinutes(1);
 
     private final Shared shared;
@@ -99,7 +99,7 @@ public final class RegisterStore implements Store {
                                 : Reply.of(outcome, Reply.Header.NONE).failure());
     }
 
-    /** Even a change that does nothing leaves a tombstone, so a full space looks first. */
+    /** Even a no-op change leaves a tombstone, so a full space reads first. */
     private CompletableFuture<Outcome<Change.Applied>> propose(RegisterTransaction change) {
         boolean reads = ReadOnly.is(change.transaction());
         if (!reads && !isFull()) {
@@ -287,12 +287,13 @@ public final class RegisterStore implements Store {
         throw new LogRequiredException("history to give back");
     }
 
-    /** The registers are closed by whoever has opened them. */
+    /** The registers are closed by their owner. */
     @Override
     public void close() {}
 
     private static <T> CompletableFuture<Reply<T>> lacks(String what) {
-        return CompletableFuture.completedFuture(Reply.notApplied(Outcome.Refusal.INVALID, LogRequiredException.reason(what)));
+        return CompletableFuture.completedFuture(
+                Reply.notApplied(Outcome.Refusal.INVALID, LogRequiredException.reason(what)));
     }
 
     private static <T> CompletableFuture<Reply<T>> refused(StoreError error) {

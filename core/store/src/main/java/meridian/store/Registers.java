@@ -20,9 +20,9 @@ public interface Registers {
     /** Users, with the permissions on these keys, as this node knows them. */
     Access access();
 
-    /** Of keys and values, as an acceptor told last. */
+    /** Size of keys and values, as last reported by an acceptor. */
     long bytes();
 
-    /** Did a quorum answer when it was last looked for? */
+    /** Whether a quorum responded to the last probe. */
     boolean hasQuorum();
 }

@@ -62,14 +62,14 @@ final class ReplicatedAccounts implements Accounts {
 
     @Override
     public CompletableFuture<Reply<ApiToken.Issued>> createToken(String user, String title, Duration timeToLive) {
-        ApiToken.Issued issued = logins.apiTokens().make(user, title, timeToLive);
+        ApiToken.Issued issued = logins.apiTokens().create(user, title, timeToLive);
         return change(new AccessChange.CreateToken(issued.token(), ApiTokens.hash(issued.secret())))
                 .thenApply(reply -> reply.map(_ -> issued));
     }
 
     @Override
     public CompletableFuture<Reply<List<ApiToken>>> tokens(String user) {
-        return ask(
+        return request(
                 authorizer -> user.isEmpty() ? authorizer.admin() : authorizer.viewUser(user),
                 access -> access.tokens().values().stream()
                         .map(Access.Token::content)
@@ -77,7 +77,7 @@ final class ReplicatedAccounts implements Accounts {
                         .toList());
     }
 
-    /** Asks first whether the caller may, because hashing is dear; what counts is what the command's turn brings. */
+    /** Checks the permission first, because hashing is expensive; the check at apply time is authoritative. */
     private CompletableFuture<Reply<Long>> hashed(String password, Function<String, AccessChange> change) {
         return store.ifAllowed(
                 StoreAuthorizer::admin,
@@ -86,7 +86,7 @@ final class ReplicatedAccounts implements Accounts {
 
     @Override
     public CompletableFuture<Reply<Status>> status() {
-        return ask(StoreAuthorizer::admin, access -> new Status(access.enabled(), access.revision()));
+        return request(StoreAuthorizer::admin, access -> new Status(access.enabled(), access.revision()));
     }
 
     @Override
@@ -100,13 +100,14 @@ final class ReplicatedAccounts implements Accounts {
     }
 
     private CompletableFuture<Reply<Boolean>> may(Function<StoreAuthorizer, Optional<StoreError>> need) {
-        // A node that has not heard yet that it matters who asks goes on for a moment: what is off should cost nothing.
-        return store.asksWho() ? ask(need, _ -> true) : CompletableFuture.completedFuture(reader.done(true));
+        // Skipped until this node learns that access control is on: a disabled feature should cost nothing.
+        return store.requiresLogin() ? request(need, _ -> true) : CompletableFuture.completedFuture(reader.done(true));
     }
 
     @Override
     public CompletableFuture<Reply<List<String>>> users() {
-        return ask(StoreAuthorizer::admin, access -> List.copyOf(access.users().keySet()));
+        return request(
+                StoreAuthorizer::admin, access -> List.copyOf(access.users().keySet()));
     }
 
     @Override
@@ -119,7 +120,8 @@ final class ReplicatedAccounts implements Accounts {
 
     @Override
     public CompletableFuture<Reply<List<String>>> roles() {
-        return ask(StoreAuthorizer::admin, access -> List.copyOf(access.roles().keySet()));
+        return request(
+                StoreAuthorizer::admin, access -> List.copyOf(access.roles().keySet()));
     }
 
     @Override
@@ -134,7 +136,7 @@ final class ReplicatedAccounts implements Accounts {
         return role.name().equals(Access.ROOT) ? List.of(Permission.EVERYTHING) : role.permissions();
     }
 
-    private <T> CompletableFuture<Reply<T>> ask(
+    private <T> CompletableFuture<Reply<T>> request(
             Function<StoreAuthorizer, Optional<StoreError>> need, Function<Access, T> question) {
         return find(need, question.andThen(Optional::of), AccessProblem.PERMISSION_DENIED);
     }
@@ -148,7 +150,7 @@ final class ReplicatedAccounts implements Accounts {
                 view -> need.apply(view.authorizer(caller))
                         .<Reply<T>>map(Reply.Refused::new)
                         .orElseGet(() -> question.apply(view.access())
-                                .<Reply<T>>map(answer -> new Reply.Done<>(answer, Reader.header(view)))
+                                .<Reply<T>>map(response -> new Reply.Done<>(response, Reader.header(view)))
                                 .orElseGet(() -> new Reply.Refused<>(new StoreError.AccessRefused(ifAbsent)))));
     }
 

@@ -9,22 +9,22 @@ import meridian.base.KeyRange;
 import meridian.store.state.View;
 
 /**
- * Looks at the newest state, or where that cannot be known at the state of this node.
+ * Reads the newest state, or this node's state if there is no leader.
  *
- * @param isLed does anybody lead the group, who could tell what is the newest?
+ * @param isLed whether the group has a leader
  */
 record ReplicatedKeyBrowser(Reader reader, Caller caller, BooleanSupplier isLed) implements KeyBrowser {
     @Override
-    public CompletableFuture<Reply<Listing>> list(Look look) {
-        return ask(KeyRange.prefix(look.prefix()), view -> view.list(look));
+    public CompletableFuture<Reply<Listing>> list(ListQuery sample) {
+        return request(KeyRange.prefix(sample.prefix()), view -> view.list(sample));
     }
 
     @Override
     public CompletableFuture<Reply<History>> history(Bytes key, int limit) {
-        return ask(KeyRange.single(key), view -> view.history(key, limit));
+        return request(KeyRange.single(key), view -> view.history(key, limit));
     }
 
-    private <T> CompletableFuture<Reply<T>> ask(KeyRange range, Function<View, T> question) {
+    private <T> CompletableFuture<Reply<T>> request(KeyRange range, Function<View, T> question) {
         Function<View, Reply<T>> allowed = view -> view.authorizer(caller)
                 .read(range)
                 .<Reply<T>>map(Reply.Refused::new)

@@ -12,19 +12,19 @@ import meridian.access.Caller;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Clock;
+import meridian.base.Environment;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
-import meridian.base.Environment;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
 import meridian.base.Urgency;
 import meridian.raft.Replicator;
 import meridian.raft.StateMachine;
 import meridian.raft.UnstartedMember;
-import meridian.store.state.ResultCodec;
 import meridian.store.state.FeatureLevel;
 import meridian.store.state.History;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreAuthorizer;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
@@ -34,15 +34,15 @@ import meridian.store.watch.AuthorizedWatcher;
 import meridian.store.watch.RefusedWatcher;
 
 /**
- * The store on one node, as one caller may use it: a shell around the state machine, which does with clocks, threads and
- * the log what the machine itself must not do. It owns neither the machine nor the replicator; whoever opened them closes
- * them after it.
+ * The store on one node, bound to one caller: a shell around the state machine that handles clocks, threads and the
+ * log, which the machine itself must not use. It owns neither the machine nor the replicator; their owner closes them
+ * after it.
  */
 public final class ReplicatedStore implements Store {
     private final StoreEngine engine;
     private final Caller caller;
 
-    /** False for the node too, unless it asks: it acts for clients, as in elections and change feeds. */
+    /** False by default even for the node, which acts for clients, as in elections and change feeds. */
     private final boolean seesSystemKeys;
 
     private ReplicatedStore(StoreEngine engine, Caller caller) {
@@ -59,7 +59,7 @@ public final class ReplicatedStore implements Store {
         return new ReplicatedStore(engine, Caller.NODE, true);
     }
 
-    /** For the node itself, who may do everything. */
+    /** For the node itself, which has all permissions. */
     ReplicatedStore(
             StoreMachine machine,
             Replicator replicator,
@@ -83,7 +83,7 @@ public final class ReplicatedStore implements Store {
         return open(machine, replicator, config, AccessConfig.DEFAULT, clock, ticker, randomness);
     }
 
-    /** As above, with other limits and times for those who log in. */
+    /** As above, with other login limits and timeouts. */
     public static ReplicatedStore open(
             StoreMachine machine,
             Replicator replicator,
@@ -127,15 +127,15 @@ public final class ReplicatedStore implements Store {
         return new ReplicatedAccounts(this, engine.reader, engine.logins, engine.randomness, caller);
     }
 
-    /** Does it matter who asks, as far as this node knows? */
-    boolean asksWho() {
+    /** Whether access control is on in this node's state. */
+    boolean requiresLogin() {
         return !(caller instanceof Caller.Node)
                 && (engine.machine.access().enabled() || caller instanceof Caller.Unauthenticated);
     }
 
     @Override
     public CompletableFuture<Reply<TransactionResult>> transact(Transaction transaction, Urgency urgency) {
-        // Nobody looks at what strangers want, who may send a lot of it. They may have been let in a moment ago,
+        // Unauthenticated requests, which may be large, are not inspected. The client may have just been authorized,
         // though.
         return localAuthorizer().login().isPresent()
                 ? ifAllowed(StoreAuthorizer::login, () -> transactChecked(transaction, urgency))
@@ -194,7 +194,7 @@ public final class ReplicatedStore implements Store {
     @Override
     public CompletableFuture<Reply<List<KeyValue>>> scan(KeyRange range, int limit) {
         return engine.reader.local(
-                true, answer(authorizer -> authorizer.read(range), view -> view.scan(visible(range), limit)));
+                true, respond(authorizer -> authorizer.read(range), view -> view.scan(visible(range), limit)));
     }
 
     @Override
@@ -202,7 +202,7 @@ public final class ReplicatedStore implements Store {
         return engine.reader.age();
     }
 
-    /** For whoever has opened it. */
+    /** For the store's owner. */
     public GroupControl control() {
         return new GroupControl(this, engine);
     }
@@ -241,8 +241,8 @@ public final class ReplicatedStore implements Store {
 
     @Override
     public CompletableFuture<Reply<Lease>> keepAlive(long id) {
-        // A node that has not heard yet that it matters who asks renews for a moment longer, which takes nothing away.
-        return asksWho()
+        // A node that has not yet learned that access control is on renews a little longer, which is harmless.
+        return requiresLogin()
                 ? ifAllowed(StoreAuthorizer::login, () -> engine.leases.keepAlive(id))
                 : engine.leases.keepAlive(id);
     }
@@ -278,7 +278,7 @@ public final class ReplicatedStore implements Store {
     @Override
     public CompletableFuture<Reply<List<Alarm>>> alarm(AlarmChange change) {
         return change instanceof AlarmChange.ListAll
-                ? engine.reader.linearizable(true, answer(StoreAuthorizer::login, View::alarms))
+                ? engine.reader.linearizable(true, respond(StoreAuthorizer::login, View::alarms))
                 : submit(new StoreCommand.ChangeAlarm(change), ResultCodec.ALARMS);
     }
 
@@ -362,7 +362,7 @@ public final class ReplicatedStore implements Store {
                         .thenApply(outcome -> Reply.of(outcome, Reply.Header.NONE)));
     }
 
-    /** The store is not a caller's to close. */
+    /** A caller's view does not close the store. */
     @Override
     public void close() {
         if (caller instanceof Caller.Node) {
@@ -370,26 +370,26 @@ public final class ReplicatedStore implements Store {
         }
     }
 
-    /** For what this node does alone, also when it knows of no leader: asks the state it has. */
+    /** For local operations, which also work without a leader: checks the local state. */
     private void require(Function<StoreAuthorizer, Optional<StoreError>> need) {
         need.apply(localAuthorizer()).ifPresent(error -> {
             throw new NotPermitted(error);
         });
     }
 
-    /** For what neither goes through the log as a command nor reads a view: asks a state that is as new as the call. */
+    /** For operations that are neither a log command nor a view read: checks a linearizable state. */
     <T> CompletableFuture<Reply<T>> ifAllowed(
             Function<StoreAuthorizer, Optional<StoreError>> need, Supplier<CompletableFuture<Reply<T>>> action) {
         return caller instanceof Caller.Node
                 ? action.get()
                 : engine.reader
-                        .linearizable(true, answer(need, _ -> true))
+                        .linearizable(true, respond(need, _ -> true))
                         .thenCompose(allowed -> allowed instanceof Reply.Done<Boolean>
                                 ? action.get()
                                 : CompletableFuture.completedFuture(allowed.failure()));
     }
 
-    private <T> Function<View, Reply<T>> answer(
+    private <T> Function<View, Reply<T>> respond(
             Function<StoreAuthorizer, Optional<StoreError>> need, Function<View, T> question) {
         return view -> need.apply(view.authorizer(caller))
                 .<Reply<T>>map(Reply.Refused::new)

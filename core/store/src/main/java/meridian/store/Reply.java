@@ -5,27 +5,27 @@ import meridian.base.Outcome;
 import meridian.base.Outcome.Refusal;
 
 /**
- * How a request to the store ended. There is no exception for any of these: whoever holds a reply knows whether it was
- * done, and whether trying again is safe.
+ * The outcome of a store request. None of these is an exception: a reply shows whether the request was applied, and
+ * whether a retry is safe.
  *
- * @param <T> what the answer carries when it was done
+ * @param <T> the result type on success
  */
 public sealed interface Reply<T> {
-    /** It was done; a write is on a majority's disks. */
+    /** Success; a write is on a majority's disks. */
     record Done<T>(T value, Header header) implements Reply<T> {}
 
-    /** The store refused it for what it asked, and changed nothing. */
+    /** The store rejected the request and changed nothing. */
     record Refused<T>(StoreError error) implements Reply<T> {}
 
-    /** It did not and will not happen: try again as you like. */
+    /** Not applied, and never will be: safe to retry. */
     record NotApplied<T>(Refusal refusal, String message) implements Reply<T> {}
 
-    /** It may have happened, or may still. */
+    /** Unknown outcome: it may have been applied, or may still be. */
     record Unknown<T>(String message) implements Reply<T> {}
 
     /** @param revision the revision of the state that was read; for a write, the write's own */
     record Header(long revision, long term) {
-        /** Of what needed no state. */
+        /** For replies that needed no state. */
         public static final Header NONE = new Header(0, 0);
     }
 
@@ -54,7 +54,7 @@ public sealed interface Reply<T> {
         };
     }
 
-    /** The same for whoever hoped for something else. Not for what was done. */
+    /** The same failure with another result type. Not for a successful reply. */
     default <R> Reply<R> failure() {
         return map(done -> {
             throw new IllegalStateException("it was done: " + done);

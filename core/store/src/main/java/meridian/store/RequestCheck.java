@@ -7,10 +7,7 @@ import meridian.base.KeyRange;
 import meridian.store.state.TransactionCheck;
 import meridian.store.state.TransactionCodec;
 
-/**
- * What can be said about a request without looking at the state: such requests are refused before they cost a log
- * entry. The rules are etcd's.
- */
+/** Stateless request validation, so that invalid requests cost no log entry. The rules are etcd's. */
 final class RequestCheck {
     private final StoreConfig.Requests limits;
 
@@ -30,14 +27,14 @@ final class RequestCheck {
         return isKeyless(query.range()) ? Optional.of(new StoreError.EmptyKey()) : Optional.empty();
     }
 
-    /** @param bytes the size of the write on its way to the log */
+    /** @param bytes the encoded size of the write */
     Optional<StoreError> refusal(int bytes) {
         return bytes > limits.bytesMax()
                 ? Optional.of(new StoreError.TooLarge(bytes, limits.bytesMax()))
                 : Optional.empty();
     }
 
-    /** What is nested deeper could not be read again from the log. */
+    /** Deeper nesting could not be decoded from the log. */
     private static Optional<StoreError> tooDeep(Transaction transaction, int depth) {
         if (depth > TransactionCodec.NESTING_MAX) {
             return Optional.of(new StoreError.TooManyOperations(depth, TransactionCodec.NESTING_MAX));

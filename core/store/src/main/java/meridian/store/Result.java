@@ -3,7 +3,7 @@ package meridian.store;
 import java.util.List;
 import java.util.Optional;
 
-/** What a step of a transaction gave. */
+/** The result of a transaction step. */
 public sealed interface Result {
     record Put(Optional<KeyValue> previous) implements Result {}
 
@@ -11,7 +11,7 @@ public sealed interface Result {
 
     /**
      * @param count the number of keys without the limit
-     * @param more whether the limit cut something off
+     * @param more whether the limit truncated the result
      */
     record Read(List<KeyValue> keyValues, long count, boolean more) implements Result {}
 

@@ -16,19 +16,22 @@ import meridian.raft.StateMachine;
 import meridian.raft.UnstartedMember;
 
 /**
- * The store as the services and faces see it, on any node. Requests that cannot make sense are refused here, before
- * they cost a log entry; futures complete on the store's or the log's threads and must not be blocked.
+ * The store API for services and protocol adapters, on any node. Invalid requests are refused here, before they cost a
+ * log entry; futures complete on the store's or the log's threads, which must not be blocked.
  */
 public interface Store extends AutoCloseable {
     /**
-     * The same store for a caller: what they may not do is refused with {@link StoreError.AccessRefused}, or with
-     * {@link NotPermitted} where there is no reply to say so. The store itself asks nobody and may do everything.
+     * The same store for a caller: forbidden requests are refused with {@link StoreError.AccessRefused}, or with {@link
+     * NotPermitted} where there is no reply. The unbound store has all permissions.
      */
     Store as(Caller caller);
 
     Accounts accounts();
 
-    /** Are all its changes in one order? Watches, leases, locks and past revisions need that. A Paxos space has no log. */
+    /**
+     * Whether all changes are totally ordered, as watches, leases, locks and past revisions require. A Paxos space has
+     * no log.
+     */
     default boolean hasLog() {
         return true;
     }
@@ -38,25 +41,25 @@ public interface Store extends AutoCloseable {
         return transact(transaction, Urgency.AT_ONCE);
     }
 
-    /** As above, for one that may have time to wait for other writes. */
+    /** As above, for a transaction that may be able to wait for other writes. */
     CompletableFuture<Reply<TransactionResult>> transact(Transaction transaction, Urgency urgency);
 
-    /** Linearizable, and not applied as long as nobody leads, unless the query says serializable. */
+    /** Linearizable, and not applied while there is no leader, unless the query is serializable. */
     CompletableFuture<Reply<Result.Read>> read(RangeQuery query);
 
     /**
-     * As {@link #read(RangeQuery)}, but what was done within this time before the call may be missing: so the node need
-     * not ask the leader if it did a moment ago.
+     * As {@link #read(RangeQuery)}, but may miss writes within this time before the call, so that the node can reuse a
+     * recent read barrier.
      */
     CompletableFuture<Reply<Result.Read>> read(RangeQuery query, Duration lag);
 
-    /** What was acknowledged longer ago than this, anywhere, is in this node's state. Nothing if it cannot tell. */
+    /** Staleness bound: all writes acknowledged longer ago than this are in this node's state. Empty if unknown. */
     default Optional<Duration> age() {
         return Optional.empty();
     }
 
     /**
-     * Bounded staleness: answers from this node's state if that is young enough, and else as {@link #read(RangeQuery)}.
+     * Bounded staleness: reads this node's state if it is recent enough, otherwise as {@link #read(RangeQuery)}.
      *
      * @param query not serializable
      */
@@ -75,19 +78,19 @@ public interface Store extends AutoCloseable {
     /** From now on this node refuses clients' messages for the {@link Outbox}, because nothing would send them. */
     default void closeOutbox(String reason) {}
 
-    /** For people who look around. */
+    /** For interactive browsing. */
     KeyBrowser browser();
 
-    /** Forgets all history before the revision. */
+    /** Discards all history before the revision. */
     CompletableFuture<Reply<Long>> compact(long revision);
 
     /** @param id the lease's id, or 0 to have one chosen */
     CompletableFuture<Reply<Lease>> grantLease(long id, Duration timeToLive);
 
-    /** Deletes the lease and, at one revision, all keys that go with it. */
+    /** Deletes the lease and, at one revision, all attached keys. */
     CompletableFuture<Reply<Long>> revokeLease(long id);
 
-    /** Starts the lease's time afresh. Refused with {@link StoreError.LeaseNotFound} when it has ended. */
+    /** Resets the lease's TTL. Refused with {@link StoreError.LeaseNotFound} if it has expired. */
     CompletableFuture<Reply<Lease>> keepAlive(long id);
 
     CompletableFuture<Reply<LeaseStatus>> leaseStatus(long id, boolean withKeys);
@@ -95,8 +98,8 @@ public interface Store extends AutoCloseable {
     CompletableFuture<Reply<List<Long>>> leases();
 
     /**
-     * Starts to follow the changes of a range. The watcher is closed by its owner, or closes itself when the request
-     * cannot be served (its {@link Watcher#ending} says why).
+     * Watches a range. The watcher is closed by its owner, or closes itself if the request cannot be served (see {@link
+     * Watcher#ending}).
      */
     Watcher watch(WatchQuery query, Watcher.Listener listener);
 
@@ -109,25 +112,25 @@ public interface Store extends AutoCloseable {
     /** A copy of the whole state, to be streamed and closed. Blocks. */
     StateMachine.Snapshot snapshot();
 
-    /** Gives unused disk space back. Blocks; reads and writes go on. */
+    /** Frees unused disk space. Blocks; reads and writes continue. */
     void defragment();
 
     StoreStatus status();
 
-    /** A part of that, for who asks often: it does not look at the disk. */
+    /** A cheap subset of the status that does not access the disk. */
     default Replicator.Status group() {
         return status().group();
     }
 
     Load load();
 
-    /** Makes a place in the group for a node that is still to start: it joins by itself when it does. */
+    /** Reserves membership for a node that has not started yet; it joins by itself when it starts. */
     CompletableFuture<Reply<Members>> addMember(UnstartedMember member);
 
-    /** Takes out whoever belongs to the group from this address, started or not. */
+    /** Removes the member with this address, started or not. */
     CompletableFuture<Reply<Members>> removeMember(Address peer);
 
-    /** Gives a learner a vote. */
+    /** Promotes a learner to a voter. */
     CompletableFuture<Reply<Members>> promoteMember(NodeId node);
 
     CompletableFuture<Reply<NodeId>> transferLeadership(NodeId target);
@@ -135,7 +138,7 @@ public interface Store extends AutoCloseable {
     @Override
     void close();
 
-    /** @param age what was acknowledged within so long before the call may be missing */
+    /** @param age writes acknowledged within this time before the call may be missing */
     record RecentRead(Result.Read read, Duration age) {}
 
     record TransactionResult(boolean succeeded, List<Result> results) {}
@@ -148,14 +151,14 @@ public interface Store extends AutoCloseable {
     record HashResult(long hash, long compactedRevision, long hashedRevision) {}
 
     record Alarm(NodeId node, Kind kind) {
-        /** What is wrong. */
+        /** The alarm type. */
         public enum Kind {
             NO_SPACE,
             CORRUPT
         }
     }
 
-    /** What to do with alarms. */
+    /** An alarm action. */
     sealed interface AlarmChange {
         record Raise(Alarm alarm) implements AlarmChange {}
 
@@ -165,7 +168,7 @@ public interface Store extends AutoCloseable {
         record ListAll() implements AlarmChange {}
     }
 
-    /** @param unstarted were added, but no node has joined from there yet */
+    /** @param unstarted members that were added but have not joined yet */
     record Members(List<Member> started, List<UnstartedMember> unstarted) {
         public Members {
             started = List.copyOf(started);
@@ -182,26 +185,26 @@ public interface Store extends AutoCloseable {
     }
 
     /**
-     * What the store has to do on this node.
+     * The store's load on this node.
      *
-     * @param pending writes from here that wait for their outcome, and those behind them
-     * @param pendingMax from so many on writes are refused
-     * @param failed writes that ended as not applied or unknown, through no fault of who sent them
-     * @param leases that this node watches over; only who leads does
+     * @param pending local writes since the oldest one without an outcome
+     * @param pendingMax the limit at which writes are refused
+     * @param failed writes that ended as not applied or unknown, through no fault of the client
+     * @param leases tracked by this node, only while it is the leader
      */
     record Load(Replicator.Load log, long pending, long pendingMax, long failed, int leases, Watches watches) {}
 
     /**
-     * @param fellBehind how often a watcher was slower than the changes, so that it had to read them from the history
-     * @param queuedBytes of changes that watchers have not taken yet
+     * @param fellBehind how often a watcher fell behind and had to read from the history
+     * @param queuedBytes of events not yet consumed by watchers
      */
     record Watches(int watchers, long fellBehind, long queuedBytes) {}
 
     /**
      * @param sizeOnDisk bytes of all files
      * @param accessRevision grows with each change of users, roles and permissions
-     * @param featureLevel which kinds of commands all members know
-     * @param sizeInUse bytes without what a defragmentation would give back, as far as known
+     * @param featureLevel the kinds of commands that all members support
+     * @param sizeInUse estimated bytes after a defragmentation
      */
     record StoreStatus(
             Replicator.Status group,

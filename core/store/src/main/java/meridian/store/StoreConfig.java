@@ -7,7 +7,7 @@ import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
-/** The limits and times of the store on one node. The defaults are etcd's where etcd has the same setting. */
+/** The store's limits and timeouts on one node. The defaults are etcd's where etcd has the same setting. */
 public record StoreConfig(
         Requests requests, Reads reads, Leases leases, Watches watches, Duration compactionRetention, long quotaBytes) {
 
@@ -16,7 +16,7 @@ public record StoreConfig(
     /** Its part of the section {@code store}. */
     public static StoreConfig read(Fields fields) {
         return new StoreConfig(
-                fields.group("requests", Requests::read, "Writes on their way to the log."),
+                fields.group("requests", Requests::read, "Write requests."),
                 fields.group("reads", Reads::read, "Reads of more than one key."),
                 fields.group("leases", Leases::read, "Leases and their renewal."),
                 fields.group("watches", Watches::read, "Watchers and their queues."),
@@ -56,27 +56,17 @@ public record StoreConfig(
                             Kinds.COUNT,
                             "10000",
                             "Comparisons and steps of a transaction with all that are nested in it."),
-                    fields.value("bytes-max", Kinds.SIZE, "1.5MiB", "The size of one write on its way to the log."),
+                    fields.value("bytes-max", Kinds.SIZE, "1.5MiB", "Maximum size of one write request."),
                     fields.value(
-                            "outstanding-max",
-                            Kinds.COUNT,
-                            "50000",
-                            "Writes of this node's clients that may wait for their outcome."),
-                    fields.value(
-                            "timeout",
-                            Kinds.PERIOD,
-                            "7s",
-                            "How long a write is tried again before its client hears that it failed."),
+                            "outstanding-max", Kinds.COUNT, "50000", "Maximum pending writes of this node's clients."),
+                    fields.value("timeout", Kinds.PERIOD, "7s", "How long a write is retried before it fails."),
                     fields.value(
                             "backoff-min",
                             Kinds.PERIOD,
                             "10ms",
-                            "The pause before the second attempt of a write; it doubles from attempt to attempt."),
+                            "Backoff before the first retry of a write; it doubles with each attempt."),
                     fields.value(
-                            "backoff-max",
-                            Kinds.PERIOD,
-                            "250ms",
-                            "The longest pause between two attempts of a write."));
+                            "backoff-max", Kinds.PERIOD, "250ms", "Maximum backoff between two attempts of a write."));
         }
 
         public Requests {
@@ -104,8 +94,8 @@ public record StoreConfig(
     public record Reads(int threads, int waitingMax) {
         static Reads read(Fields fields) {
             return new Reads(
-                    fields.value("threads", Kinds.COUNT, "4", "Reads of more than one key that run at the same time."),
-                    fields.value("waiting-max", Kinds.COUNT, "1000", "Further ones that may wait in the queue."));
+                    fields.value("threads", Kinds.COUNT, "4", "Maximum concurrent reads of more than one key."),
+                    fields.value("waiting-max", Kinds.COUNT, "1000", "Maximum queued reads beyond those."));
         }
 
         Limit waiting() {
@@ -130,10 +120,9 @@ public record StoreConfig(
                             "time-to-live-min",
                             Kinds.PERIOD,
                             "2s",
-                            "Shorter times to live are raised to this; it must leave room for a change of the leader."),
-                    fields.value(
-                            "tick", Kinds.PERIOD, "200ms", "How often the leader looks for leases that have run out."),
-                    fields.value("expiries-per-tick", Kinds.COUNT, "200", "How many leases it ends at most each time."),
+                            "Shorter TTLs are raised to this; it must allow for a leader change."),
+                    fields.value("tick", Kinds.PERIOD, "200ms", "How often the leader checks for expired leases."),
+                    fields.value("expiries-per-tick", Kinds.COUNT, "200", "Maximum leases expired per check."),
                     fields.value(
                             "questions-max",
                             Kinds.COUNT,
@@ -160,18 +149,15 @@ public record StoreConfig(
                             "queue-events-max",
                             Kinds.COUNT,
                             "10000",
-                            "Changes that wait in memory for one watcher; a slower one reads the history instead."),
+                            "Events buffered in memory for one watcher; a slower one reads the history instead."),
                     fields.value("queue-bytes-max", Kinds.SIZE, "1MiB", "Size of their keys and values."),
                     fields.value(
-                            "queued-bytes-max",
-                            Kinds.BYTES,
-                            "256MiB",
-                            "The bytes of all watchers' waiting changes together."),
+                            "queued-bytes-max", Kinds.BYTES, "256MiB", "Total bytes of all watchers' buffered events."),
                     fields.value(
                             "backlog-events-max",
                             Kinds.COUNT,
                             "100000",
-                            "Changes that were applied and not yet handed to the watchers."),
+                            "Events that were applied but not yet dispatched to the watchers."),
                     fields.value("backlog-bytes-max", Kinds.BYTES, "64MiB", "Size of their keys and values."));
         }
 

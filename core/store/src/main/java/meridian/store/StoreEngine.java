@@ -15,7 +15,7 @@ import meridian.store.state.History;
 import meridian.store.state.StoreMachine;
 import meridian.store.watch.WatchHub;
 
-/** What runs for the store on one node, whoever uses it. It owns neither the machine nor the replicator. */
+/** The store's per-node runtime, shared by all callers. It owns neither the machine nor the replicator. */
 final class StoreEngine implements AutoCloseable {
     final StoreMachine machine;
     final Replicator replicator;
@@ -64,7 +64,7 @@ final class StoreEngine implements AutoCloseable {
     void start() {
         machine.listen(hub);
         machine.listen(keeper);
-        replicator.answer(keeper);
+        replicator.respond(keeper);
         Replicator.Status status = replicator.status();
         if (status.role() == Role.LEADER) {
             keeper.roleChanged(Role.LEADER, status.term());
@@ -82,7 +82,7 @@ final class StoreEngine implements AutoCloseable {
                 hub.load());
     }
 
-    /** Ends all watchers and answers everything that is outstanding. */
+    /** Closes all watchers and completes all outstanding requests. */
     @Override
     public void close() {
         housekeeper.close();

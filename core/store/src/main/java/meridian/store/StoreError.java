@@ -4,12 +4,12 @@ import meridian.access.AccessProblem;
 import meridian.base.Limit;
 import meridian.store.state.FeatureLevel;
 
-/** A request that the store understands and refuses; nothing was changed by it. */
+/** A well-formed request that the store refuses; nothing was changed. */
 public sealed interface StoreError {
-    /** The revision asked for is older than the oldest one kept. */
+    /** The requested revision has been compacted. */
     record Compacted(long compactedRevision) implements StoreError {}
 
-    record FutureRevision(long asked, long current) implements StoreError {}
+    record FutureRevision(long requested, long current) implements StoreError {}
 
     record LeaseNotFound(long lease) implements StoreError {}
 
@@ -32,15 +32,15 @@ public sealed interface StoreError {
     /** The space is at its quota: only deletes and compactions go through. */
     record NoSpace(long used, long quota) implements StoreError {}
 
-    /** This node has too much to do of this kind; trying again later may help. */
+    /** This node is overloaded with such requests; a later retry may succeed. */
     record TooManyRequests(Limit limit) implements StoreError {}
 
     /** The replicas were found to differ; the group does not accept writes. */
     record Corrupt() implements StoreError {}
 
-    /** Not all members know it yet: see {@link FeatureLevel}. */
+    /** Not all members support it yet: see {@link FeatureLevel}. */
     record FeatureLevelTooLow(int needed, int current) implements StoreError {}
 
-    /** It is not for this caller, or it is a change of users and roles that makes no sense. */
+    /** Permission denied, or an invalid change of users and roles. */
     record AccessRefused(AccessProblem problem) implements StoreError {}
 }

@@ -20,14 +20,14 @@ import meridian.store.state.ResultCodec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings writes through the log, each exactly once or with an honest "unknown".
+ * Submits writes through the log, each exactly once or with the outcome "unknown".
  *
- * <p>All writes of the node share one session; each has a number of its own, which all its attempts repeat, so that the
- * state machine does it once however many of them arrive. Numbers go on over a change of the session. An attempt that
- * failed, or whose fate is unknown, is repeated until the deadline; only a session that ended under an attempt of
- * unknown fate ends the write, because a repetition in another session could do it twice.
+ * <p>All writes of the node share one session; each has a sequence number that all its attempts repeat, so that the
+ * state machine deduplicates them. Numbers continue across sessions. An attempt that failed or has an unknown outcome
+ * is retried until the deadline; only a session that expires during an attempt with an unknown outcome ends the write,
+ * because a retry in another session could apply it twice.
  *
- * <p>On the way that goes well a write takes one short lock to get its number and one to give it back.
+ * <p>On the fast path a write takes one short lock to get its number and one to release it.
  */
 public final class Submitter implements AutoCloseable {
     private static final Duration SWEEP = Duration.ofMillis(100);
@@ -57,7 +57,7 @@ public final class Submitter implements AutoCloseable {
         this.sweeper = new OnDemandTimer(task -> threads.later(SWEEP, task), this::sweep);
     }
 
-    /** @param codec reads the answer to this kind of command */
+    /** @param codec decodes the result of this kind of command */
     public <T> CompletableFuture<Reply<T>> submit(Bytes body, ResultCodec.Of<T> codec) {
         return submit(body, codec, Urgency.AT_ONCE);
     }
@@ -77,7 +77,7 @@ public final class Submitter implements AutoCloseable {
         return write;
     }
 
-    /** Only a write that surely was not done yet may go to another session than before. */
+    /** Only a write that was certainly not applied may move to another session. */
     private void attempt(PendingWrite<?> write) {
         if (write.isDoubtful()) {
             send(write, write.session());
@@ -88,7 +88,7 @@ public final class Submitter implements AutoCloseable {
 
     private <T> void send(PendingWrite<T> write, long session) {
         if (closed) {
-            giveUp(write, Refusal.STOPPED, "the node is stopping");
+            abort(write, Refusal.STOPPED, "the node is stopping");
         } else if (write.begin(session)) {
             replicator
                     .submit(new Command(session, write.number(), pending.lowest(), write.body()), write.urgency())
@@ -98,14 +98,14 @@ public final class Submitter implements AutoCloseable {
 
     private <T> void attempted(PendingWrite<T> write, @Nullable Outcome<Applied> outcome, @Nullable Throwable problem) {
         switch (outcome) {
-            case Outcome.Applied<Applied>(Applied applied) -> answered(write, applied.result());
+            case Outcome.Applied<Applied>(Applied applied) -> responded(write, applied.result());
             case Outcome.NotApplied<Applied>(Refusal refusal, String message) -> refused(write, refusal, message);
             case Outcome.Unknown<Applied>(String message) -> failed(write, false, message);
             case null -> failed(write, false, "the attempt failed: " + problem);
         }
     }
 
-    private <T> void answered(PendingWrite<T> write, Bytes result) {
+    private <T> void responded(PendingWrite<T> write, Bytes result) {
         switch (write.decode(result)) {
             case CommandResult.Given<T>(Reply<T> reply) -> end(write, reply);
             case CommandResult.SessionExpired<T>() -> sessionExpired(write);
@@ -119,7 +119,7 @@ public final class Submitter implements AutoCloseable {
     private void refused(PendingWrite<?> write, Refusal refusal, String message) {
         switch (refusal) {
             case SESSION_EXPIRED -> sessionExpired(write);
-            // A leader that stops has a successor.
+            // A stopping leader will have a successor.
             case NO_LEADER, LEADER_CHANGED, STOPPED -> failed(write, true, message);
             case OVERLOADED -> {
                 if (write.isDoubtful()) {
@@ -138,7 +138,7 @@ public final class Submitter implements AutoCloseable {
         }
         sessions.expired(write.session());
         if (write.isDoubtful()) {
-            giveUp(write, Refusal.SESSION_EXPIRED, "the session ended before the fate of an attempt was known");
+            abort(write, Refusal.SESSION_EXPIRED, "the session ended before the fate of an attempt was known");
         } else {
             again(write, "the session is not known any more");
         }
@@ -152,21 +152,21 @@ public final class Submitter implements AutoCloseable {
 
     private void refuse(PendingWrite<?> write, Refusal refusal, String message) {
         write.failed(true);
-        giveUp(write, refusal, message);
+        abort(write, refusal, message);
     }
 
     private void again(PendingWrite<?> write, String message) {
         if (closed) {
-            giveUp(write, Refusal.STOPPED, "the node is stopping");
+            abort(write, Refusal.STOPPED, "the node is stopping");
         } else if (write.isOverdue(ticker.nanos())) {
-            giveUp(write, Refusal.NO_LEADER, message);
+            abort(write, Refusal.NO_LEADER, message);
         } else {
             threads.later(backoff.pause(write.attempts()), () -> attempt(write));
         }
     }
 
-    private <T> void giveUp(PendingWrite<T> write, Refusal refusal, String message) {
-        write.giveUp(refusal, message).ifPresent(outcome -> {
+    private <T> void abort(PendingWrite<T> write, Refusal refusal, String message) {
+        write.abort(refusal, message).ifPresent(outcome -> {
             failed.incrementAndGet();
             finish(write, outcome);
         });
@@ -191,25 +191,25 @@ public final class Submitter implements AutoCloseable {
         return limit.max();
     }
 
-    /** How many writes were given up. */
+    /** The number of abandoned writes. */
     long failed() {
         return failed.get();
     }
 
-    /** Ends what is overdue, also attempts that the log never answers. Returns whether writes remain. */
+    /** Times out overdue writes, including attempts that the log never completes. Returns whether writes remain. */
     private boolean sweep() {
         for (PendingWrite<?> write : pending.overdue(ticker.nanos())) {
-            giveUp(write, Refusal.NO_LEADER, "no outcome in " + Duration.ofNanos(timeoutNanos));
+            abort(write, Refusal.NO_LEADER, "no outcome in " + Duration.ofNanos(timeoutNanos));
         }
         return !closed && pending.count() > 0;
     }
 
-    /** Ends all writes that have no outcome yet. */
+    /** Fails all pending writes. */
     @Override
     public void close() {
         closed = true;
         for (PendingWrite<?> write : pending.all()) {
-            giveUp(write, Refusal.STOPPED, "the node is stopping");
+            abort(write, Refusal.STOPPED, "the node is stopping");
         }
         sessions.close();
     }

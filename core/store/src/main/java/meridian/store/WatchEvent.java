@@ -5,10 +5,10 @@ import java.util.Optional;
 /**
  * One change of one key.
  *
- * @param keyValue the key after the change; for a deletion only key and modification revision mean something
+ * @param keyValue the key after the change; for a deletion only key and modification revision are valid
  */
 public record WatchEvent(Kind kind, KeyValue keyValue, Optional<KeyValue> previous) {
-    /** What happened to the key. */
+    /** The event type. */
     public enum Kind {
         PUT,
         DELETE

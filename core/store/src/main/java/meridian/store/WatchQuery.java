@@ -3,10 +3,10 @@ package meridian.store;
 import meridian.base.KeyRange;
 
 /**
- * What to follow.
+ * A watch request.
  *
- * @param startRevision the first revision of interest, or 0 for what comes after now
- * @param withPrevious tell for each change what was there before
+ * @param startRevision the first revision to watch, or 0 for changes after now
+ * @param withPrevious include the previous key-value pair in each event
  */
 public record WatchQuery(
         KeyRange range, long startRevision, boolean withPuts, boolean withDeletes, boolean withPrevious) {}

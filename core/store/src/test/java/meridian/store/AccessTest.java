@@ -29,7 +29,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users, roles and who may do what, as the log changes them. */
+/** Users, roles and permissions, as the log changes them. */
 class AccessTest {
     private static final Bytes KEY = bytes("0123456789abcdef0123456789abcdef");
 
@@ -72,7 +72,7 @@ class AccessTest {
     }
 
     @Test
-    void each_senseless_change_has_its_own_answer_and_changes_nothing() {
+    void each_invalid_change_has_its_own_error_and_changes_nothing() {
         done(new AccessChange.AddUser("anna", "hash"));
         done(new AccessChange.AddRole("reader"));
         long revision = access().revision();
@@ -109,7 +109,7 @@ class AccessTest {
     }
 
     @Test
-    void a_deleted_role_is_no_users_any_more() {
+    void a_deleted_role_is_removed_from_all_users() {
         done(new AccessChange.AddUser("anna", ""));
         done(new AccessChange.AddRole("reader"));
         done(new AccessChange.GrantRole("anna", "reader"));
@@ -118,7 +118,7 @@ class AccessTest {
     }
 
     @Test
-    void while_access_control_is_off_nobody_may_do_everything() {
+    void while_access_control_is_off_anonymous_callers_may_do_everything() {
         assertThat(putAs(Caller.ANONYMOUS, "a")).isEmpty();
         assertThat(store.get("a")).contains("v");
     }
@@ -135,19 +135,19 @@ class AccessTest {
     }
 
     @Test
-    void what_an_entry_revokes_its_later_commands_cannot_use() {
+    void a_revocation_applies_to_later_commands_of_the_same_entry() {
         Caller.User anna = annaMay(Permission.Action.WRITE, "a", "b");
-        List<Bytes> answers = store.apply(List.of(
+        List<Bytes> responses = store.apply(List.of(
                 command(put("a1").from(anna)),
                 command(new StoreCommand.ChangeAccess(new AccessChange.RevokeRole("anna", "role"))),
                 command(put("a2").from(anna))));
-        assertThat(given(ResultCodec.TRANSACTION, answers.get(0))).isInstanceOf(Reply.Done.class);
-        assertThat(given(ResultCodec.TRANSACTION, answers.get(2)))
+        assertThat(given(ResultCodec.TRANSACTION, responses.get(0))).isInstanceOf(Reply.Done.class);
+        assertThat(given(ResultCodec.TRANSACTION, responses.get(2)))
                 .isEqualTo(new Reply.Refused<>(new StoreError.AccessRefused(AccessProblem.PERMISSION_DENIED)));
     }
 
     @Test
-    void a_new_password_and_a_new_user_of_the_name_end_what_was_proved_before() {
+    void a_new_password_or_a_recreated_user_invalidates_earlier_logins() {
         Caller.User anna = annaMay(Permission.Action.WRITE, "a", "b");
         done(new AccessChange.ChangePassword("anna", "other"));
         assertThat(putAs(anna, "a1")).contains(AccessProblem.INVALID_TOKEN);
@@ -185,7 +185,7 @@ class AccessTest {
     }
 
     @Test
-    void a_lease_is_ended_and_used_only_by_who_may_write_all_its_keys() {
+    void revoking_or_attaching_a_lease_needs_write_permission_on_all_its_keys() {
         Caller.User anna = annaMay(Permission.Action.WRITE, "a", "b");
         store.grant(7, 60);
         store.put("b1", "v", 7);
@@ -200,7 +200,7 @@ class AccessTest {
     }
 
     @Test
-    void what_nodes_say_to_each_other_no_user_can_say() {
+    void users_cannot_send_node_internal_commands() {
         enable();
         Caller.User root = user("root");
         assertThat(problem(new StoreCommand.ExpireLeases(1, List.of(7L)).from(root)))
@@ -211,7 +211,7 @@ class AccessTest {
     }
 
     @Test
-    void users_and_roles_survive_a_restart_and_come_with_a_copy_of_the_state() {
+    void users_and_roles_survive_a_restart_and_are_included_in_snapshots() {
         annaMay(Permission.Action.READ_WRITE, "a", "b");
         done(new AccessChange.AddUser("bert", "hash"));
         done(new AccessChange.DeleteUser("bert"));
@@ -294,10 +294,11 @@ class AccessTest {
     }
 
     private Optional<AccessProblem> problem(StoreCommand command) {
-        // A refusal reads the same for all kinds of commands; what the others carry does not matter here.
-        Bytes answer = store.apply(command);
-        boolean refused = ResultCodec.NUMBER.decode(answer) instanceof CommandResult.Given<Long>(Reply.Refused<Long> _);
-        return refused && error(given(ResultCodec.NUMBER, answer)) instanceof StoreError.AccessRefused(var problem)
+        // A refusal is encoded the same way for all commands; other results do not matter here.
+        Bytes response = store.apply(command);
+        boolean refused =
+                ResultCodec.NUMBER.decode(response) instanceof CommandResult.Given<Long>(Reply.Refused<Long> _);
+        return refused && error(given(ResultCodec.NUMBER, response)) instanceof StoreError.AccessRefused(var problem)
                 ? Optional.of(problem)
                 : Optional.empty();
     }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Users from their password to what they may do, on one node. */
+/** Authentication and authorization on one node. */
 class AccountsTest {
     private static final long TIMEOUT_SECONDS = 30;
     private static final String HERE = "127.0.0.1";
@@ -87,7 +87,7 @@ class AccountsTest {
     }
 
     @Test
-    void a_wrong_password_and_an_unknown_user_get_the_same_answer() throws Exception {
+    void a_wrong_password_and_an_unknown_user_get_the_same_error() throws Exception {
         done(store.accounts().enable());
         assertThat(problem(store.accounts().login("root", "annas", HERE))).isEqualTo(AccessProblem.LOGIN_FAILED);
         assertThat(problem(store.accounts().login("bert", "annas", HERE))).isEqualTo(AccessProblem.LOGIN_FAILED);
@@ -95,7 +95,7 @@ class AccountsTest {
     }
 
     @Test
-    void who_guesses_has_to_wait_and_then_the_right_password_helps() throws Exception {
+    void failed_logins_are_throttled_and_then_the_right_password_works() throws Exception {
         done(store.accounts().enable());
         for (int i = 0; i < 3; i++) {
             assertThat(problem(store.accounts().login("root", "guess " + i, HERE)))
@@ -109,7 +109,7 @@ class AccountsTest {
     }
 
     @Test
-    void a_new_password_ends_the_tokens_of_the_old_one() throws Exception {
+    void a_new_password_invalidates_the_old_login_tokens() throws Exception {
         done(store.accounts().enable());
         Caller anna = login("anna", "annas");
         assertThat(value(get(store.as(anna).leases()))).isEmpty();
@@ -120,7 +120,7 @@ class AccountsTest {
     }
 
     @Test
-    void a_token_ends_when_it_is_not_used_and_when_access_control_was_off_meanwhile() throws Exception {
+    void a_token_expires_when_idle_and_when_access_control_was_off_meanwhile() throws Exception {
         done(store.accounts().enable());
         String token = value(get(store.accounts().login("anna", "annas", HERE)));
         passedMillis.addAndGet(Duration.ofMinutes(6).toMillis());
@@ -133,7 +133,7 @@ class AccountsTest {
     }
 
     @Test
-    void a_program_is_known_by_its_token_for_its_time_and_through_a_new_password() throws Exception {
+    void an_api_token_is_valid_for_its_ttl_and_survives_a_password_change() throws Exception {
         done(store.accounts().enable());
         Caller anna = login("anna", "annas");
         ApiToken.Issued issued = value(get(store.as(anna).accounts().createToken("anna", "ci", Duration.ofDays(90))));
@@ -149,7 +149,7 @@ class AccountsTest {
     }
 
     @Test
-    void a_token_that_is_revoked_or_whose_user_is_gone_is_worth_nothing_also_to_who_was_let_in() throws Exception {
+    void a_revoked_token_or_one_of_a_deleted_user_is_invalid_even_for_existing_callers() throws Exception {
         done(store.accounts().enable());
         ApiToken.Issued first = value(get(store.accounts().createToken("anna", "1", Duration.ZERO)));
         ApiToken.Issued second = value(get(store.accounts().createToken("anna", "2", Duration.ZERO)));
@@ -167,7 +167,7 @@ class AccountsTest {
     }
 
     @Test
-    void tokens_are_made_by_root_and_by_their_users_but_by_no_token() throws Exception {
+    void tokens_are_created_by_root_and_their_users_but_not_with_a_token() throws Exception {
         done(store.accounts().enable());
         Accounts anna = store.as(login("anna", "annas")).accounts();
         assertThat(problem(anna.createToken("root", "", Duration.ZERO))).isEqualTo(AccessProblem.PERMISSION_DENIED);
@@ -190,7 +190,7 @@ class AccountsTest {
     }
 
     @Test
-    void a_user_has_a_limited_number_of_tokens_and_those_that_have_ended_do_not_count() throws Exception {
+    void a_user_has_a_limited_number_of_tokens_and_expired_ones_do_not_count() throws Exception {
         for (int i = 0; i < AccessOverlay.TOKENS_PER_USER_MAX; i++) {
             done(store.accounts().createToken("anna", "t" + i, Duration.ofDays(1)));
         }
@@ -207,7 +207,7 @@ class AccountsTest {
     }
 
     @Test
-    void only_the_hash_of_a_token_is_kept_and_a_guess_is_none() throws Exception {
+    void only_the_hash_of_a_token_is_stored_and_a_guess_is_rejected() throws Exception {
         done(store.accounts().enable());
         ApiToken.Issued issued = value(get(store.accounts().createToken("anna", "", Duration.ZERO)));
         String secret = issued.secret();
@@ -225,7 +225,7 @@ class AccountsTest {
     }
 
     @Test
-    void everything_the_store_does_is_refused_to_those_who_may_not() throws Exception {
+    void every_store_operation_is_refused_without_permission() throws Exception {
         done(store.accounts().enable());
         Store nobody = store.as(Caller.ANONYMOUS);
         Store anna = store.as(login("anna", "annas"));
@@ -264,7 +264,7 @@ class AccountsTest {
     }
 
     @Test
-    void leases_and_the_status_are_for_everybody_who_has_logged_in() throws Exception {
+    void leases_and_the_status_are_open_to_all_authenticated_users() throws Exception {
         done(store.accounts().enable());
         Store nobody = store.as(Caller.ANONYMOUS);
         assertThat(problem(nobody.grantLease(7, Duration.ofSeconds(60)))).isEqualTo(AccessProblem.LOGIN_REQUIRED);

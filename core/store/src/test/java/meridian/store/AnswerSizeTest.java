@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.raft.Command;
-import meridian.store.state.ResultCodec;
 import meridian.store.state.RangeReader;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
 import meridian.store.state.View;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No answer takes more memory than a node has, whatever it is made of. */
+/** No response exceeds a node's memory, whatever it consists of. */
 class AnswerSizeTest {
     @TempDir
     Path folder;
@@ -42,9 +42,9 @@ class AnswerSizeTest {
     }
 
     @Test
-    void answers_that_no_node_could_hold_are_refused_before_anything_changes() {
+    void oversized_responses_are_refused_before_anything_changes() {
         long before = store.put("large", "x".repeat(1 << 20));
-        int tooMany = (int) (RangeReader.ANSWER_BYTES_MAX >> 20);
+        int tooMany = (int) (RangeReader.RESPONSE_BYTES_MAX >> 20);
         Operation read = new Operation.Read(RangeQuery.of(KeyRange.single(bytes("large"))));
         Operation delete = new Operation.Delete(KeyRange.single(bytes("large")), true);
         Operation readsWhatWasPut = new Operation.Read(RangeQuery.of(KeyRange.single(bytes("new"))));
@@ -60,16 +60,16 @@ class AnswerSizeTest {
     }
 
     @Test
-    void an_answer_has_as_much_as_a_node_can_hold() {
+    void a_response_may_use_the_whole_budget() {
         String large = "x".repeat(1 << 20);
-        for (int i = 0; i <= RangeReader.ANSWER_BYTES_MAX >> 20; i++) {
+        for (int i = 0; i <= RangeReader.RESPONSE_BYTES_MAX >> 20; i++) {
             store.put("large/" + i, large);
         }
         RangeQuery query = RangeQuery.of(KeyRange.prefix(bytes("large/")));
 
         assertThat(error(store.read(query))).isInstanceOf(StoreError.TooLarge.class);
         assertThat(value(store.read(keysOnly(query))).keyValues())
-                .hasSize((int) (RangeReader.ANSWER_BYTES_MAX >> 20) + 1);
+                .hasSize((int) (RangeReader.RESPONSE_BYTES_MAX >> 20) + 1);
     }
 
     private static RangeQuery keysOnly(RangeQuery query) {
@@ -78,7 +78,7 @@ class AnswerSizeTest {
     }
 
     @Test
-    void very_many_small_keys_are_a_large_answer() {
+    void very_many_small_keys_are_a_large_response() {
         List<Operation> puts = IntStream.range(0, 500_000)
                 .<Operation>mapToObj(i -> Operation.Put.of(bytes("small/" + i), Bytes.EMPTY))
                 .toList();
@@ -91,19 +91,19 @@ class AnswerSizeTest {
     }
 
     @Test
-    void answers_that_no_node_could_hold_together_are_refused_from_where_it_gets_too_much() {
+    void responses_are_refused_once_their_total_exceeds_the_budget() {
         store.put("large", "x".repeat(1 << 20));
         Operation read = new Operation.Read(RangeQuery.of(KeyRange.single(bytes("large"))));
-        int half = (int) (RangeReader.ANSWER_BYTES_MAX >> 21);
+        int half = (int) (RangeReader.RESPONSE_BYTES_MAX >> 21);
         Command large = command(putting(bytes("1"), half + 1, read));
         Command small = command(Transaction.of(Operation.Put.of(bytes("k"), bytes("1"))));
 
-        List<Bytes> answers = store.apply(List.of(large, large, small));
+        List<Bytes> responses = store.apply(List.of(large, large, small));
 
-        assertThat(given(ResultCodec.TRANSACTION, answers.get(0))).isInstanceOf(Reply.Done.class);
-        assertThat(error(given(ResultCodec.TRANSACTION, answers.get(1))))
+        assertThat(given(ResultCodec.TRANSACTION, responses.get(0))).isInstanceOf(Reply.Done.class);
+        assertThat(error(given(ResultCodec.TRANSACTION, responses.get(1))))
                 .isInstanceOf(StoreError.TooManyRequests.class);
-        assertThat(given(ResultCodec.TRANSACTION, answers.get(2))).isInstanceOf(Reply.Done.class);
+        assertThat(given(ResultCodec.TRANSACTION, responses.get(2))).isInstanceOf(Reply.Done.class);
     }
 
     private static Command command(Transaction transaction) {

@@ -8,14 +8,14 @@ import java.util.Set;
 import meridian.testkit.History;
 import meridian.testkit.KeyValueModel;
 
-/** What all clients asked and were told. */
+/** The requests and responses of all clients. */
 final class ClientRecords {
     private final History<Ask, Given> all = new History<>();
-    private final History<KeyValueModel.Ask, KeyValueModel.Answer> singleKeys = new History<>();
+    private final History<KeyValueModel.Input, KeyValueModel.Output> singleKeys = new History<>();
     private final List<Renewal> renewals = new ArrayList<>();
     private final Set<Long> revoked = new HashSet<>();
 
-    /** What a client asked for. */
+    /** A client's request. */
     sealed interface Ask {
         record Write(Transaction transaction) implements Ask {}
 
@@ -23,25 +23,25 @@ final class ClientRecords {
     }
 
     /**
-     * What it was given.
+     * A client's response.
      *
-     * @param revision as in the reply's header, or the past one that was asked for
+     * @param revision as in the reply's header, or the requested past one
      */
     record Given(Object result, long revision) {}
 
     /**
-     * The answer to a renewal of a lease.
+     * The response to a lease renewal.
      *
      * @param alive whether it was renewed; if not, there was no such lease
      */
-    record Renewal(long lease, Duration asked, Duration answered, boolean alive) {}
+    record Renewal(long lease, Duration requested, Duration responded, boolean alive) {}
 
     History<Ask, Given> all() {
         return all;
     }
 
-    /** The calls about single keys once more, in the words of the simpler model. */
-    History<KeyValueModel.Ask, KeyValueModel.Answer> singleKeys() {
+    /** The single-key calls, translated for the simpler model. */
+    History<KeyValueModel.Input, KeyValueModel.Output> singleKeys() {
         return singleKeys;
     }
 
@@ -49,7 +49,7 @@ final class ClientRecords {
         return renewals;
     }
 
-    /** The leases that somebody tried to revoke. */
+    /** The leases that a client tried to revoke. */
     Set<Long> revoked() {
         return revoked;
     }

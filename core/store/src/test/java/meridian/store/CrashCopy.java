@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import meridian.base.Machine;
 import meridian.testkit.Folders;
 
-/** The files of a running machine as a crash would leave them: of one moment, with nothing written out for it. */
+/** A point-in-time copy of a running machine's files, without a flush, as a crash would leave them. */
 final class CrashCopy {
     private static final int TRIES = 100;
 
@@ -26,7 +26,7 @@ final class CrashCopy {
         throw new AssertionError("the files of " + from + " never stood still");
     }
 
-    /** Files come and go in the background: a copy counts if nothing did meanwhile. */
+    /** Files are created and deleted in the background: a copy is valid only if none changed meanwhile. */
     private static boolean tryToTake(Path from, Path to) {
         try {
             Map<String, Long> before = sizes(from);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Dies before each single change of the disk, and looks at what the next start finds. */
+/** Crashes before each single disk change, and checks the state at the next start. */
 @Execution(ExecutionMode.CONCURRENT)
 class CrashStepsTest {
     private static final int STEPS_MAX = 100;

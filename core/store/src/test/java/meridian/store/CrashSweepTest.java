@@ -28,8 +28,8 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * A short life of a store, ended at each single change of the disk in turn. Whatever the next start finds must be the
- * state at some position of the log, not before what was said to be durable, and lead to the same end.
+ * A short store lifetime, crashed at each single disk change in turn. The next start must find the state at some log
+ * position, not before the one reported as durable, and reach the same final state.
  */
 @Execution(ExecutionMode.CONCURRENT)
 class CrashSweepTest {
@@ -45,7 +45,7 @@ class CrashSweepTest {
 
     private final List<Entry> log = new ArrayList<>();
 
-    /** The state's hash behind each number of entries. */
+    /** The state's hash after each number of entries. */
     private final List<Reply<Store.HashResult>> hashes = new ArrayList<>();
 
     private Path received;
@@ -87,7 +87,7 @@ class CrashSweepTest {
 
     @Test
     @Tag("long")
-    void whichever_change_is_the_last_the_store_comes_back_and_reaches_the_same_end() {
+    void the_store_recovers_from_a_crash_at_any_change_and_reaches_the_same_state() {
         for (int changes = 0; changes < CHANGES_MAX; changes++) {
             Path copy = temporary.resolve("copy" + changes);
             DyingDisk disk = new DyingDisk(Machine.disk(), changes);
@@ -100,10 +100,10 @@ class CrashSweepTest {
         throw new AssertionError("it still dies after " + CHANGES_MAX + " changes");
     }
 
-    /** How far one life came, as far as those outside it know. */
+    /** The externally visible progress of one run. */
     private record Life(int applied, int durable) {}
 
-    /** Applies, persists, gives a copy of itself away and takes another state in, until the disk dies. */
+    /** Applies, persists, takes a snapshot and installs another state, until the disk fails. */
     private Life live(Disk disk, Path folder, Path copy) {
         Path mine = temporary.resolve("mine");
         Folders.copy(received, mine);
@@ -124,7 +124,7 @@ class CrashSweepTest {
         if (machine != null) {
             life = new Life(count(machine.applied()), count(machine.durable()));
         }
-        Machine.disk().makeFolders(folder);
+        Machine.disk().createFolders(folder);
         CrashCopy.take(folder, copy);
         close(machine);
         Machine.disk().delete(folder);
@@ -145,7 +145,7 @@ class CrashSweepTest {
     private void requireWhole(int changes, Life life, Path folder) {
         StoreMachine machine = StoreMachine.open(folder, MachineFixture.SMALL, Machine.disk());
         int found = count(machine.applied());
-        // An installed state may count before anybody is told so.
+        // An installed state may be active before the install is acknowledged.
         assertThat(found)
                 .as("entries after %d changes", changes)
                 .isBetween(life.durable, Math.max(life.applied, life.applied < COPIED ? life.applied : INSTALLED));
@@ -167,7 +167,7 @@ class CrashSweepTest {
     }
 
     @Test
-    void when_power_is_lost_at_any_change_either_folder_counts_and_nothing_is_in_the_way() {
+    void after_a_power_loss_at_any_change_either_folder_is_active_and_usable() {
         assertThat(LongStream.range(0, POWER_SEEDS)).allSatisfy(seed -> {
             boolean finished = false;
             for (int changes = 0; !finished; changes++) {
@@ -181,13 +181,13 @@ class CrashSweepTest {
         Path root = Path.of("/store");
         StateFolders folders = new StateFolders(disk, root);
         Path old = folders.reserve();
-        disk.makeFolders(old);
+        disk.createFolders(old);
         folders.activate(old);
         disk.dieAfter(changes);
         boolean done = false;
         try {
             Path next = folders.reserve();
-            disk.makeFolders(next);
+            disk.createFolders(next);
             folders.activate(next);
             folders.delete(old);
             done = true;

@@ -69,7 +69,7 @@ class DamageTest {
     }
 
     @Test
-    void a_file_that_lost_its_end_is_found() throws IOException {
+    void a_truncated_file_is_found() throws IOException {
         for (Path file : files(name -> name.endsWith(".sst") || name.startsWith("MANIFEST"))) {
             Path copy = copy();
             byte[] content = Files.readAllBytes(file);

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.base.Disk;
 
-/** A disk on which nothing changes any more after so many changes, as if the process had died there. */
+/** A disk that stops accepting changes after a given number, as if the process had crashed there. */
 final class DyingDisk implements Disk {
     private final Disk disk;
     private int changesLeft;
@@ -87,8 +87,8 @@ final class DyingDisk implements Disk {
     }
 
     @Override
-    public void makeFolders(Path folder) {
-        change().makeFolders(folder);
+    public void createFolders(Path folder) {
+        change().createFolders(folder);
     }
 
     @Override

@@ -13,9 +13,9 @@ import meridian.raft.Position;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
 
-/** A replicator with a mistake in it that the simulation must find: it tests the test. */
+/** A replicator with a deliberate bug that the simulation must find: it tests the test. */
 final class FaultyReplicator implements Replicator {
-    /** Far from all numbers that a store gives. */
+    /** Far from all numbers that a store assigns. */
     private static final long OTHER_NUMBERS = 1L << 40;
 
     private final Replicator actual;
@@ -26,11 +26,11 @@ final class FaultyReplicator implements Replicator {
         this.mistake = mistake;
     }
 
-    /** Mistakes that others made before us. */
+    /** Bugs known from other systems. */
     enum Mistake implements UnaryOperator<Replicator> {
-        /** A write of unknown outcome is tried again as if it were another one. */
+        /** A write with an unknown outcome is retried as a new write. */
         RETRY_WITH_A_NEW_NUMBER,
-        /** A leader answers reads without asking whether it still leads. */
+        /** A leader serves reads without confirming its leadership. */
         READ_WITHOUT_CONFIRMING_THE_LEADER;
 
         @Override
@@ -65,13 +65,13 @@ final class FaultyReplicator implements Replicator {
     }
 
     @Override
-    public CompletableFuture<Bytes> askLeader(Bytes question) {
-        return actual.askLeader(question);
+    public CompletableFuture<Bytes> callLeader(Bytes question) {
+        return actual.callLeader(question);
     }
 
     @Override
-    public void answer(Answerer answerer) {
-        actual.answer(answerer);
+    public void respond(Responder answerer) {
+        actual.respond(answerer);
     }
 
     @Override

@@ -8,25 +8,25 @@ import meridian.raft.Replicator;
 import meridian.testkit.SimulatedGroup;
 
 /**
- * Mistakes built around the store, for tests that must find them. The store itself is always the real one.
+ * Bugs injected around the store, for tests that must find them. The store itself is always the real one.
  *
- * @param group what the log does wrong
- * @param replicator put between the store and the log
- * @param ownClock whether a node counts the time of leases by its own time of day
+ * @param group the bug in the log
+ * @param replicator inserted between the store and the log
+ * @param ownClock whether a node times leases by its wall clock
  */
-record Flaws(SimulatedGroup.Flaw group, UnaryOperator<Replicator> replicator, boolean ownClock) {
-    static final Flaws NONE = new Flaws(SimulatedGroup.Flaw.NONE, UnaryOperator.identity(), false);
-    static final Flaws OWN_CLOCK = new Flaws(SimulatedGroup.Flaw.NONE, UnaryOperator.identity(), true);
+record Flaws(SimulatedGroup.InjectedBug group, UnaryOperator<Replicator> replicator, boolean ownClock) {
+    static final Flaws NONE = new Flaws(SimulatedGroup.InjectedBug.NONE, UnaryOperator.identity(), false);
+    static final Flaws OWN_CLOCK = new Flaws(SimulatedGroup.InjectedBug.NONE, UnaryOperator.identity(), true);
 
-    static Flaws of(SimulatedGroup.Flaw group) {
+    static Flaws of(SimulatedGroup.InjectedBug group) {
         return new Flaws(group, UnaryOperator.identity(), false);
     }
 
     static Flaws of(FaultyReplicator.Mistake mistake) {
-        return new Flaws(SimulatedGroup.Flaw.NONE, mistake, false);
+        return new Flaws(SimulatedGroup.InjectedBug.NONE, mistake, false);
     }
 
-    /** A ticker that goes as a time of day does: too fast, too slow, and back. */
+    /** A ticker that behaves like a wall clock: too fast, too slow, and backwards. */
     Ticker byOwnClock(Clock clock) {
         return () -> Duration.ofMillis(clock.unixMillis()).toNanos();
     }

@@ -30,7 +30,7 @@ public final class GroupStores implements AutoCloseable {
         return group;
     }
 
-    /** Nothing if it is not open there. */
+    /** Empty if it is not open on that node. */
     public Optional<GroupControl> at(NodeId node) {
         return Optional.ofNullable(running.get(node)).map(life -> life.store.control());
     }

@@ -16,7 +16,7 @@ class HousekeeperTest {
     Path folder;
 
     @Test
-    void history_older_than_the_retention_is_forgotten() {
+    void history_older_than_the_retention_is_compacted() {
         try (StoreGroup stores = new StoreGroup(folder, 3, config(Duration.ofMinutes(1), 0))) {
             long first = stores.put("k", "1");
             stores.put("k", "2");
@@ -43,7 +43,7 @@ class HousekeeperTest {
     }
 
     @Test
-    void a_store_that_nobody_writes_to_is_compacted_once() {
+    void an_idle_store_is_compacted_once() {
         try (StoreGroup stores = new StoreGroup(folder, 1, config(Duration.ofMinutes(1), 0))) {
             long last = stores.put("k", "1");
             stores.pass(Duration.ofMinutes(5));
@@ -55,7 +55,7 @@ class HousekeeperTest {
     }
 
     @Test
-    void the_leader_makes_its_quota_the_groups() {
+    void the_leader_sets_the_group_quota_to_its_own() {
         try (StoreGroup stores = new StoreGroup(folder, 3, config(Duration.ZERO, 4_000))) {
             assertThat(stores.store(stores.follower()).status().quota()).isEqualTo(4_000);
             stores.put("small", "v");

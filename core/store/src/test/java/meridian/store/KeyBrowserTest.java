@@ -56,7 +56,7 @@ class KeyBrowserTest {
 
     private KeyBrowser.Listing list(String prefix, Optional<Bytes> after, int limit) {
         return value(store.browser()
-                .list(new KeyBrowser.Look(bytes(prefix), after, SLASH, limit))
+                .list(new KeyBrowser.ListQuery(bytes(prefix), after, SLASH, limit))
                 .join());
     }
 
@@ -68,7 +68,7 @@ class KeyBrowserTest {
     }
 
     @Test
-    void a_folder_is_shown_once_however_much_is_in_it() {
+    void a_folder_is_listed_once_regardless_of_its_size() {
         for (String key : List.of("a", "b/1", "b/2", "b/c/3", "b0", "c/1", "d")) {
             put(key, "x");
         }
@@ -105,7 +105,7 @@ class KeyBrowserTest {
     }
 
     @Test
-    void a_key_is_shown_with_its_past_through_deletions_as_far_as_that_is_kept() {
+    void key_history_spans_deletions_as_far_as_it_is_retained() {
         put("k", "1");
         long second = put("k", "2");
         long deleted = write(new Operation.Delete(KeyRange.single(bytes("k")), false));

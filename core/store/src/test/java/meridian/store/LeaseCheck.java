@@ -3,7 +3,7 @@ package meridian.store;
 import java.time.Duration;
 import meridian.store.ClientRecords.Renewal;
 
-/** No lease ends before the time that its owner was promised, and none is renewed after its end. */
+/** Checks that no lease expires before its promised TTL, and none is renewed after its expiry. */
 final class LeaseCheck {
     private LeaseCheck() {}
 
@@ -19,9 +19,9 @@ final class LeaseCheck {
     private static void check(Renewal renewal, Truth truth, ClientRecords records) {
         Duration ended = truth.ended().get(renewal.lease());
         if (renewal.alive() && ended != null && !records.revoked().contains(renewal.lease())) {
-            requireFullTime(renewal.lease(), ended, renewal.asked(), truth.timeToLive(renewal.lease()));
+            requireFullTime(renewal.lease(), ended, renewal.requested(), truth.timeToLive(renewal.lease()));
         }
-        if (!renewal.alive() && (ended == null || ended.compareTo(renewal.answered()) > 0)) {
+        if (!renewal.alive() && (ended == null || ended.compareTo(renewal.responded()) > 0)) {
             throw new AssertionError("called gone and was not: " + renewal + ", ended " + ended);
         }
     }

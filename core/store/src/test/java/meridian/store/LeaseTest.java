@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Leases as clients see them, on three nodes. */
 class LeaseTest {
     private static final Duration TEN = Duration.ofSeconds(10);
-    /** How much later than its time a lease may end when nothing goes wrong. */
+    /** How late a lease may expire in the absence of faults. */
     private static final Duration SLACK = Duration.ofSeconds(1);
 
     @TempDir
@@ -33,7 +33,7 @@ class LeaseTest {
     }
 
     @Test
-    void a_lease_ends_with_its_keys_when_its_time_is_over() {
+    void an_expired_lease_deletes_its_keys() {
         long lease = grant(TEN);
         stores.put("k", "v", lease);
         stores.pass(TEN.minus(SLACK));
@@ -57,7 +57,7 @@ class LeaseTest {
     }
 
     @Test
-    void what_never_was_or_has_ended_cannot_be_renewed() {
+    void an_unknown_or_expired_lease_cannot_be_renewed() {
         assertThat(stores.await(stores.leader().keepAlive(77)))
                 .isEqualTo(new Reply.Refused<>(new StoreError.LeaseNotFound(77)));
         long lease = grant(TEN);
@@ -67,7 +67,7 @@ class LeaseTest {
     }
 
     @Test
-    void a_new_leader_gives_every_lease_its_full_time_again() {
+    void a_new_leader_gives_every_lease_its_full_ttl_again() {
         long lease = grant(TEN);
         stores.pass(TEN.minus(SLACK));
         NodeId next = stores.follower();
@@ -91,7 +91,7 @@ class LeaseTest {
     }
 
     @Test
-    void a_renewal_goes_on_through_a_change_of_the_leader() {
+    void a_renewal_survives_a_leader_change() {
         long lease = grant(TEN);
         NodeId old = stores.group().leader().orElseThrow();
         NodeId other = stores.follower();
@@ -100,7 +100,7 @@ class LeaseTest {
     }
 
     @Test
-    void a_lease_that_ran_out_while_the_data_was_in_doubt_ends_afterwards() {
+    void a_lease_overdue_during_a_corruption_alarm_expires_afterwards() {
         grant(TEN);
         var doubt = new Store.Alarm(stores.follower(), Store.Alarm.Kind.CORRUPT);
         stores.awaitApplied(stores.leader().alarm(new Store.AlarmChange.Raise(doubt)));
@@ -112,7 +112,7 @@ class LeaseTest {
     }
 
     @Test
-    void the_status_tells_what_is_left_and_the_keys() {
+    void the_status_reports_the_remaining_ttl_and_the_keys() {
         long lease = grant(TEN);
         stores.put("a", "1", lease);
         stores.put("b", "2", lease);
@@ -127,20 +127,20 @@ class LeaseTest {
     }
 
     @Test
-    void the_status_of_a_lease_that_is_not_there_is_a_refusal() {
+    void the_status_of_a_missing_lease_is_refused() {
         assertThat(stores.await(stores.leader().leaseStatus(77, true)))
                 .isEqualTo(new Reply.Refused<>(new StoreError.LeaseNotFound(77)));
     }
 
     @Test
-    void a_time_that_is_too_short_is_raised() {
+    void a_ttl_that_is_too_short_is_raised() {
         Store.Lease lease = stores.awaitApplied(stores.leader().grantLease(5, Duration.ofMillis(1)));
         assertThat(lease)
                 .isEqualTo(new Store.Lease(5, StoreConfig.DEFAULT.leases().timeToLiveMin()));
     }
 
     @Test
-    void a_time_that_is_too_long_is_refused() {
+    void a_ttl_that_is_too_long_is_refused() {
         long seconds = StoreConfig.Leases.SECONDS_MAX + 1;
         assertThat(stores.awaitRefusal(stores.leader().grantLease(5, Duration.ofSeconds(seconds))))
                 .isEqualTo(new StoreError.LeaseTooLong(seconds, StoreConfig.Leases.SECONDS_MAX));
@@ -154,7 +154,7 @@ class LeaseTest {
     }
 
     @Test
-    void many_leases_that_end_together_end_in_several_batches() {
+    void many_simultaneous_expiries_take_several_batches() {
         for (int i = 0; i < 450; i++) {
             grant(Duration.ofSeconds(60));
         }

@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 import meridian.base.NodeId;
 
 /**
- * What must come right by itself, in bounded time, once nothing new goes wrong: first a majority, while the rest stays
- * broken; then all of them.
+ * Liveness checks: recovery in bounded time once faults stop, first of a majority while the rest stays broken, then of
+ * all nodes.
  */
 final class Liveness {
     static final Duration WITHIN = Duration.ofSeconds(20);
@@ -24,7 +24,7 @@ final class Liveness {
         this.callers = callers;
     }
 
-    /** @param service what each mended node must do; throws if it does not */
+    /** @param service the check for each healed node; throws on failure */
     void require(Consumer<NodeId> service) {
         callers.forEach(SimulatedCaller::retire);
         List<NodeId> core = world.healCore();
@@ -36,7 +36,7 @@ final class Liveness {
         world.group().nodes().forEach(service);
     }
 
-    /** Asks until it is done, for as long as it is said not to be: unknown is no answer in peace. */
+    /** Retries while the reply is "not applied"; "unknown" is an error in the absence of faults. */
     <T> Reply<T> untilApplied(String what, Supplier<CompletableFuture<Reply<T>>> write) {
         Duration end = world.simulation().now().plus(WITHIN);
         while (true) {
@@ -57,9 +57,9 @@ final class Liveness {
         world.simulation().runFor(PAUSE);
     }
 
-    /** Waits for an answer. */
-    <T> T await(String what, CompletableFuture<T> answer) {
-        world.await(what, WITHIN, answer::isDone);
-        return answer.join();
+    /** Waits for a response. */
+    <T> T await(String what, CompletableFuture<T> response) {
+        world.await(what, WITHIN, response::isDone);
+        return response.join();
     }
 }

@@ -19,7 +19,7 @@ import meridian.store.state.StoreCommand;
 import meridian.store.state.StoreMachine;
 import meridian.store.state.View;
 
-/** A state machine with a log of its own in front of it, so that tests speak in commands and answers. */
+/** A state machine with its own log, so that tests work with commands and results. */
 public final class MachineFixture implements AutoCloseable {
     public static final StorageConfig SMALL = new StorageConfig(4 << 20, 4 << 20, 64 << 10, 1);
 
@@ -127,11 +127,11 @@ public final class MachineFixture implements AutoCloseable {
         return Bytes.utf8(text);
     }
 
-    public static <T> Reply<T> given(ResultCodec.Of<T> codec, Bytes answer) {
-        if (codec.decode(answer) instanceof CommandResult.Given<T>(Reply<T> reply)) {
+    public static <T> Reply<T> given(ResultCodec.Of<T> codec, Bytes response) {
+        if (codec.decode(response) instanceof CommandResult.Given<T>(Reply<T> reply)) {
             return reply;
         }
-        throw new AssertionError("no reply but " + codec.decode(answer));
+        throw new AssertionError("no reply but " + codec.decode(response));
     }
 
     public static <T> T value(Reply<T> reply) {

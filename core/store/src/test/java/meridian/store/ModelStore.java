@@ -8,9 +8,9 @@ import java.util.TreeMap;
 import meridian.base.Bytes;
 import meridian.testkit.Model;
 
-/** What the store should do, written a second time as plainly as possible: a sorted map and no shortcuts. */
+/** Reference model of the store, as simple as possible: a sorted map and no optimizations. */
 final class ModelStore implements Model<ModelStore.Contents, ModelStore.Step, Object> {
-    /** What steps that answer nothing answer. */
+    /** The result of steps without a result. */
     static final Object NOTHING = "nothing";
 
     record Contents(NavigableMap<Bytes, KeyValue> keys) {
@@ -19,14 +19,14 @@ final class ModelStore implements Model<ModelStore.Contents, ModelStore.Step, Ob
         }
     }
 
-    /** What can happen to the store. */
+    /** An operation on the store. */
     sealed interface Step {
-        /** @param changes what the replicas told about the revision; none if nothing was written */
+        /** @param changes the events that the replicas reported for the revision; none if nothing was written */
         record Write(Transaction transaction, long revision, List<WatchEvent> changes) implements Step {}
 
         record Read(RangeQuery query) implements Step {}
 
-        /** A lease ended and took its keys with it. */
+        /** A lease ended and its keys were deleted. */
         record LeaseEnd(long lease, List<WatchEvent> changes) implements Step {}
     }
 
@@ -123,22 +123,22 @@ final class ModelStore implements Model<ModelStore.Contents, ModelStore.Step, Ob
         return new Result.Read(found, found.size(), false);
     }
 
-    /** The replicas must have told of exactly the difference between before and after. */
+    /** The replicas must have reported exactly the difference between before and after. */
     private static void requireSame(Contents before, Contents after, List<WatchEvent> changes) {
-        Contents told = before.copy();
+        Contents reported = before.copy();
         for (WatchEvent change : changes) {
             Bytes key = change.keyValue().key();
             if (!Optional.ofNullable(before.keys.get(key)).equals(change.previous())) {
                 throw new AssertionError("before " + change + " there was " + before.keys.get(key));
             }
             switch (change.kind()) {
-                case PUT -> told.keys.put(key, change.keyValue());
-                case DELETE -> told.keys.remove(key);
+                case PUT -> reported.keys.put(key, change.keyValue());
+                case DELETE -> reported.keys.remove(key);
             }
         }
-        if (!told.equals(after)) {
+        if (!reported.equals(after)) {
             throw new AssertionError(
-                    "the replicas tell of " + changes + ", which leads to " + told + " and not to " + after);
+                    "the replicas tell of " + changes + ", which leads to " + reported + " and not to " + after);
         }
     }
 }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 class OutboxTest {
     @Test
-    void it_reads_what_it_writes() {
+    void keys_round_trip() {
         Optional<Bytes> key = Optional.of(Bytes.utf8("a/b"));
         assertThat(Outbox.parse(Outbox.key("orders", "1", key))).contains(new Outbox("orders", key));
         assertThat(Outbox.parse(Outbox.key("orders", "1", Optional.empty())))
@@ -18,7 +18,7 @@ class OutboxTest {
     }
 
     @Test
-    void what_names_no_topic_is_no_message() {
+    void a_key_without_a_topic_is_not_a_message() {
         assertThat(Outbox.parse(Bytes.utf8(Outbox.PREFIX + "orders"))).isEmpty();
         assertThat(Outbox.parse(Bytes.utf8(Outbox.PREFIX + "/1"))).isEmpty();
         assertThat(Outbox.parse(Bytes.utf8(Outbox.PREFIX))).isEmpty();

@@ -30,7 +30,7 @@ class PendingWritesTest {
     }
 
     @Test
-    void the_oldest_holds_back_those_who_come_too_far_behind_it() {
+    void the_oldest_write_blocks_writes_too_far_ahead_of_it() {
         PendingWrite<Long> first = add(0);
         pending.settle(add(0).number());
         pending.settle(add(0).number());
@@ -40,7 +40,7 @@ class PendingWritesTest {
     }
 
     @Test
-    void whoever_is_overdue_is_found() {
+    void overdue_writes_are_found() {
         PendingWrite<Long> early = add(10);
         PendingWrite<Long> settled = add(10);
         PendingWrite<Long> late = add(20);

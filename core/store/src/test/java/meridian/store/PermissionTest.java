@@ -22,13 +22,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A change of permissions is linearizable with what they allow: once it is answered, on whichever node, no node lets
- * anybody do what is forbidden, or keeps them from what is allowed.
+ * Permission changes are linearizable with the operations they govern: once a change is acknowledged on any node, every
+ * node enforces it.
  */
 class PermissionTest {
     private static final int CHANGES = 100;
 
-    /** Followers that apply what is committed much later than the leader answers. */
+    /** Followers that apply committed entries long after the leader responds. */
     private static final Faults LAGGING =
             new Faults(Duration.ofMillis(5), Duration.ofMillis(200), 0, 0, 0, Duration.ZERO, 0);
 
@@ -59,19 +59,19 @@ class PermissionTest {
         });
     }
 
-    /** Asks all nodes at once, so that those that lag behind have no time to catch up. */
+    /** Queries all nodes at once, so that lagging ones have no time to catch up. */
     private static void requireAll(StoreGroup group, Caller.User anna, boolean allowed, String where) {
-        List<CompletableFuture<Boolean>> answers = new ArrayList<>();
+        List<CompletableFuture<Boolean>> responses = new ArrayList<>();
         for (NodeId node : group.group().nodes()) {
             Store store = group.store(node).as(anna);
             Transaction put = Transaction.of(Operation.Put.of(bytes("a1"), bytes("v")));
             Transaction get = Transaction.of(new Operation.Read(RangeQuery.of(ANNAS)));
-            answers.add(store.transact(put).thenApply(PermissionTest::isDone));
-            answers.add(store.transact(get).thenApply(PermissionTest::isDone));
-            answers.add(store.read(RangeQuery.of(ANNAS)).thenApply(Reply.Done.class::isInstance));
+            responses.add(store.transact(put).thenApply(PermissionTest::isDone));
+            responses.add(store.transact(get).thenApply(PermissionTest::isDone));
+            responses.add(store.read(RangeQuery.of(ANNAS)).thenApply(Reply.Done.class::isInstance));
         }
-        for (CompletableFuture<Boolean> answer : answers) {
-            assertThat(group.await(answer)).as(where).isEqualTo(allowed);
+        for (CompletableFuture<Boolean> response : responses) {
+            assertThat(group.await(response)).as(where).isEqualTo(allowed);
         }
     }
 
@@ -80,7 +80,7 @@ class PermissionTest {
     }
 
     @Test
-    void a_watch_gives_nothing_that_happened_after_its_permission_was_revoked() {
+    void a_watch_delivers_no_events_after_its_permission_was_revoked() {
         try (StoreGroup group = new StoreGroup(folder, 3, StoreConfig.DEFAULT)) {
             Caller.User anna = introduceAnna(group);
             for (NodeId node : group.group().nodes()) {

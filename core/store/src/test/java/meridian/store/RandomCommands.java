@@ -12,7 +12,7 @@ import meridian.store.state.EnumCodes;
 import meridian.store.state.StoreCommand;
 import meridian.testkit.SeededRandomness;
 
-/** Makes commands and queries over few keys, so that they get in each other's way. */
+/** Generates commands and queries over few keys, so that they conflict. */
 public final class RandomCommands {
     private static final List<Bytes> KEYS = List.of(
             Bytes.utf8("a"),
@@ -154,7 +154,7 @@ public final class RandomCommands {
         };
     }
 
-    /** One that was, or one beside it. */
+    /** A past revision, or one next to it. */
     long revision() {
         int back = 1 + randomness.nextInt(Math.min(revisions.size(), 40));
         return Math.max(0, revisions.get(revisions.size() - back) + randomness.between(-1, 1));

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Reads that may be a little behind. */
+/** Reads with bounded staleness. */
 class ReaderTest {
     private static final RangeQuery KEY = RangeQuery.of(KeyRange.single(bytes("a")));
     private static final Duration LAG = Duration.ofMillis(100);
@@ -50,7 +50,7 @@ class ReaderTest {
     }
 
     @Test
-    void the_first_one_asks_the_leader_and_those_soon_after_do_not() {
+    void the_first_read_contacts_the_leader_and_those_soon_after_do_not() {
         read(LAG);
         read(LAG);
         pass(LAG.minusNanos(1));
@@ -62,7 +62,7 @@ class ReaderTest {
     }
 
     @Test
-    void a_read_that_must_lack_nothing_always_asks() {
+    void a_linearizable_read_always_contacts_the_leader() {
         read(LAG);
         read(Duration.ZERO);
         reader.read(Caller.NODE, KEY);
@@ -72,7 +72,7 @@ class ReaderTest {
     }
 
     @Test
-    void what_counts_is_when_the_leader_was_asked_and_not_when_it_answered() {
+    void staleness_counts_from_the_request_to_the_leader_not_its_response() {
         CompletableFuture<Position> slow = new CompletableFuture<>();
         replicator.barrier(slow);
         CompletableFuture<?> first = reader.read(Caller.NODE, KEY, LAG);
@@ -85,7 +85,7 @@ class ReaderTest {
     }
 
     @Test
-    void without_an_answer_nothing_is_known() {
+    void a_failed_barrier_gives_no_staleness_bound() {
         var failure = new CompletionException(new IllegalStateException("nobody leads"));
         replicator.barrier(CompletableFuture.failedFuture(failure));
         assertThat(reader.read(Caller.NODE, KEY, LAG))
@@ -96,7 +96,7 @@ class ReaderTest {
     }
 
     @Test
-    void nobody_is_served_from_more_than_a_minute_ago() {
+    void staleness_is_capped_at_one_minute() {
         read(LAG);
         pass(Duration.ofMinutes(1));
         read(Duration.ofHours(1));

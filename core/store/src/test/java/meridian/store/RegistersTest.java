@@ -30,7 +30,7 @@ class RegistersTest {
     private static final Bytes KEY = Bytes.utf8("a");
 
     @Test
-    void a_transaction_about_one_key_is_answered_as_in_a_raft_space() {
+    void a_single_key_transaction_has_the_same_result_as_in_a_raft_space() {
         Twin twin = new Twin();
         RandomCommands commands = new RandomCommands(new SeededRandomness(1), twin);
         Map<Bytes, Content> contents = new HashMap<>();

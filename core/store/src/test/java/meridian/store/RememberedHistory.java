@@ -74,7 +74,7 @@ public final class RememberedHistory implements History {
                 .toList();
         List<WatchEvent> fitting = Segment.fitting(found, maxBytes);
         List<WatchEvent> given = fitting.isEmpty() && !found.isEmpty() ? Segment.first(found) : fitting;
-        long looked = given.size() < found.size() ? given.getLast().revision() : revision;
-        return new Reply.Done<>(new Watcher.Batch(filter.apply(given), looked), new Reply.Header(revision, 1));
+        long polled = given.size() < found.size() ? given.getLast().revision() : revision;
+        return new Reply.Done<>(new Watcher.Batch(filter.apply(given), polled), new Reply.Header(revision, 1));
     }
 }

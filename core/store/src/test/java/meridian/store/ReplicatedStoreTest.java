@@ -18,7 +18,7 @@ import meridian.raft.StateMachine;
 import meridian.store.state.StoreMachine;
 import meridian.store.state.View;
 import meridian.testkit.SimulatedGroup;
-import meridian.testkit.WatchChecker;
+import meridian.testkit.check.WatchChecker;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -52,7 +52,7 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void what_was_written_is_read() throws Exception {
+    void a_written_key_can_be_read() throws Exception {
         put("a", "1");
         put("b", "2");
         assertThat(read(ALL)).containsExactly("a=1", "b=2");
@@ -114,7 +114,7 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void after_closing_everything_is_answered_at_once() throws Exception {
+    void after_closing_all_requests_complete_immediately() throws Exception {
         put("a", "1");
         Watcher watcher = store.watch(new WatchQuery(KeyRange.ALL, 0, true, true, false), _ -> {});
         store.close();
@@ -126,7 +126,7 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void watchers_that_come_while_others_write_hear_everything_from_then_on() throws Exception {
+    void watchers_created_during_writes_receive_all_later_events() throws Exception {
         int writes = 3_000;
         List<Follower> followers = new ArrayList<>();
         List<CompletableFuture<?>> open = new ArrayList<>();

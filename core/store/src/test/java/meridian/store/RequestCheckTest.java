@@ -58,7 +58,7 @@ class RequestCheckTest {
     }
 
     @Test
-    void a_nested_transaction_gets_what_the_one_around_it_leaves() {
+    void a_nested_transaction_gets_the_remaining_operation_budget() {
         Operation nested = new Operation.Nested(then(Collections.nCopies(100, read("a"))));
         assertThat(check.refusal(new Transaction(List.of(), List.of(nested), List.of())))
                 .isEmpty();
@@ -75,7 +75,7 @@ class RequestCheckTest {
     }
 
     @Test
-    void what_is_nested_has_a_limit_in_all() {
+    void nested_operations_have_a_total_limit() {
         Operation nested = new Operation.Nested(then(Collections.nCopies(60, read("a"))));
         Operation wide = new Operation.Nested(then(Collections.nCopies(2, nested)));
         List<Operation> steps = Collections.nCopies(66, wide);
@@ -90,7 +90,7 @@ class RequestCheckTest {
     }
 
     @Test
-    void a_key_is_put_once_in_steps_that_are_all_done() {
+    void a_key_is_put_only_once_per_branch() {
         assertThat(check.refusal(then(put("a"), put("a")))).contains(new StoreError.DuplicateKey());
         assertThat(check.refusal(then(put("a"), new Operation.Nested(then(put("a"))))))
                 .contains(new StoreError.DuplicateKey());
@@ -109,14 +109,14 @@ class RequestCheckTest {
     }
 
     @Test
-    void a_write_has_a_largest_size() {
+    void a_write_has_a_maximum_size() {
         int max = StoreConfig.DEFAULT.requests().bytesMax();
         assertThat(check.refusal(max)).isEmpty();
         assertThat(check.refusal(max + 1)).contains(new StoreError.TooLarge(max + 1L, max));
     }
 
     @Test
-    void only_what_writes_in_neither_branch_is_read_only() {
+    void only_a_transaction_that_writes_in_neither_branch_is_read_only() {
         assertThat(ReadOnly.is(then(read("a"), new Operation.Nested(then(read("b"))))))
                 .isTrue();
         assertThat(ReadOnly.is(new Transaction(List.of(), List.of(read("a")), List.of(put("a")))))

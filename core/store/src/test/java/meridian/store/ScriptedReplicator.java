@@ -15,12 +15,12 @@ import meridian.raft.Position;
 import meridian.raft.Replicator;
 import meridian.raft.Role;
 import meridian.store.state.CommandResult;
-import meridian.store.state.ResultCodec;
 import meridian.store.state.FeatureLevel;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
 
-/** Does nothing by itself: a test looks at what was submitted and decides how it ends. */
+/** A passive replicator: the test inspects submissions and decides their outcomes. */
 final class ScriptedReplicator implements Replicator {
     private static final Position POSITION = new Position(1, 1);
 
@@ -33,12 +33,12 @@ final class ScriptedReplicator implements Replicator {
             return StoreCodec.decode(command.body());
         }
 
-        void answer(CommandResult<Long> answer) {
-            outcome.complete(Outcome.applied(new Applied(POSITION, ResultCodec.NUMBER.encode(answer))));
+        void respond(CommandResult<Long> response) {
+            outcome.complete(Outcome.applied(new Applied(POSITION, ResultCodec.NUMBER.encode(response))));
         }
 
         void done(long number) {
-            answer(new CommandResult.Given<>(new Reply.Done<>(number, new Reply.Header(1, 1))));
+            respond(new CommandResult.Given<>(new Reply.Done<>(number, new Reply.Header(1, 1))));
         }
 
         void unknown() {
@@ -72,23 +72,23 @@ final class ScriptedReplicator implements Replicator {
         return barrier;
     }
 
-    /** Those who read from now on wait for this. */
+    /** Subsequent reads wait for this barrier. */
     void barrier(CompletableFuture<Position> next) {
         barrier = next;
     }
 
-    /** How often somebody asked the leader what is newest. */
+    /** The number of requested read barriers. */
     int barriers() {
         return barriers;
     }
 
     @Override
-    public CompletableFuture<Bytes> askLeader(Bytes question) {
+    public CompletableFuture<Bytes> callLeader(Bytes question) {
         return CompletableFuture.failedFuture(new Unavailable("nobody is asked in this test"));
     }
 
     @Override
-    public void answer(Answerer answerer) {}
+    public void respond(Responder answerer) {}
 
     @Override
     public Status status() {

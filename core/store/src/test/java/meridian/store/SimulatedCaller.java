@@ -9,11 +9,11 @@ import meridian.testkit.SeededRandomness;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Does one thing after the other, each at some node. When that node dies under it, or nobody knows what became of a
- * write, it goes on under another name, because the old one never learns the end of its story.
+ * A sequential client that sends each request to some node. After that node crashes or a write's outcome is unknown, it
+ * continues under a new identity, because the old one's operation never completes.
  */
 abstract class SimulatedCaller implements StoreWorld.CrashListener {
-    /** Longer than all timeouts of the store together: whoever waits this long waits for ever. */
+    /** Longer than all store timeouts together: a request that waits this long is stuck. */
     private static final int ANSWER_SECONDS = 15;
 
     private final StoreWorld world;
@@ -33,7 +33,7 @@ abstract class SimulatedCaller implements StoreWorld.CrashListener {
         world.onCrash(this);
     }
 
-    /** Asks the node for something, once, or for several things one after the other. */
+    /** Sends one request, or several in sequence, to the node. */
     abstract void act(NodeId node, Store store);
 
     StoreWorld world() {
@@ -48,7 +48,7 @@ abstract class SimulatedCaller implements StoreWorld.CrashListener {
         return baseName;
     }
 
-    /** Begins, and goes on until {@link #retire}. */
+    /** Starts, and continues until {@link #retire}. */
     void begin() {
         long mine = ++turn;
         waitingFor = null;
@@ -61,7 +61,7 @@ abstract class SimulatedCaller implements StoreWorld.CrashListener {
         }
     }
 
-    /** Begins nothing new. */
+    /** Starts no new requests. */
     void retire() {
         retired = true;
     }
@@ -92,7 +92,7 @@ abstract class SimulatedCaller implements StoreWorld.CrashListener {
         }
     }
 
-    /** Asks; what follows the answer may ask again, and if it does not, the turn is over. */
+    /** Sends a request; its callback may send another, otherwise the turn is over. */
     final <T> void call(
             NodeId node,
             String what,
@@ -116,13 +116,13 @@ abstract class SimulatedCaller implements StoreWorld.CrashListener {
                         }));
     }
 
-    private void beginUnlessAsking(long answered) {
-        if (turn == answered) {
+    private void beginUnlessAsking(long responded) {
+        if (turn == responded) {
             begin();
         }
     }
 
-    /** Counts the seconds in which the node did not stand still. */
+    /** Counts the seconds in which the node was not paused. */
     private void expectAnswer(NodeId node, String what, long mine, int secondsLeft) {
         world.simulation()
                 .after(

@@ -46,18 +46,18 @@ final class SimulatedClient extends SimulatedCaller {
     // Calls.
 
     private void single(NodeId node, Store store, Workload.Single single) {
-        History.Call<KeyValueModel.Ask, KeyValueModel.Answer> call =
-                records.singleKeys().invoke(name(), single.ask());
+        History.Call<KeyValueModel.Input, KeyValueModel.Output> call =
+                records.singleKeys().invoke(name(), single.request());
         write(node, store, single.transaction(), (given, happened) -> {
             if (given != null) {
-                call.answered(single.answer((Store.TransactionResult) given.result()));
+                call.responded(single.respond((Store.TransactionResult) given.result()));
             } else if (!happened) {
                 call.neverHappened();
             }
         });
     }
 
-    /** @param then takes what was given, or null and whether the write may have happened */
+    /** @param then receives the result, or null and whether the write may have been applied */
     private void write(NodeId node, Store store, Transaction transaction, Ending then) {
         History.Call<Ask, Given> call = records.all().invoke(name(), new Ask.Write(transaction));
         call(node, transaction.toString(), () -> store.transact(transaction), (outcome, problem) -> {
@@ -65,7 +65,7 @@ final class SimulatedClient extends SimulatedCaller {
                 case Reply.Done<Store.TransactionResult>(var result, Reply.Header header) -> {
                     Given given = new Given(result, header.revision());
                     workload.seen(header.revision());
-                    call.answered(given);
+                    call.responded(given);
                     then.ended(given, true);
                 }
                 case Reply.Unknown<Store.TransactionResult> _ -> {
@@ -90,7 +90,7 @@ final class SimulatedClient extends SimulatedCaller {
         call(node, query.toString(), () -> store.read(query), (reply, _) -> {
             if (reply instanceof Reply.Done<Result.Read>(Result.Read result, Reply.Header header)) {
                 workload.seen(header.revision());
-                call.answered(new Given(result, query.revision() == 0 ? header.revision() : query.revision()));
+                call.responded(new Given(result, query.revision() == 0 ? header.revision() : query.revision()));
             } else {
                 call.neverHappened();
             }
@@ -112,12 +112,12 @@ final class SimulatedClient extends SimulatedCaller {
             grant(node, store);
             return;
         }
-        Duration asked = world().simulation().now();
+        Duration requested = world().simulation().now();
         call(node, "keep alive " + lease.get(), () -> store.keepAlive(lease.get()), (reply, _) -> {
             if (reply instanceof Reply.Done<Store.Lease> || reply instanceof Reply.Refused<Store.Lease>) {
                 boolean alive = reply instanceof Reply.Done<Store.Lease>;
-                Duration answered = world().simulation().now();
-                records.renewals().add(new ClientRecords.Renewal(lease.get(), asked, answered, alive));
+                Duration responded = world().simulation().now();
+                records.renewals().add(new ClientRecords.Renewal(lease.get(), requested, responded, alive));
                 workload.renewed(lease.get(), alive);
             }
         });

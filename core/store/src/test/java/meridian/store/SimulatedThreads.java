@@ -7,7 +7,7 @@ import java.util.function.DoubleSupplier;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Simulation;
 
-/** The shell's threads as events of a simulation: everything takes a while, and nothing runs after the end. */
+/** The shell's threads as simulation events: every task takes time, and nothing runs after close. */
 public final class SimulatedThreads implements Threads {
     private static final Duration BUSY_MAX = Duration.ofMillis(5);
 
@@ -22,8 +22,8 @@ public final class SimulatedThreads implements Threads {
     }
 
     /**
-     * @param process runs what happens in the node's process, later if that stands still
-     * @param rejected how often the readers have too much to do
+     * @param process runs tasks in the node's process, deferred while it is paused
+     * @param rejected the probability that the readers are overloaded
      */
     public SimulatedThreads(Simulation simulation, Executor process, DoubleSupplier rejected) {
         this.simulation = simulation;

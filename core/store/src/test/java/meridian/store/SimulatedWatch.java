@@ -7,10 +7,10 @@ import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.testkit.SeededRandomness;
-import meridian.testkit.WatchChecker;
+import meridian.testkit.check.WatchChecker;
 import org.jspecify.annotations.Nullable;
 
-/** Follows a range for the whole run: when its node dies it resumes at another, behind what it was told last. */
+/** Watches a range for the whole run: when its node crashes, it resumes on another one after the last event. */
 final class SimulatedWatch implements StoreWorld.CrashListener {
     private static final Duration PAUSE_MAX = Duration.ofMillis(150);
 
@@ -30,7 +30,7 @@ final class SimulatedWatch implements StoreWorld.CrashListener {
         world.onCrash(this);
     }
 
-    /** What was told without a break that the store itself announced. */
+    /** The events received between two breaks that the store announced. */
     private record Part(long start, List<WatchChecker.Batch<WatchEvent>> batches) {
         long upTo() {
             return batches.stream().mapToLong(WatchChecker.Batch::upTo).reduce(start - 1, Math::max);
@@ -102,7 +102,7 @@ final class SimulatedWatch implements StoreWorld.CrashListener {
         begin();
     }
 
-    /** Now and then a watch moves on its own. */
+    /** Occasionally a watch switches nodes on its own. */
     void move() {
         Watcher current = watcher;
         if (current != null) {
@@ -118,7 +118,7 @@ final class SimulatedWatch implements StoreWorld.CrashListener {
         }
     }
 
-    /** Has it been told of every event that it is about? */
+    /** Whether it has received every matching event. */
     boolean isUpToDate(Truth truth) {
         List<WatchEvent> wanted = wanted(truth);
         return wanted.isEmpty() || hasReached(wanted.getLast().revision());
@@ -128,12 +128,12 @@ final class SimulatedWatch implements StoreWorld.CrashListener {
         return !parts.isEmpty() && parts.getLast().upTo() >= revision;
     }
 
-    /** Looks how far it has come, without having been called. */
+    /** Polls without having been notified. */
     void poll() {
         ready(turn);
     }
 
-    /** Throws unless it was told what it should have been told. */
+    /** Throws unless it received exactly the expected events. */
     void check(Truth truth) {
         WatchChecker<WatchEvent> checker = new WatchChecker<>(WatchEvent::revision, wanted(truth));
         for (Part part : parts) {
@@ -150,7 +150,7 @@ final class SimulatedWatch implements StoreWorld.CrashListener {
                 .toList();
     }
 
-    /** Of a deletion only key and revision mean something. */
+    /** For a deletion only key and revision are valid. */
     private static WatchEvent plain(WatchEvent event) {
         KeyValue it = event.keyValue();
         return event.kind() == WatchEvent.Kind.PUT

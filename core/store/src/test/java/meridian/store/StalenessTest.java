@@ -14,13 +14,13 @@ import meridian.base.NodeId;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Seeds;
 import meridian.testkit.SimulatedGroup;
-import meridian.testkit.StalenessChecker;
+import meridian.testkit.check.StalenessChecker;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Reads of bounded age in a simulated group of five voters in three regions. Whole regions are cut off, are not heard by others, or
- * stand still, and their clocks jump.
+ * Bounded-staleness reads in a simulated group of five voters in three regions. Whole regions are partitioned, fully or
+ * one way, or paused, and their clocks jump.
  */
 class StalenessTest {
     private static final Bytes KEY = Bytes.utf8("k");
@@ -33,7 +33,7 @@ class StalenessTest {
     Path folder;
 
     @Test
-    void no_answer_is_older_than_it_says() {
+    void no_response_is_staler_than_its_reported_age() {
         Seeds.forEach(Seeds.of(5), seed -> {
             StalenessChecker checker = run(seed, store -> store.readRecent(QUERY, MAX_AGE));
             checker.require();
@@ -42,7 +42,7 @@ class StalenessTest {
     }
 
     @Test
-    void a_linearizable_read_lacks_nothing_that_was_acknowledged() {
+    void a_linearizable_read_sees_all_acknowledged_writes() {
         Seeds.forEach(Seeds.of(2), seed -> {
             StalenessChecker checker = run(
                     seed,
@@ -54,7 +54,7 @@ class StalenessTest {
     }
 
     @Test
-    void a_node_that_only_claims_it_is_found_out() {
+    void a_node_that_falsely_claims_freshness_is_detected() {
         StalenessChecker checker = run(
                 1,
                 store -> store.read(QUERY.asSerializable())

@@ -14,14 +14,14 @@ import meridian.store.ClientRecords.Ask;
 import meridian.store.ClientRecords.Given;
 import meridian.store.ModelStore.Step;
 import meridian.testkit.History;
-import meridian.testkit.History.Ending;
+import meridian.testkit.History.Completion;
 import meridian.testkit.WitnessReplay;
 import meridian.testkit.WitnessReplay.Witnessed;
 
 /**
- * Compares what clients were told with what the replicas say happened. Every change of the truth gets exactly one
- * cause: a call that was acknowledged at this revision, a call of unknown outcome, or the end of a lease. Then all of it
- * is replayed through the model.
+ * Compares the clients' responses with the replicas' history. Every change gets exactly one cause: a call acknowledged
+ * at this revision, a call with an unknown outcome, or the end of a lease. Then everything is replayed through the
+ * model.
  */
 final class StoreCheck {
     private final Truth truth;
@@ -45,13 +45,13 @@ final class StoreCheck {
         WitnessReplay.requireRealTime(inRealTime);
     }
 
-    /** Notes by which marks the call's changes are known. */
+    /** Indexes the call by the marks that identify its changes. */
     private void file(History.Operation<Ask, Given> operation) {
         if (!(operation.input() instanceof Ask.Write(Transaction transaction))) {
             return;
         }
         value(transaction).ifPresent(it -> byValue.put(it, operation));
-        if (operation.ending() instanceof Ending.Answered<Given>(Given given, long _) && wrote(given)) {
+        if (operation.ending() instanceof Completion.Responded<Given>(Given given, long _) && wrote(given)) {
             History.Operation<Ask, Given> other = causes.put(given.revision(), operation);
             if (other != null) {
                 throw new AssertionError("two calls wrote at the same revision: " + other + " and " + operation);
@@ -59,12 +59,12 @@ final class StoreCheck {
             if (!truth.revisions().containsKey(given.revision())) {
                 throw new AssertionError("acknowledged and not there: " + operation);
             }
-        } else if (!operation.isAnswered() && value(transaction).isEmpty()) {
+        } else if (!operation.hasResponse() && value(transaction).isEmpty()) {
             unknownDeletes.add(operation);
         }
     }
 
-    /** Finds out who made the changes of a revision. */
+    /** Attributes the changes of a revision to their cause. */
     private void explain(long revision, List<WatchEvent> changes) {
         History.Operation<Ask, Given> cause = causes.get(revision);
         long lease = truth.leaseEndedAt(revision);
@@ -74,7 +74,7 @@ final class StoreCheck {
         }
         if (cause == null) {
             cause = unacknowledged(changes);
-            if (cause.isAnswered() || causes.containsValue(cause)) {
+            if (cause.hasResponse() || causes.containsValue(cause)) {
                 throw new AssertionError("done twice, also at " + revision + ": " + cause);
             }
             causes.put(revision, cause);
@@ -83,7 +83,7 @@ final class StoreCheck {
         add(witnessed(cause, step, revision, true), true);
     }
 
-    /** Whose mark the changes carry. */
+    /** The call whose mark the changes carry. */
     private History.Operation<Ask, Given> unacknowledged(List<WatchEvent> changes) {
         return changes.stream()
                 .filter(it -> it.kind() == WatchEvent.Kind.PUT)
@@ -106,9 +106,9 @@ final class StoreCheck {
         return Optional.empty();
     }
 
-    /** Adds the calls that were answered and changed nothing. */
+    /** Adds the completed calls that changed nothing. */
     private void addAnswered(History.Operation<Ask, Given> operation) {
-        if (!(operation.ending() instanceof Ending.Answered<Given>(Given given, long _)) || wrote(given)) {
+        if (!(operation.ending() instanceof Completion.Responded<Given>(Given given, long _)) || wrote(given)) {
             return;
         }
         switch (operation.input()) {
@@ -127,7 +127,7 @@ final class StoreCheck {
 
     private void add(Step step, long revision) {
         History.Operation<Step, Object> operation =
-                new History.Operation<>(steps.size(), "store", step, 0, new Ending.Unknown<>());
+                new History.Operation<>(steps.size(), "store", step, 0, new Completion.Unknown<>());
         add(new Witnessed<>(operation, revision, true), false);
     }
 
@@ -140,9 +140,9 @@ final class StoreCheck {
 
     private static Witnessed<Step, Object> witnessed(
             History.Operation<Ask, Given> call, Step step, long revision, boolean write) {
-        Ending<Object> ending = call.ending() instanceof Ending.Answered<Given>(Given given, long moment)
-                ? new Ending.Answered<>(given.result(), moment)
-                : new Ending.Unknown<>();
+        Completion<Object> ending = call.ending() instanceof Completion.Responded<Given>(Given given, long moment)
+                ? new Completion.Responded<>(given.result(), moment)
+                : new Completion.Unknown<>();
         return new Witnessed<>(
                 new History.Operation<>(call.number(), call.client(), step, call.begin(), ending), revision, write);
     }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class StoreConfigTest {
     @Test
-    void all_problems_of_a_part_are_told_together() {
+    void all_errors_of_a_section_are_reported_together() {
         assertThatThrownBy(() -> new StoreConfig.Requests(
                         3, 2, 1, 1_000_000, Duration.ofSeconds(1), Duration.ofSeconds(2), Duration.ofSeconds(1)))
                 .hasMessageContaining("store.requests.operations-total-max is 2")
@@ -25,7 +25,7 @@ class StoreConfigTest {
     }
 
     @Test
-    void pauses_double_up_to_a_limit_and_differ() {
+    void backoff_doubles_up_to_a_limit_with_jitter() {
         SeededRandomness randomness = new SeededRandomness(1);
         Backoff backoff = new Backoff(Duration.ofMillis(10), Duration.ofMillis(250), randomness);
         for (int i = 0; i < 100; i++) {

@@ -19,7 +19,7 @@ import meridian.testkit.Host;
 import meridian.testkit.SimulatedGroup;
 import meridian.testkit.Simulation;
 
-/** Stores on simulated nodes where nothing goes wrong unless the test wants it to. */
+/** Stores on simulated nodes, without faults unless the test injects them. */
 public final class StoreGroup implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -36,7 +36,7 @@ public final class StoreGroup implements AutoCloseable {
         this(folder, size, config, seed, _ -> FeatureLevel.NEWEST);
     }
 
-    /** @param versions up to which level each node's version knows all commands */
+    /** @param versions the newest feature level that each node's version supports */
     public StoreGroup(Path folder, int size, StoreConfig config, long seed, ToIntFunction<NodeId> versions) {
         simulation = new Simulation(seed);
         group = new SimulatedGroup(simulation, new Folders(folder, versions), size);

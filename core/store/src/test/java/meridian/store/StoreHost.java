@@ -50,7 +50,7 @@ final class StoreHost implements Host {
 
     @Override
     public Path incoming(NodeId node) {
-        disk.makeFolders(root);
+        disk.createFolders(root);
         return root.resolve("incoming-" + ++copies);
     }
 

@@ -19,7 +19,7 @@ import meridian.testkit.Linearizability;
 import meridian.testkit.Scenario;
 import meridian.testkit.Simulation;
 
-/** One run: clients and watches in trouble, then peace in which everything must come right, then the checks. */
+/** One run: clients and watches under faults, then a fault-free recovery phase, then the checks. */
 final class StoreRun implements Scenario.Run {
     private static final int CLIENTS = 5;
     private static final int ANSWERED_MIN = 10;
@@ -70,7 +70,7 @@ final class StoreRun implements Scenario.Run {
         world.simulation().runUntil(FAULT);
     }
 
-    /** Nothing goes wrong any more: in bounded time all nodes agree, serve, and have forgotten all leases. */
+    /** Faults stop: in bounded time all nodes agree, serve, and have expired all leases. */
     private void peace() {
         liveness.require(this::requireService);
         world.await("the end of all leases", CALM_WITHIN, () -> leases().isEmpty());
@@ -95,7 +95,7 @@ final class StoreRun implements Scenario.Run {
         History.Call<Ask, Given> call = records.all().invoke("peace", new Ask.Write(transaction));
         Reply<Store.TransactionResult> reply =
                 liveness.untilApplied("a write at " + node, () -> store.transact(transaction));
-        call.answered(new Given(MachineFixture.value(reply), MachineFixture.revision(reply)));
+        call.responded(new Given(MachineFixture.value(reply), MachineFixture.revision(reply)));
         Reply<Result.Read> read = liveness.await("a read at " + node, store.read(RangeQuery.of(KeyRange.single(key))));
         assertThat(MachineFixture.value(read).count()).isEqualTo(1);
     }
@@ -107,12 +107,12 @@ final class StoreRun implements Scenario.Run {
     }
 
     private void check() {
-        long answered = records.all().operations().stream()
-                .filter(History.Operation::isAnswered)
+        long responded = records.all().operations().stream()
+                .filter(History.Operation::hasResponse)
                 .count();
-        assertThat(answered).as("answered calls: few of them prove little").isGreaterThan(ANSWERED_MIN);
+        assertThat(responded).as("answered calls: few of them prove little").isGreaterThan(ANSWERED_MIN);
         new StoreCheck(world.truth(), records).require();
-        Linearizability.requireByKey(new KeyValueModel(), records.singleKeys().operations(), KeyValueModel.Ask::key);
+        Linearizability.requireByKey(new KeyValueModel(), records.singleKeys().operations(), KeyValueModel.Input::key);
         LeaseCheck.require(world.truth(), records);
         watches.forEach(it -> it.check(world.truth()));
         requireSameHash();

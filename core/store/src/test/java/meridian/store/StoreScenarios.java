@@ -5,9 +5,9 @@ import meridian.testkit.Canary;
 import meridian.testkit.Scenario;
 import meridian.testkit.SimulatedGroup;
 
-/** Three nodes with the whole store in a world of trouble, and the mistakes that must be found there. */
+/** Fault scenarios for three nodes with the whole store, and the bugs that they must find. */
 public final class StoreScenarios {
-    /** Clients that ask for everything there is; every change must be explained. */
+    /** Clients that use every operation; every change must be explained. */
     public static final Scenario STORE = store("store", Flaws.NONE);
 
     /** Transactions over several keys, judged by what their clients saw alone. */
@@ -25,11 +25,13 @@ public final class StoreScenarios {
         return new Scenario(name, (seed, folder) -> new TransactionRun(seed, folder, flaws));
     }
 
-    /** The mistakes that the store's own checks must find. */
+    /** The bugs that the store's own checks must find. */
     public static List<Canary> storeCanaries() {
         return List.of(
                 canary(
-                        store("store-acknowledge-before-fsync", Flaws.of(SimulatedGroup.Flaw.ACKNOWLEDGE_BEFORE_FSYNC)),
+                        store(
+                                "store-acknowledge-before-fsync",
+                                Flaws.of(SimulatedGroup.InjectedBug.ACKNOWLEDGE_BEFORE_FSYNC)),
                         "replicas differ",
                         "acknowledged and not there",
                         "which was never written",
@@ -37,7 +39,7 @@ public final class StoreScenarios {
                 canary(
                         store(
                                 "store-snapshot-without-the-last-batch",
-                                Flaws.of(SimulatedGroup.Flaw.SNAPSHOT_WITHOUT_THE_LAST_BATCH)),
+                                Flaws.of(SimulatedGroup.InjectedBug.SNAPSHOT_WITHOUT_THE_LAST_BATCH)),
                         "replicas differ"),
                 canary(
                         store(
@@ -55,7 +57,7 @@ public final class StoreScenarios {
                         "the end of all leases did not happen"));
     }
 
-    /** The mistakes that clients of transactions must find. */
+    /** The bugs that transaction clients must find. */
     public static List<Canary> transactionCanaries() {
         return List.of(canary(
                 transactions(

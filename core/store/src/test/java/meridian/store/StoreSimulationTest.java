@@ -15,7 +15,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The whole store on three nodes in a simulated world of trouble, seed by seed. */
+/** Seeded fault simulation of the whole store on three nodes. */
 @Execution(ExecutionMode.CONCURRENT)
 class StoreSimulationTest {
     /** About a dozen runs. */
@@ -25,7 +25,7 @@ class StoreSimulationTest {
     Path folder;
 
     @Test
-    void no_client_is_told_anything_impossible() {
+    void no_client_gets_an_impossible_response() {
         smoke(StoreScenarios.STORE);
     }
 
@@ -38,11 +38,11 @@ class StoreSimulationTest {
     /** All of them: {@code ./meridian simulate --canaries}. */
     @ParameterizedTest(name = "{0}")
     @MethodSource
-    void a_known_mistake_is_found(String name, Canary canary) {
+    void a_known_bug_is_found(String name, Canary canary) {
         canary.require(trial(canary.scenario()));
     }
 
-    static List<Object[]> a_known_mistake_is_found() {
+    static List<Object[]> a_known_bug_is_found() {
         return Stream.of(StoreScenarios.storeCanaries(), StoreScenarios.transactionCanaries())
                 .map(List::getFirst)
                 .map(it -> new Object[] {it.name(), it})

@@ -17,7 +17,7 @@ import meridian.testkit.SimulatedGroup;
 import meridian.testkit.SimulatedReplicator;
 import meridian.testkit.Simulation;
 
-/** Three nodes, each with the whole store, in one simulation; and everything that goes wrong there. */
+/** Three nodes, each with the whole store, in one simulation with fault injection. */
 final class StoreWorld implements AutoCloseable {
     private static final int NODES = 3;
     private static final double READS_REJECTED = 0.01;
@@ -47,7 +47,7 @@ final class StoreWorld implements AutoCloseable {
         simulation.after(FAULT_EVERY, this::error);
     }
 
-    /** Limits so small that every one of them is met. */
+    /** Limits so small that every one of them is hit. */
     private static StoreConfig config(Duration retention) {
         Duration timeout = Duration.ofSeconds(3);
         return new StoreConfig(
@@ -60,7 +60,7 @@ final class StoreWorld implements AutoCloseable {
                 1L << 30);
     }
 
-    /** Hears that a node's process died, with all that it was doing. */
+    /** Notified when a node's process crashes, with all its pending work. */
     interface CrashListener {
         void crashed(NodeId node);
     }
@@ -91,7 +91,7 @@ final class StoreWorld implements AutoCloseable {
         return Optional.ofNullable(running.get(node)).orElseThrow().machine();
     }
 
-    /** A node that runs. There may be none. */
+    /** A running node, if there is one. */
     Optional<NodeId> anyNode(SeededRandomness chooser) {
         List<NodeId> nodes = List.copyOf(running.keySet());
         return nodes.isEmpty() ? Optional.empty() : Optional.of(chooser.pick(nodes));
@@ -135,7 +135,7 @@ final class StoreWorld implements AutoCloseable {
         group.loseData(node);
     }
 
-    /** Now and then something goes wrong, or something broken is mended. */
+    /** Occasionally injects or heals a fault. */
     private void error() {
         if (peace) {
             return;
@@ -184,8 +184,8 @@ final class StoreWorld implements AutoCloseable {
     }
 
     /**
-     * From now on nothing new goes wrong, and a majority is mended. The others stay as they are, or get worse: it must
-     * do without them.
+     * Stops injecting faults and heals a majority. The other nodes stay as they are, or get worse: the majority must
+     * work without them.
      */
     List<NodeId> healCore() {
         peace = true;

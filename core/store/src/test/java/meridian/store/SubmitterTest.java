@@ -49,7 +49,7 @@ class SubmitterTest {
     }
 
     @Test
-    void an_open_that_got_no_answer_is_repeated_with_its_nonce() {
+    void an_open_without_a_response_is_retried_with_its_nonce() {
         write();
         replicator.last().unknown();
         simulation.runFor(LONGEST_PAUSE);
@@ -59,7 +59,7 @@ class SubmitterTest {
     }
 
     @Test
-    void an_attempt_of_unknown_fate_is_repeated_with_its_number() {
+    void an_attempt_with_unknown_outcome_is_retried_with_its_number() {
         open();
         CompletableFuture<Reply<Long>> write = write();
         Command first = replicator.last().command();
@@ -72,7 +72,7 @@ class SubmitterTest {
     }
 
     @Test
-    void without_a_leader_it_is_tried_again_until_the_deadline() {
+    void without_a_leader_a_write_is_retried_until_the_deadline() {
         open();
         CompletableFuture<Reply<Long>> write = write();
         refuseUntilDone(write, Refusal.NO_LEADER);
@@ -92,7 +92,7 @@ class SubmitterTest {
     }
 
     @Test
-    void one_attempt_of_unknown_fate_leaves_the_write_unknown() {
+    void one_attempt_with_unknown_outcome_leaves_the_write_unknown() {
         open();
         CompletableFuture<Reply<Long>> write = write();
         replicator.last().unknown();
@@ -101,7 +101,7 @@ class SubmitterTest {
     }
 
     @Test
-    void an_attempt_that_is_never_answered_ends_as_unknown() {
+    void an_attempt_without_a_response_ends_as_unknown() {
         open();
         CompletableFuture<Reply<Long>> write = write();
         simulation.runFor(Duration.ofMillis(7_200));
@@ -112,7 +112,7 @@ class SubmitterTest {
     void a_session_unknown_at_the_first_attempt_is_replaced() {
         open();
         CompletableFuture<Reply<Long>> write = write();
-        replicator.last().answer(new CommandResult.SessionExpired<>());
+        replicator.last().respond(new CommandResult.SessionExpired<>());
         simulation.runFor(LONGEST_PAUSE);
         assertThat(replicator.last().body()).isInstanceOf(StoreCommand.OpenSession.class);
         replicator.last().done(SESSION + 1);
@@ -122,22 +122,22 @@ class SubmitterTest {
     }
 
     @Test
-    void a_session_that_ends_after_an_attempt_of_unknown_fate_leaves_the_write_unknown() {
+    void a_session_expiry_after_an_unknown_attempt_leaves_the_write_unknown() {
         open();
         CompletableFuture<Reply<Long>> write = write();
         replicator.last().unknown();
         simulation.runFor(LONGEST_PAUSE);
-        replicator.last().answer(new CommandResult.SessionExpired<>());
+        replicator.last().respond(new CommandResult.SessionExpired<>());
         assertThat(write.join()).isInstanceOf(Reply.Unknown.class);
     }
 
     @Test
-    void a_write_of_unknown_fate_stays_with_its_session_when_others_get_a_new_one() {
+    void a_write_with_unknown_outcome_keeps_its_session_when_others_get_a_new_one() {
         open();
         CompletableFuture<Reply<Long>> doubtful = write();
         replicator.last().unknown();
         write();
-        replicator.last().answer(new CommandResult.SessionExpired<>());
+        replicator.last().respond(new CommandResult.SessionExpired<>());
         simulation.runFor(LONGEST_PAUSE);
         replicator.attempts().stream()
                 .filter(it -> it.body() instanceof StoreCommand.OpenSession)
@@ -156,13 +156,13 @@ class SubmitterTest {
         write();
         ScriptedReplicator.Attempt late = replicator.last();
         simulation.runFor(Duration.ofMillis(7_200));
-        late.answer(new CommandResult.SessionExpired<>());
+        late.respond(new CommandResult.SessionExpired<>());
         write();
         assertThat(replicator.last().command().session()).isEqualTo(SESSION);
     }
 
     @Test
-    void overload_is_answered_at_once() {
+    void overload_is_reported_immediately() {
         open();
         CompletableFuture<Reply<Long>> write = write();
         assertThat(submitter.pending()).isEqualTo(1);
@@ -201,7 +201,7 @@ class SubmitterTest {
     }
 
     @Test
-    void closing_answers_everything() {
+    void closing_completes_all_writes() {
         open();
         CompletableFuture<Reply<Long>> flying = write();
         CompletableFuture<Reply<Long>> waiting = write();

@@ -17,8 +17,8 @@ import meridian.testkit.ListAppend.Step;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends to lists, moves money, and reads both. What depends on what is there is read first, at any node and maybe
- * stale, and then written on the condition that nobody changed it.
+ * Appends to lists, transfers money, and reads both. Each update first reads from any node, possibly stale, and then
+ * writes conditionally on the data being unchanged.
  */
 final class TransactionClient extends SimulatedCaller {
     private static final int STEPS_MAX = 4;
@@ -41,8 +41,8 @@ final class TransactionClient extends SimulatedCaller {
 
     private void read(NodeId node, Store store, KeyRange range, Consumer<Result.Read> then) {
         RangeQuery query = RangeQuery.of(range);
-        RangeQuery asked = randomness().chance(0.3) ? query.asSerializable() : query;
-        call(node, asked.toString(), () -> store.read(asked), (reply, _) -> {
+        RangeQuery requested = randomness().chance(0.3) ? query.asSerializable() : query;
+        call(node, requested.toString(), () -> store.read(requested), (reply, _) -> {
             if (reply instanceof Reply.Done<Result.Read>(Result.Read found, Reply.Header _)) {
                 then.accept(found);
             }
@@ -54,16 +54,16 @@ final class TransactionClient extends SimulatedCaller {
     private void useLists(NodeId node, Store store, Result.Read found) {
         List<Step> steps = steps();
         Transaction transaction = transaction(steps, found);
-        History.Call<List<Step>, List<List<Long>>> asked = records.lists().invoke(name(), steps);
+        History.Call<List<Step>, List<List<Long>>> requested = records.lists().invoke(name(), steps);
         write(node, store, transaction, new Ending() {
             @Override
             public void done(List<Result> results) {
-                asked.answered(lists(results));
+                requested.responded(lists(results));
             }
 
             @Override
             public void notDone() {
-                asked.neverHappened();
+                requested.neverHappened();
             }
         });
     }

@@ -12,7 +12,7 @@ import meridian.testkit.Bank;
 import meridian.testkit.History;
 import meridian.testkit.ListAppend;
 
-/** Lists and accounts as keys of a store, and what those who use them were told. */
+/** Lists and accounts as keys of a store, and the responses that their clients received. */
 final class TransactionRecords {
     static final List<String> LISTS = names("list/");
     static final List<String> ACCOUNTS = names("account/");

@@ -15,10 +15,12 @@ import meridian.testkit.ListAppend.Step;
 import meridian.testkit.Scenario;
 import meridian.testkit.Simulation;
 
-/** Lists that are appended to and money that moves, in trouble and then in peace; the checks believe no revisions. */
+/** List appends and money transfers, under faults and then without; the checks do not trust revisions. */
 final class TransactionRun implements Scenario.Run {
     private static final int CLIENTS = 5;
-    /** Less proves little. Trouble lasts longer where so much was not done in time, as in one of 600 worlds. */
+    /**
+     * Fewer operations prove little. The fault phase is extended until this many are done, in about one of 600 runs.
+     */
     private static final int DONE_MIN = 5;
 
     private static final Duration FAULT = Duration.ofSeconds(20);
@@ -61,12 +63,12 @@ final class TransactionRun implements Scenario.Run {
 
     private boolean isEnough() {
         long done = records.lists().operations().stream()
-                .filter(History.Operation::isAnswered)
+                .filter(History.Operation::hasResponse)
                 .count();
         return done >= DONE_MIN && records.audits() >= DONE_MIN;
     }
 
-    /** Whatever was acknowledged must be seen now, at every node. */
+    /** Every acknowledged write must now be visible on every node. */
     private void readEverything(NodeId node) {
         Store store = world.store(node).orElseThrow();
         List<Step> steps =
@@ -77,7 +79,7 @@ final class TransactionRun implements Scenario.Run {
                 .toList();
         Reply<Store.TransactionResult> reply = liveness.untilApplied(
                 "a read of all lists at " + node, () -> store.transact(new Transaction(List.of(), reads, List.of())));
-        call.answered(TransactionClient.lists(MachineFixture.value(reply).results()));
+        call.responded(TransactionClient.lists(MachineFixture.value(reply).results()));
     }
 
     @Override

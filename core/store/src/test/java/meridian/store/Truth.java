@@ -17,8 +17,8 @@ import meridian.testkit.Simulation;
 import meridian.testkit.StateHashes;
 
 /**
- * What really happened, as the replicas tell it while they apply. Whoever applies an entry first sets the truth about
- * it; all others, also after a restart, must tell the same.
+ * The ground truth, as the replicas report it while applying. The first replica to apply an entry defines it; all
+ * others, even after a restart, must report the same.
  */
 final class Truth {
     private static final int ENTRIES_PER_HASH = 8;
@@ -36,7 +36,7 @@ final class Truth {
         this.simulation = simulation;
     }
 
-    /** Listens to one life of one replica. */
+    /** Listens to one replica until its next restart. */
     void follow(NodeId node, StoreMachine machine) {
         machine.listen(new AppliedListener() {
             @Override
@@ -46,7 +46,7 @@ final class Truth {
 
             @Override
             public void applied(Changes changes) {
-                told(node, machine, changes);
+                reported(node, machine, changes);
             }
 
             @Override
@@ -54,7 +54,7 @@ final class Truth {
         });
     }
 
-    private void told(NodeId node, StoreMachine machine, AppliedListener.Changes changes) {
+    private void reported(NodeId node, StoreMachine machine, AppliedListener.Changes changes) {
         Position position = machine.applied();
         AppliedListener.Changes known = entries.putIfAbsent(position.index(), changes);
         if (known == null) {
@@ -104,7 +104,7 @@ final class Truth {
         return revisions.values().stream().flatMap(List::stream).toList();
     }
 
-    /** The lease that ended at the revision, and took keys with it; 0 if none did. */
+    /** The lease that ended at the revision and deleted keys; 0 if none did. */
     long leaseEndedAt(long revision) {
         return endings.getOrDefault(revision, 0L);
     }

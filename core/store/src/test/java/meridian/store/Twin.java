@@ -24,11 +24,11 @@ import meridian.store.state.StoreCommand;
 import meridian.store.state.TransactionCheck;
 
 /**
- * The store's rules in the plainest way: every version of every key in a list, nothing fast, nothing on disk. What the
- * state machine answers must be what its twin answers.
+ * Reference implementation of the store: every version of every key in an in-memory list, without optimizations. The
+ * state machine must return the same results.
  */
 public final class Twin {
-    /** A version from its own revision up to the one that ended it. */
+    /** A version, from its own revision up to the one that superseded it. */
     record Version(KeyValue keyValue, long ended) {
         boolean isSeenAt(long revision) {
             return keyValue.modRevision() <= revision && revision < ended;
@@ -52,7 +52,7 @@ public final class Twin {
     private long term;
     private long writing;
 
-    /** Answers a command that is applied at the timestamp. */
+    /** Returns the result of a command applied at the timestamp. */
     public CommandResult<?> run(StoreCommand command, long newTerm, long timestamp) {
         term = newTerm;
         writing = Math.max(timestamp, revision + 1);
@@ -77,7 +77,7 @@ public final class Twin {
                     StoreCommand.AdoptAccess _,
                     StoreCommand.ChangeAccess _ ->
                 throw new UnsupportedOperationException("no change of these kinds is made here");
-            // While access control is off it does not matter who asks.
+            // The caller is ignored while access control is off.
             case StoreCommand.OnBehalf(Caller _, StoreCommand inner) -> run(inner);
         };
     }
@@ -126,7 +126,7 @@ public final class Twin {
     Reply<Result.Read> read(RangeQuery query) {
         return refusal(query, revision)
                 .<Reply<Result.Read>>map(Reply.Refused::new)
-                .orElseGet(() -> done(answer(query)));
+                .orElseGet(() -> done(respond(query)));
     }
 
     private <T> Reply<T> done(T value) {
@@ -150,7 +150,7 @@ public final class Twin {
                 .sorted(Comparator.comparing(KeyValue::key));
     }
 
-    private Result.Read answer(RangeQuery query) {
+    private Result.Read respond(RangeQuery query) {
         List<KeyValue> all = range(query.range(), query.revision() == 0 ? revision : query.revision())
                 .toList();
         if (query.countOnly()) {
@@ -312,7 +312,7 @@ public final class Twin {
             results.add(
                     switch (step) {
                         case Operation.Put put -> put(put);
-                        case Operation.Read(RangeQuery query) -> answer(query);
+                        case Operation.Read(RangeQuery query) -> respond(query);
                         case Operation.Delete(KeyRange range, boolean withPrevious) -> {
                             List<KeyValue> deleted =
                                     delete(range(range, revision).toList());
@@ -374,17 +374,17 @@ public final class Twin {
         return done(at);
     }
 
-    private Reply<Store.Lease> grant(long asked, long seconds) {
+    private Reply<Store.Lease> grant(long requested, long seconds) {
         if (isCorrupt()) {
             return new Reply.Refused<>(new StoreError.Corrupt());
         }
         if (isFull(Long.BYTES)) {
             return new Reply.Refused<>(new StoreError.NoSpace(size(), quota));
         }
-        if (asked != 0 && leases.containsKey(asked)) {
-            return new Reply.Refused<>(new StoreError.LeaseExists(asked));
+        if (requested != 0 && leases.containsKey(requested)) {
+            return new Reply.Refused<>(new StoreError.LeaseExists(requested));
         }
-        long id = asked;
+        long id = requested;
         for (long free = writing; id == 0; free++) {
             id = leases.containsKey(free) ? 0 : free;
         }

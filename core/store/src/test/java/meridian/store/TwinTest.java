@@ -29,8 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Random commands go to the state machine, to its {@link Twin}, and to a second machine that gets every command in an
- * entry of its own. All must answer the same, through restarts, crashes and installed snapshots.
+ * Sends random commands to the state machine, to its {@link Twin}, and to a second machine that gets each command in
+ * its own entry. All must return the same results, across restarts, crashes and installed snapshots.
  */
 class TwinTest {
     private static final int ENTRIES = 150;
@@ -40,7 +40,7 @@ class TwinTest {
     Path temporary;
 
     @Test
-    void the_machine_answers_as_its_twin() {
+    void the_machine_matches_its_twin() {
         Seeds.forEach(Seeds.of(2), seed -> {
             try (Run run = new Run(temporary.resolve("seed" + seed), new SeededRandomness(seed))) {
                 for (int i = 0; i < ENTRIES; i++) {
@@ -51,7 +51,7 @@ class TwinTest {
     }
 
     /** A command as it was sent, so that it can be sent again. */
-    private record Sent(Command command, Bytes answer) {}
+    private record Sent(Command command, Bytes response) {}
 
     private static final class Run implements AutoCloseable {
         private final Path folder;
@@ -107,15 +107,15 @@ class TwinTest {
             }
             Entry entry = new Entry(new Position(term, log.size()), new Timestamp(clock), commands);
             log.add(entry);
-            List<Bytes> answers = machine.apply(entry);
+            List<Bytes> responses = machine.apply(entry);
             for (int i = 0; i < commands.size(); i++) {
                 Command command = commands.get(i);
-                assertThat(decode(command, answers.get(i)))
+                assertThat(decode(command, responses.get(i)))
                         .as("the answer to %s", StoreCodec.decode(command.body()))
                         .isEqualTo(expected.get(i));
-                assertThat(applySingly(command, clock + i)).isEqualTo(answers.get(i));
+                assertThat(applySingly(command, clock + i)).isEqualTo(responses.get(i));
                 if (command.session() != Command.NO_SESSION) {
-                    sent.add(new Sent(command, answers.get(i)));
+                    sent.add(new Sent(command, responses.get(i)));
                 }
             }
         }
@@ -155,31 +155,31 @@ class TwinTest {
         }
 
         private CommandResult<?> run(StoreCommand command, long timestamp) {
-            CommandResult<?> answer = twin.run(command, term, timestamp);
+            CommandResult<?> response = twin.run(command, term, timestamp);
             random.noteRevision();
-            return answer;
+            return response;
         }
 
-        /** The first answer, unless the session has ended or has settled the number. */
+        /** The first result, unless the session has expired or has settled the number. */
         private CommandResult<?> expectedAgain(Sent again) {
             long session = again.command().session();
             boolean isSettled = again.command().number() < settled.getOrDefault(session, 1L);
             return !twin.knows(session) || isSettled
                     ? new CommandResult.SessionExpired<>()
-                    : decode(again.command(), again.answer());
+                    : decode(again.command(), again.response());
         }
 
-        private static CommandResult<?> decode(Command command, Bytes answer) {
-            return decode(StoreCodec.decode(command.body()), answer);
+        private static CommandResult<?> decode(Command command, Bytes response) {
+            return decode(StoreCodec.decode(command.body()), response);
         }
 
-        private static CommandResult<?> decode(StoreCommand command, Bytes answer) {
+        private static CommandResult<?> decode(StoreCommand command, Bytes response) {
             return switch (command) {
-                case StoreCommand.OnBehalf(Caller _, StoreCommand inner) -> decode(inner, answer);
-                case StoreCommand.Transact _ -> ResultCodec.TRANSACTION.decode(answer);
-                case StoreCommand.GrantLease _ -> ResultCodec.LEASE.decode(answer);
-                case StoreCommand.ChangeAlarm _ -> ResultCodec.ALARMS.decode(answer);
-                case StoreCommand.AddMember _, StoreCommand.ForgetMember _ -> ResultCodec.UNSTARTED.decode(answer);
+                case StoreCommand.OnBehalf(Caller _, StoreCommand inner) -> decode(inner, response);
+                case StoreCommand.Transact _ -> ResultCodec.TRANSACTION.decode(response);
+                case StoreCommand.GrantLease _ -> ResultCodec.LEASE.decode(response);
+                case StoreCommand.ChangeAlarm _ -> ResultCodec.ALARMS.decode(response);
+                case StoreCommand.AddMember _, StoreCommand.ForgetMember _ -> ResultCodec.UNSTARTED.decode(response);
                 case StoreCommand.Compact _,
                         StoreCommand.RevokeLease _,
                         StoreCommand.ExpireLeases _,
@@ -189,7 +189,7 @@ class TwinTest {
                         StoreCommand.RaiseFeatureLevel _,
                         StoreCommand.ChangeCatalogue _,
                         StoreCommand.AdoptAccess _,
-                        StoreCommand.SetQuota _ -> ResultCodec.NUMBER.decode(answer);
+                        StoreCommand.SetQuota _ -> ResultCodec.NUMBER.decode(response);
             };
         }
 
@@ -225,14 +225,14 @@ class TwinTest {
         private void compareChanges(View view) {
             long from = Math.max(random.revision(), twin.compacted());
             KeyRange range = random.range();
-            List<WatchEvent> told = new ArrayList<>();
+            List<WatchEvent> reported = new ArrayList<>();
             for (long next = from; next <= view.revision(); ) {
                 Watcher.Batch batch = value(view.changes(next, range, true, randomness.nextInt(300)));
-                told.addAll(batch.events());
+                reported.addAll(batch.events());
                 assertThat(batch.revision()).isGreaterThanOrEqualTo(next);
                 next = batch.revision() + 1;
             }
-            assertThat(told)
+            assertThat(reported)
                     .isEqualTo(twin.events(from).stream()
                             .filter(event -> range.contains(event.keyValue().key()))
                             .toList());
@@ -262,7 +262,7 @@ class TwinTest {
             replay();
         }
 
-        /** Goes on from the files as they are, which is all that a crash leaves. */
+        /** Restarts from the files as they are, as after a crash. */
         private void crash() {
             Position durable = machine.durable();
             Path before = currentFolder();

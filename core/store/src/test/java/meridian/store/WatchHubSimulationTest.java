@@ -13,19 +13,19 @@ import meridian.store.watch.WatchHub;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Seeds;
 import meridian.testkit.Simulation;
-import meridian.testkit.WatchChecker;
+import meridian.testkit.check.WatchChecker;
 import org.junit.jupiter.api.Test;
 
 /**
- * Watchers that come, go, are slow and fast, under writes, compactions and replaced states, with queues so short that
- * everybody falls behind now and then: each must hear all of its events, in order, once, whole revisions only.
+ * Slow and fast watchers join and leave under writes, compactions and replaced states, with queues so short that all
+ * fall behind at times: each must receive all its events, in order, once, in whole revisions.
  */
 class WatchHubSimulationTest {
     private static final StoreConfig.Watches TINY = new StoreConfig.Watches(50, 6, 1_500, 6_000, 12, 4_000);
     private static final List<String> KEYS = List.of("a", "ab", "abc", "b", "ba", "c");
 
     @Test
-    void every_watcher_hears_its_history_ordered_unique_and_without_gaps() {
+    void every_watcher_receives_its_history_ordered_unique_and_without_gaps() {
         Seeds.forEach(Seeds.of(60), seed -> new World(seed).run());
     }
 
@@ -94,7 +94,7 @@ class WatchHubSimulationTest {
             return entry;
         }
 
-        /** Somebody may come between the question what is wanted and the change. */
+        /** A watcher may join between the wantsPrevious check and the change. */
         private void apply() {
             boolean withPrevious = hub.wantsPrevious();
             if (randomness.chance(0.1)) {
@@ -122,7 +122,7 @@ class WatchHubSimulationTest {
         }
     }
 
-    /** An owner of a watcher, who polls when called and also when not. */
+    /** A watcher's owner, which polls both when notified and spontaneously. */
     private static final class Follower {
         private final World world;
         private final WatchQuery query;

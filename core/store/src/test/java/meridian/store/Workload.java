@@ -9,9 +9,9 @@ import meridian.testkit.KeyValueModel;
 import meridian.testkit.SeededRandomness;
 
 /**
- * What one client may ask. Few keys, so that clients meet; three kinds of them: {@code s} for calls about one key, which
- * the simple model can check, {@code t} for transactions about several, {@code l} for keys with leases. Every put of a
- * call carries the call's own value, so that it is known by what it left behind.
+ * One client's request generator. Few keys, so that clients conflict, of three kinds: {@code s} for single-key calls,
+ * which the simple model can check, {@code t} for multi-key transactions, {@code l} for keys with leases. Every put
+ * carries its call's unique value, so that changes can be attributed.
  */
 final class Workload {
     private static final int KEYS = 3;
@@ -50,20 +50,20 @@ final class Workload {
         return older;
     }
 
-    /** A call about one key, in two languages. */
-    record Single(KeyValueModel.Ask ask, Transaction transaction) {
-        KeyValueModel.Answer answer(Store.TransactionResult result) {
-            return switch (ask) {
-                case KeyValueModel.Ask.Get _ ->
-                    new KeyValueModel.Answer.Value(
+    /** A single-key call, for both the model and the store. */
+    record Single(KeyValueModel.Input request, Transaction transaction) {
+        KeyValueModel.Output respond(Store.TransactionResult result) {
+            return switch (request) {
+                case KeyValueModel.Input.Get _ ->
+                    new KeyValueModel.Output.Value(
                             ((Result.Read) result.results().getFirst())
                                     .keyValues().stream().map(KeyValue::value).findFirst());
-                case KeyValueModel.Ask.Put _ -> new KeyValueModel.Answer.Changed(true);
-                case KeyValueModel.Ask.Delete _ ->
-                    new KeyValueModel.Answer.Changed(
+                case KeyValueModel.Input.Put _ -> new KeyValueModel.Output.Changed(true);
+                case KeyValueModel.Input.Delete _ ->
+                    new KeyValueModel.Output.Changed(
                             ((Result.Delete) result.results().getFirst()).count() > 0);
-                case KeyValueModel.Ask.PutIfAbsent _, KeyValueModel.Ask.CompareAndSet _ ->
-                    new KeyValueModel.Answer.Changed(result.succeeded());
+                case KeyValueModel.Input.PutIfAbsent _, KeyValueModel.Input.CompareAndSet _ ->
+                    new KeyValueModel.Output.Changed(result.succeeded());
             };
         }
     }
@@ -72,24 +72,24 @@ final class Workload {
         Bytes key = key("s");
         Operation put = Operation.Put.of(key, value);
         return switch (randomness.nextInt(6)) {
-            case 0 -> new Single(new KeyValueModel.Ask.Put(key, remembered(value)), Transaction.of(put));
+            case 0 -> new Single(new KeyValueModel.Input.Put(key, remembered(value)), Transaction.of(put));
             case 1 ->
                 new Single(
-                        new KeyValueModel.Ask.Delete(key),
+                        new KeyValueModel.Input.Delete(key),
                         Transaction.of(new Operation.Delete(KeyRange.single(key), randomness.chance(0.5))));
             case 2 ->
                 new Single(
-                        new KeyValueModel.Ask.PutIfAbsent(key, remembered(value)),
+                        new KeyValueModel.Input.PutIfAbsent(key, remembered(value)),
                         new Transaction(List.of(absent(key)), List.of(put), List.of(read(key))));
             case 3 ->
                 new Single(
-                        new KeyValueModel.Ask.CompareAndSet(key, lastValue, value),
+                        new KeyValueModel.Input.CompareAndSet(key, lastValue, value),
                         new Transaction(List.of(valueIs(key, lastValue)), List.of(put), List.of(read(key))));
-            default -> new Single(new KeyValueModel.Ask.Get(key), Transaction.of(read(key)));
+            default -> new Single(new KeyValueModel.Input.Get(key), Transaction.of(read(key)));
         };
     }
 
-    /** Compares some keys and writes others; in one branch at least something of its own. */
+    /** Compares some keys and writes others; at least one branch writes its unique value. */
     Transaction transaction(Bytes value) {
         Bytes read = key("t");
         List<Bytes> keys = keys("t");

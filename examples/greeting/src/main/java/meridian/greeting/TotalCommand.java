@@ -24,7 +24,7 @@ final class TotalCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        screen.say(remote.with(cluster -> cluster.run(OPERATION, Json.object()))
+        screen.print(remote.with(cluster -> cluster.run(OPERATION, Json.object()))
                 .path("total")
                 .asText());
         return ExitCode.OK;

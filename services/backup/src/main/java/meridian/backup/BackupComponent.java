@@ -4,6 +4,7 @@ import java.util.List;
 import meridian.backup.command.BackupCommand;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.command.HelpTopic;
 import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
@@ -34,6 +35,11 @@ public final class BackupComponent implements Component<BackupConfig> {
     @Override
     public List<CommandEntry> commands(CommandContext context) {
         return List.of(BackupCommand.group(context));
+    }
+
+    @Override
+    public HelpTopic helpTopic() {
+        return HelpTopic.MAINTENANCE;
     }
 
     @Override

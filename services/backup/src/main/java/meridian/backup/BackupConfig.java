@@ -13,16 +13,16 @@ public record BackupConfig(Optional<StorageLocation> to, Duration every, int kee
                 fields.optionalGroup(
                         "to",
                         StorageLocation::read,
-                        "Where backups go; a place of this cluster alone. Without it none are made."),
+                        "Backup destination, exclusive to this cluster. If unset, no backups are made."),
                 fields.value(
                         "every",
                         Kinds.PERIOD_OR_NONE,
                         "6h",
-                        "A backup is made when the newest one there is so old. 0s: only by `meridian backup now`."),
+                        "A backup is made when the newest one reaches this age. 0s: only by `meridian backup now`."),
                 fields.value(
                         "keep",
                         Kinds.COUNT,
                         "28",
-                        "So many stay. Older ones are deleted after a new one has passed its test."));
+                        "Number of backups to keep. Older ones are deleted after a new one has passed its test restore."));
     }
 }

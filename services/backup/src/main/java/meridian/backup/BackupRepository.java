@@ -27,8 +27,8 @@ import meridian.command.Failure;
 import meridian.s3.RemoteStorage;
 
 /**
- * The backups in one place. Each is a folder named by its time and its node. It counts once it has its checksums, which are written after
- * all of it was read back and restored.
+ * The backups at one destination. Each is a folder named by its time and node. It is complete once it has its
+ * checksums, which are written after it was fully read back and restored.
  */
 public record BackupRepository(RemoteStorage storage, Disk disk) {
     private static final String CHECKSUMS = "SHA256SUMS";
@@ -51,7 +51,8 @@ public record BackupRepository(RemoteStorage storage, Disk disk) {
     }
 
     /**
-     * Makes the place that of one cluster and of those restored from it. Else machines that were set up anew would bury the good backups under empty ones.
+     * Binds the destination to one cluster and those restored from it. Otherwise a reinstalled cluster would displace
+     * the good backups with empty ones.
      */
     void claim(Bytes lineage) {
         Optional<InputStream> found = storage.open(LINEAGE, 0, RemoteStorage.END);
@@ -62,14 +63,14 @@ public record BackupRepository(RemoteStorage storage, Disk disk) {
         try (InputStream in = found.get()) {
             if (!Bytes.wrap(in.readNBytes(PIECE)).equals(lineage)) {
                 throw new Failure(
-                        "The backups there are of another cluster: restore one, or choose another backup.to.");
+                        "The backups there belong to another cluster: restore one, or choose another backup.to.");
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
-    /** Oldest first. Whatever else lies there is left alone. */
+    /** Oldest first. Other files are ignored. */
     public List<Backup> all() {
         Map<String, List<String>> files = new TreeMap<>();
         storage.names().stream()
@@ -87,8 +88,8 @@ public record BackupRepository(RemoteStorage storage, Disk disk) {
     }
 
     /**
-     * @param folder has its files, and is used up
-     * @param test gets each file as it was read back, and throws if it is of no use
+     * @param folder contains its files, and is consumed
+     * @param test receives each file as read back, and throws if it is unusable
      */
     Backup add(Instant time, String node, Path folder, Consumer<Path> test) {
         String name = TIME.format(time) + "-" + node;
@@ -123,7 +124,7 @@ public record BackupRepository(RemoteStorage storage, Disk disk) {
         return HexFormat.of().formatHex(digest.digest());
     }
 
-    /** Brings its files into the folder, and checks them. */
+    /** Downloads its files into the folder and verifies them. */
     public List<Path> fetch(Backup backup, Path folder) {
         Path checksums = folder.resolve(CHECKSUMS);
         download(backup.name, checksums);
@@ -161,7 +162,7 @@ public record BackupRepository(RemoteStorage storage, Disk disk) {
         }
     }
 
-    /** Counts back from one that was just made: those with a later time, as from a wrong clock, displace none. */
+    /** Counts back from the backup just made: those with a later time, as from a wrong clock, displace none. */
     void prune(Backup newest, int keep) {
         int kept = 1;
         for (Backup each : all().reversed()) {
@@ -174,7 +175,7 @@ public record BackupRepository(RemoteStorage storage, Disk disk) {
         }
     }
 
-    /** The checksums first, so that half of it never counts. */
+    /** The checksums first, so that a partial backup never counts as complete. */
     private void delete(Backup backup) {
         backup.files.stream()
                 .sorted(Comparator.comparing(file -> !file.equals(CHECKSUMS)))

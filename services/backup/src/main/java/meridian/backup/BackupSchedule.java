@@ -26,8 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes a backup when the newest one in its place is too old. Nodes do not agree on who does: the leader goes first, and the others find
- * its backup there. So each node fills a folder of its own, and one of them a bucket that all share.
+ * Backup scheduler: makes a backup when the newest one at the destination is too old. Nodes do not coordinate: the
+ * leader goes first, and the others find its backup. So each node fills its own folder, but only one fills a shared
+ * bucket.
  */
 final class BackupSchedule implements Reloadable<BackupConfig> {
     private static final Logger LOG = LoggerFactory.getLogger(BackupSchedule.class);
@@ -59,11 +60,11 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
                 .observe(() -> this)
                 .gauge(
                         "meridian.backup.last.success.timestamp.seconds",
-                        "When the newest backup began that has passed its test restore; 0 if there is none",
+                        "Start time of the newest backup that passed its test restore; 0 if there is none",
                         each -> each.lastGood.getEpochSecond())
                 .gauge(
                         "meridian.backup.interval.seconds",
-                        "Between two backups; 0 if none are scheduled",
+                        "Backup interval; 0 if none are scheduled",
                         each -> each.config.to().isPresent()
                                 ? each.config.every().toSeconds()
                                 : 0);
@@ -90,7 +91,7 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
         return repository;
     }
 
-    /** Drawn once, and in the system state, so that backups hold it. */
+    /** Generated once and kept in the system state, so that backups contain it. */
     private Bytes lineage() {
         Bytes key = Bytes.utf8(LINEAGE);
         return node.state()
@@ -132,7 +133,7 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
             }
         } catch (RuntimeException e) {
             error = String.valueOf(e.getMessage());
-            LOG.warn("no backup was made, and it is tried again: {}", error);
+            LOG.warn("Backup failed; retrying: {}", error);
         }
     }
 
@@ -142,27 +143,27 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
         Instant begin = now();
         try {
             disk.delete(scratch);
-            requireRoom();
-            disk.makeFolders(scratch);
+            requireCapacity();
+            disk.createFolders(scratch);
             disk.hide(scratch);
             node.use(Spaces.class).export(scratch);
-            Backup made = repository.add(begin, node.use(NodeLocality.class).id(), scratch, file -> {
+            Backup created = repository.add(begin, node.use(NodeLocality.class).id(), scratch, file -> {
                 SpaceBackup.load(file, scratch.resolve("test"), disk);
                 disk.delete(scratch.resolve("test"));
             });
-            LOG.info("backup {} has passed its test restore", made.name());
+            LOG.info("backup {} has passed its test restore", created.name());
             lastGood = begin;
             pollsDue = 0;
             error = "";
-            repository.prune(made, config.keep());
-            return made;
+            repository.prune(created, config.keep());
+            return created;
         } finally {
             disk.delete(scratch);
         }
     }
 
     /** A full disk would stop the node. The export, its test and a local copy each take as much as the spaces. */
-    private void requireRoom() {
+    private void requireCapacity() {
         long needed = 3 * node.use(Spaces.class).exportBytes();
         if (node.diskAlarm().reserve().available() < needed) {
             throw new Failure("A backup needs " + (needed >> 20) + " MiB free in " + node.folder()
@@ -177,8 +178,7 @@ final class BackupSchedule implements Reloadable<BackupConfig> {
                 : "last good one " + lastGood.truncatedTo(ChronoUnit.SECONDS);
         ComponentStatus status = config.to()
                 .map(to -> new ComponentStatus(
-                        ComponentStatus.State.READY,
-                        to.url() + ": " + last + (error.isEmpty() ? "" : "; " + error)))
+                        ComponentStatus.State.READY, to.url() + ": " + last + (error.isEmpty() ? "" : "; " + error)))
                 .orElse(new ComponentStatus(ComponentStatus.State.DISABLED, ""))
                 .withDetails(new Details(lastGood.toEpochMilli()));
         if (lastGood.equals(Instant.EPOCH)) {

@@ -1,4 +1,4 @@
-/** Backups of all spaces on a schedule, each restored once for a test. */
+/** Scheduled backups of all spaces, each verified by a test restore. */
 @NullMarked
 package meridian.backup;
 

@@ -39,28 +39,28 @@ class BackupRepositoryTest {
     }
 
     @Test
-    void retention_keeps_the_newest_and_what_is_not_ours() {
+    void retention_keeps_the_newest_backups_and_foreign_files() {
         repository().storage().put("notes/a", new byte[1]);
         repository().storage().put("19700101T000000.000Z-n2/a", new byte[1]);
-        List<Backup> made =
+        List<Backup> created =
                 Stream.of(1, 2, 3, 900, 901).map(day -> add(day, _ -> {})).toList();
-        repository().prune(made.get(2), 2);
+        repository().prune(created.get(2), 2);
 
         assertThat(repository().all())
                 .map(Backup::name)
-                .isEqualTo(made.stream().skip(1).map(Backup::name).toList());
+                .isEqualTo(created.stream().skip(1).map(Backup::name).toList());
         assertThat(home.resolve("safe/notes/a")).exists();
     }
 
     @Test
-    void one_that_fails_its_test_leaves_nothing() {
+    void a_backup_that_fails_its_test_leaves_nothing() {
         assertThatThrownBy(() -> add(1, file -> SpaceBackup.load(file, home.resolve("test"), disk)))
                 .hasMessageContaining("unknown format");
         assertThat(repository().all()).isEmpty();
     }
 
     @Test
-    void damage_is_found_and_names_stay_in_the_folder() {
+    void corruption_is_detected_and_names_stay_in_the_folder() {
         Backup backup = add(1, _ -> {});
         assertThat(repository().fetch(backup, home)).hasSize(2);
 
@@ -75,7 +75,7 @@ class BackupRepositoryTest {
     }
 
     @Test
-    void a_place_takes_the_backups_of_one_cluster() {
+    void a_destination_accepts_backups_of_only_one_cluster() {
         repository().claim(Bytes.utf8("old"));
         assertThatThrownBy(() -> repository().claim(Bytes.utf8("empty"))).hasMessageContaining("another cluster");
         repository().claim(Bytes.utf8("old"));

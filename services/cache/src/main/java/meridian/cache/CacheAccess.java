@@ -48,7 +48,8 @@ final class CacheAccess implements AccessRules {
     }
 
     private Authorizer authorizer(Caller caller, boolean local) {
-        return access.authorizer(!ready || (!local && caller instanceof Caller.Anonymous) ? Caller.UNAUTHENTICATED : caller);
+        return access.authorizer(
+                !ready || (!local && caller instanceof Caller.Anonymous) ? Caller.UNAUTHENTICATED : caller);
     }
 
     @Override

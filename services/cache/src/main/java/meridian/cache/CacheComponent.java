@@ -5,10 +5,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import meridian.base.NodeId;
+import meridian.cache.cli.CacheCommands;
+import meridian.cache.cluster.CacheCluster;
 import meridian.cache.command.RequiredPermission;
 import meridian.cache.durable.DurableKeys;
-import meridian.cache.cluster.CacheCluster;
-import meridian.cache.cli.CacheCommands;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.Chart;
@@ -26,7 +26,7 @@ import meridian.server.Refusal;
 import meridian.server.config.Fields;
 import org.jspecify.annotations.Nullable;
 
-/** A cache that Redis clients use. */
+/** Redis-compatible cache. */
 public final class CacheComponent implements Component<CacheConfig> {
     private static final double HEAP_SHARE_MAX = 0.8;
 
@@ -37,7 +37,7 @@ public final class CacheComponent implements Component<CacheConfig> {
 
     @Override
     public String meaning() {
-        return "A cache that Redis clients use.";
+        return "A Redis-compatible cache.";
     }
 
     @Override
@@ -117,10 +117,10 @@ public final class CacheComponent implements Component<CacheConfig> {
                                         && listener.bindError().isEmpty(),
                                 node.diskAlarm()::refusal)));
         if (config.startup() == Startup.ALWAYS) {
-            server.spread().use();
+            server.cluster().use();
         }
         node.watchdog().watch(name(), "commands", server.loop(), new LeaderHandover(node));
-        CacheMetrics.register(node.metrics(), server.spread());
+        CacheMetrics.register(node.metrics(), server.cluster());
         return new Running(server, config.memory());
     }
 
@@ -132,7 +132,7 @@ public final class CacheComponent implements Component<CacheConfig> {
 
         @Override
         public List<String> pendingHandover(NodeId member) {
-            long shards = server.spread().movableShards(member);
+            long shards = server.cluster().movableShards(member);
             return shards == 0 ? List.of() : List.of(Formats.count(shards, "shard") + " left on " + member);
         }
 

@@ -3,9 +3,9 @@ package meridian.cache;
 import java.time.Duration;
 import java.util.List;
 import meridian.base.Address;
+import meridian.cache.cluster.CacheCluster;
 import meridian.cache.engine.Eviction;
 import meridian.cache.region.Regions;
-import meridian.cache.cluster.CacheCluster;
 import meridian.component.NodeLocality;
 import meridian.component.PortSpec;
 import meridian.component.Startup;
@@ -19,12 +19,12 @@ import meridian.server.config.Kinds;
  * The section {@code cache}.
  *
  * @param memory for keys and values, in bytes
- * @param requestMax what a client may send at once, in bytes
- * @param clientMemory for what all clients hold besides keys, in bytes
- * @param shards into how many parts keys are split
- * @param copies on how many other nodes each part is kept, if there are several
- * @param durable what the keys begin with that are kept in the store
- * @param warmStart how old a snapshot may be; zero for none
+ * @param requestMax the maximum command size, in bytes
+ * @param clientMemory for all client state besides keys, in bytes
+ * @param shards the number of shards
+ * @param replicas replicas per shard, if there are several shards
+ * @param durable prefixes of the keys that are kept in the store
+ * @param warmStart the maximum age of a snapshot; zero for none
  */
 public record CacheConfig(
         Startup startup,
@@ -35,7 +35,7 @@ public record CacheConfig(
         long clientMemory,
         CacheCluster.Mode mode,
         int shards,
-        int copies,
+        int replicas,
         Regions regions,
         List<String> durable,
         Duration warmStart) {
@@ -52,7 +52,7 @@ public record CacheConfig(
 
     CacheCluster.Layout layout(NodeLocality node) {
         return new CacheCluster.Layout(
-                new Address(node.host(), listen().port()), node.region(), mode, copies, regions, durable, warmStart);
+                new Address(node.host(), listen().port()), node.region(), mode, replicas, regions, durable, warmStart);
     }
 
     /** A command is held several times while it is decoded and passed on. */
@@ -70,33 +70,33 @@ public record CacheConfig(
                         "memory",
                         Kinds.MEMORY,
                         "10%",
-                        "What keys and values may take. It is a part of the node's heap, and at most 80% of it."),
+                        "Memory for keys and values. It is part of the node's heap, and at most 80% of it."),
                 fields.value(
                         "eviction",
                         Kind.oneOf(Eviction.class),
                         "allkeys-lfu",
-                        "Which keys go when that is used up, in Redis' words."),
+                        "The eviction policy, named as in Redis."),
                 fields.value("request-bytes-max", Kinds.SIZE, "16MiB", "The longest command that a client may send."),
                 fields.value(
                         "client-memory",
                         Kinds.MEMORY,
                         "20%",
-                        "What all clients may hold besides keys: unfinished and queued commands, subscriptions, watched keys. Then the one that holds most is disconnected. It is at least six times `request-bytes-max`."),
+                        "Memory for all client state besides keys: unfinished and queued commands, subscriptions, watched keys. Above it the largest client is disconnected. It is at least six times `request-bytes-max`."),
                 fields.value(
                         "mode",
                         Kind.oneOf(CacheCluster.Mode.class),
                         "plain",
-                        "What a node does about a key that another one owns: it passes the command on (`plain`), or answers `MOVED` (`cluster`). Clients in cluster mode work with both."),
+                        "How a node handles a key whose primary is another node: it forwards the command (`plain`), or replies `MOVED` (`cluster`). Clients in cluster mode work with both."),
                 fields.value(
                         "shards",
                         Kinds.number("a whole number from 1 to " + SHARDS_MAX, 1, SHARDS_MAX),
                         "1",
-                        "Into how many parts keys are split, so that several nodes share the work. All nodes need the same number; another one empties the cache. With more than one, commands about several keys need these in one slot, as in a Redis cluster."),
+                        "The number of shards, so that several nodes share the load. All nodes need the same number; changing it empties the cache. With more than one, multi-key commands need their keys in one slot, as in Redis Cluster."),
                 fields.value(
                         "copies",
                         Kinds.COUNT_OR_NONE,
                         "1",
-                        "On how many other nodes each part is kept. Where there is only one part, all nodes have it."),
+                        "Replicas per shard, besides the primary. With a single shard, all nodes have it."),
                 new Regions(
                         fields.value(
                                 "regions",
@@ -108,7 +108,7 @@ public record CacheConfig(
                 fields.values(
                         "durable",
                         Kinds.TEXT,
-                        "Keys that begin so, or whose hash tag does, are kept in the store: linearizable, and on disk when acknowledged. The same on all nodes."),
+                        "Keys with these prefixes, also in their hash tag, are kept in the store: linearizable, and on disk when acknowledged. The same on all nodes."),
                 fields.value(
                         "warm-start",
                         Kinds.PERIOD_OR_NONE,
@@ -122,7 +122,7 @@ public record CacheConfig(
                 fields.optional(
                         "authorities",
                         Kinds.FILE,
-                        "PEM file with the authorities that sign the certificates of clients, which then have to show one."));
+                        "PEM file with the CAs for client certificates, which are then required."));
     }
 
     Address listen() {

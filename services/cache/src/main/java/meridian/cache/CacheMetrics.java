@@ -3,21 +3,21 @@ package meridian.cache;
 import java.util.List;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
-import meridian.cache.engine.Cache;
-import meridian.cache.cluster.ClientMemory;
 import meridian.cache.cluster.CacheCluster;
-import meridian.server.Metrics;
+import meridian.cache.cluster.ClientMemory;
+import meridian.cache.engine.Cache;
 import meridian.server.MetricSource;
+import meridian.server.Metrics;
 
-/** What Prometheus is told of the cache. */
+/** Prometheus metrics of the cache. */
 final class CacheMetrics {
     private CacheMetrics() {}
 
-    static void register(Metrics metrics, CacheCluster spread) {
-        metrics.observe(spread::lag)
+    static void register(Metrics metrics, CacheCluster cacheCluster) {
+        metrics.observe(cacheCluster::lag)
                 .gauge(
                         "meridian.cache.unconfirmed.writes",
-                        "Writes to the cache that no copy has confirmed; a fail-over would lose them",
+                        "Cache writes that no replica has confirmed; a failover would lose them",
                         CacheCluster.Lag::writes)
                 .gauge(
                         "meridian.cache.region.backlog.keys",
@@ -25,23 +25,23 @@ final class CacheMetrics {
                         CacheCluster.Lag::keys)
                 .counter(
                         "meridian.cache.region.forgotten",
-                        "Deletions that were forgotten for want of memory before all regions had confirmed them",
+                        "Tombstones dropped for lack of memory before all regions had confirmed them",
                         CacheCluster.Lag::forgotten);
-        metrics.observe(spread.around()::clientMemory)
+        metrics.observe(cacheCluster.around()::clientMemory)
                 .gauge(
                         "meridian.cache.client.bytes",
-                        "What clients of the cache hold besides keys; cache.client-memory limits it",
+                        "Memory of cache clients besides keys; cache.client-memory limits it",
                         ClientMemory::used)
                 .counter(
                         "meridian.cache.client.evictions",
                         "Clients of the cache that were disconnected because cache.client-memory was used up",
                         ClientMemory::evictions);
-        MetricSource<List<Cache>> observed = metrics.observe(spread::caches);
+        MetricSource<List<Cache>> observed = metrics.observe(cacheCluster::caches);
         observed.gauge("meridian.cache.keys", "Keys in the cache that this node holds", CacheMetrics::keys)
-                .gauge("meridian.cache.bytes", "What the cache's keys and values take in memory", sum(Cache::usedBytes))
+                .gauge("meridian.cache.bytes", "Memory used by the cache's keys and values", sum(Cache::usedBytes))
                 .gauge(
                         "meridian.cache.limit.bytes",
-                        "What the cache may take in memory; then keys have to go",
+                        "The cache's memory limit, above which keys are evicted",
                         each -> each.getFirst().settings().total())
                 .gauge(
                         "meridian.cache.clients",
@@ -49,36 +49,36 @@ final class CacheMetrics {
                         sum(Cache::clientCount))
                 .gauge(
                         "meridian.cache.copies",
-                        "Other nodes that have all of the cache",
-                        each -> each.stream().mapToInt(Cache::copies).min().orElse(0))
+                        "Other nodes that have a complete replica of the cache",
+                        each -> each.stream().mapToInt(Cache::replicas).min().orElse(0))
                 .counter(
                         "meridian.cache.commands",
                         "Commands that the cache has run",
                         sum(each -> each.counts().commands()))
                 .counter(
                         "meridian.cache.hits",
-                        "Keys that were asked for and in the cache",
+                        "Key lookups that hit the cache",
                         sum(each -> each.counts().hits()))
                 .counter(
                         "meridian.cache.misses",
-                        "Keys that were asked for and not in the cache",
+                        "Key lookups that missed the cache",
                         sum(each -> each.counts().misses()))
                 .counter(
                         "meridian.cache.expired",
-                        "Keys that left the cache because their time was over",
+                        "Keys that have expired",
                         sum(each -> each.counts().expired()))
                 .counter(
                         "meridian.cache.evicted",
-                        "Keys that left the cache for want of memory",
+                        "Keys evicted for lack of memory",
                         sum(each -> each.counts().evicted()))
                 .counter(
                         "meridian.cache.refused",
-                        "Commands to the cache that their users were not allowed",
+                        "Cache commands denied by access control",
                         sum(each -> each.counts().refused()));
     }
 
-    private static ToDoubleFunction<List<Cache>> sum(ToLongFunction<Cache> figure) {
-        return shards -> shards.stream().mapToLong(figure).sum();
+    private static ToDoubleFunction<List<Cache>> sum(ToLongFunction<Cache> metric) {
+        return shards -> shards.stream().mapToLong(metric).sum();
     }
 
     static long keys(List<Cache> shards) {

@@ -7,17 +7,17 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.Environment;
+import meridian.cache.cluster.CacheCluster;
+import meridian.cache.cluster.ClientMemory;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Settings;
-import meridian.cache.cluster.ClientMemory;
-import meridian.cache.cluster.CacheCluster;
 import meridian.server.EventLoops;
 import meridian.server.Listener;
 import meridian.server.Sockets;
 
-/** The port of a cache, and the thread that runs all of its commands. */
+/** The cache's listener, and the thread that runs all its commands. */
 final class CacheServer implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     static final int CONNECTIONS_MAX = 10_000;
@@ -25,16 +25,16 @@ final class CacheServer implements AutoCloseable {
     private final Sockets sockets = Sockets.alone(1, EventLoops.Io.AUTO);
     private final EventLoop loop = sockets.loops().next();
     private final SlowReaders slow = new SlowReaders();
-    private final CacheCluster spread;
+    private final CacheCluster cacheCluster;
     private final Listener listener;
 
-    /** Says where the shards are. */
+    /** Creates the shard placement. */
     interface Spreading {
         /**
          * @param loop the thread that runs commands
          * @param caches one for each shard
          */
-        CacheCluster spread(EventLoop loop, Listener listener, CacheCluster.Around around, List<Cache> caches);
+        CacheCluster cacheCluster(EventLoop loop, Listener listener, CacheCluster.Around around, List<Cache> caches);
     }
 
     private CacheServer(
@@ -46,7 +46,7 @@ final class CacheServer implements AutoCloseable {
         this.listener = listen.apply(sockets);
         CacheCluster.Around around = new CacheCluster.Around(
                 Commands.table(), rules.apply(loop), config.requestMax(), new ClientMemory(config.clientLimit()));
-        this.spread = spreading.spread(
+        this.cacheCluster = spreading.cacheCluster(
                 loop,
                 listener,
                 around,
@@ -59,21 +59,21 @@ final class CacheServer implements AutoCloseable {
                         .limit(config.shards())
                         .toList());
         listener.accept(client -> {
-            spread.use();
-            Connection.open(client, spread, slow);
+            cacheCluster.use();
+            Connection.open(client, cacheCluster, slow);
         });
-        spread.onFirstUse(
+        cacheCluster.onFirstUse(
                 () -> {
-                    sockets.every(loop, POLL_INTERVAL, spread::poll);
-                    spread.poll();
+                    sockets.every(loop, POLL_INTERVAL, cacheCluster::poll);
+                    cacheCluster.poll();
                 },
                 loop);
     }
 
     /**
-     * Listens from now on.
+     * Starts listening.
      *
-     * @param rules makes them for the thread that runs commands
+     * @param rules creates the access rules for the command thread
      */
     static CacheServer start(
             CacheConfig config,
@@ -84,7 +84,7 @@ final class CacheServer implements AutoCloseable {
         return new CacheServer(config, ports, listen, rules, spreading);
     }
 
-    /** As above, for a cache that is here alone and asks nobody who they are. */
+    /** As above, for a standalone cache without authentication. */
     static CacheServer start(CacheConfig config, Environment ports) {
         return start(
                 config,
@@ -103,13 +103,13 @@ final class CacheServer implements AutoCloseable {
         return loop;
     }
 
-    CacheCluster spread() {
-        return spread;
+    CacheCluster cluster() {
+        return cacheCluster;
     }
 
     @Override
     public void close() {
         listener.close();
-        spread.save();
+        cacheCluster.save();
     }
 }

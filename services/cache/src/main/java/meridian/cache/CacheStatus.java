@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import meridian.base.NodeId;
+import meridian.cache.cluster.CacheCluster;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.CacheStats;
-import meridian.cache.cluster.CacheCluster;
 import meridian.component.ComponentStatus;
 import meridian.component.ConsolePage;
 import meridian.component.Formats;
@@ -26,12 +26,12 @@ record CacheStatus(
         List<Shard> shards) {
     private static final int MEBIBYTE = 1 << 20;
 
-    /** @param copies known to the primary only */
+    /** A shard's primary and its number of replicas, which only the primary knows. The names are released JSON fields. */
     record Shard(String owner, int copies) {}
 
     static ComponentStatus of(CacheServer server, long memory) {
-        CacheCluster spread = server.spread();
-        List<Cache> caches = spread.caches();
+        CacheCluster cacheCluster = server.cluster();
+        List<Cache> caches = cacheCluster.caches();
         CacheStatus details = new CacheStatus(
                 server.address().toString(),
                 CacheMetrics.keys(caches),
@@ -39,25 +39,25 @@ record CacheStatus(
                 sum(caches, CacheStats::hits),
                 sum(caches, CacheStats::misses),
                 sum(caches, CacheStats::evicted),
-                spread.lag().writes(),
-                spread.lag().keys(),
-                !spread.isInUse(),
+                cacheCluster.lag().writes(),
+                cacheCluster.lag().keys(),
+                !cacheCluster.isInUse(),
                 IntStream.range(0, caches.size())
                         .mapToObj(i -> new Shard(
-                                spread.owner(i).map(NodeId::name).orElse(""),
-                                caches.get(i).copies()))
+                                cacheCluster.primary(i).map(NodeId::name).orElse(""),
+                                caches.get(i).replicas()))
                         .toList());
-        return details.summarize(spread, memory).withDetails(details);
+        return details.summarize(cacheCluster, memory).withDetails(details);
     }
 
-    private ComponentStatus summarize(CacheCluster spread, long memory) {
+    private ComponentStatus summarize(CacheCluster cacheCluster, long memory) {
         if (idle) {
             return new ComponentStatus(ComponentStatus.State.IDLE, listen + ": waiting for its first client");
         }
         String role = shards.size() == 1
-                ? spread.owned() == 1 ? "owner" : "copy"
-                : "owns " + spread.owned() + " of " + shards.size() + " shards";
-        CacheCluster.Health health = spread.health();
+                ? cacheCluster.owned() == 1 ? "primary" : "replica"
+                : "primary of " + cacheCluster.owned() + " of " + shards.size() + " shards";
+        CacheCluster.Health health = cacheCluster.health();
         return new ComponentStatus(
                 health.state(),
                 listen + ": " + role + ", " + keys + " keys, " + bytes / MEBIBYTE + " of " + memory / MEBIBYTE + " MiB"

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import meridian.access.Caller;
+import meridian.cache.cluster.CacheCluster;
 import meridian.cache.cluster.ClientHandler;
 import meridian.cache.cluster.Session;
-import meridian.cache.cluster.CacheCluster;
 import meridian.server.Listener;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
     private static final long POLL_AGAIN_MILLIS = 50;
 
     private final Channel channel;
-    private final CacheCluster spread;
+    private final CacheCluster cacheCluster;
     private final SlowReaders slow;
     private final Caller caller;
 
@@ -32,27 +32,27 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
 
     private @Nullable ClientHandler conversation;
 
-    private Connection(Listener.Client client, CacheCluster spread, SlowReaders slow) {
+    private Connection(Listener.Client client, CacheCluster cacheCluster, SlowReaders slow) {
         this.slow = slow;
         this.channel = client.channel();
-        this.spread = spread;
+        this.cacheCluster = cacheCluster;
         this.caller =
                 client.certificateName().<Caller>map(Caller.Certified::new).orElse(Caller.ANONYMOUS);
     }
 
-    static void open(Listener.Client client, CacheCluster spread, SlowReaders slow) {
-        Connection connection = new Connection(client, spread, slow);
+    static void open(Listener.Client client, CacheCluster cacheCluster, SlowReaders slow) {
+        Connection connection = new Connection(client, cacheCluster, slow);
         client.channel().config().setAutoRead(false);
         client.channel().pipeline().addLast(connection);
         connection.open();
     }
 
-    /** As soon as somebody owns the cache. */
+    /** Called once the cache has a primary. */
     private void open() {
         if (!channel.isActive()) {
             return;
         }
-        conversation = spread.open(this, caller).orElse(null);
+        conversation = cacheCluster.open(this, caller).orElse(null);
         if (conversation == null) {
             later(POLL_AGAIN_MILLIS, this::open);
             return;
@@ -107,7 +107,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
         context.close();
     }
 
-    // What the session sees of it.
+    // The session's view of the connection.
 
     @Override
     public void send(ByteBuf replies) {

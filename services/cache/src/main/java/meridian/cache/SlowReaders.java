@@ -6,8 +6,8 @@ import java.util.Objects;
 import java.util.SequencedMap;
 
 /**
- * Clients that do not read their replies. These lie in the direct memory that the whole node needs, so there is one limit for all:
- * whoever has been behind the longest is disconnected. Used by the cache's thread.
+ * Output buffer limit for clients that do not read their replies. Replies use the node's shared direct memory, so there
+ * is one limit for all: the client that has lagged longest is disconnected. Used by the cache's thread.
  */
 final class SlowReaders {
     private static final long UNREAD_MAX = 48 << 20;
@@ -15,7 +15,7 @@ final class SlowReaders {
     private final SequencedMap<Channel, Long> unread = new LinkedHashMap<>();
     private long total;
 
-    /** Something was sent that the client has no room for. One reply alone may be above the limit. */
+    /** Records output that the client has not read. A single reply may exceed the limit. */
     void fellBehind(Channel channel, int sent) {
         long bytes = channel.bytesBeforeWritable();
         total += bytes - Objects.requireNonNullElse(unread.put(channel, bytes), 0L);
@@ -26,7 +26,7 @@ final class SlowReaders {
         }
     }
 
-    /** It has caught up, or is gone. */
+    /** The client has caught up or disconnected. */
     void forget(Channel channel) {
         total -= Objects.requireNonNullElse(unread.remove(channel), 0L);
     }

@@ -1,6 +1,6 @@
 /**
- * A cache that Redis clients use: its port, and what it is beside the others of a node. Commands run on a thread of its own, so
- * that nothing a client sends keeps anybody else waiting.
+ * Redis-compatible cache: its listener and node component. Commands run on a dedicated thread, so that they never block
+ * other services.
  */
 @NullMarked
 package meridian.cache;

@@ -14,9 +14,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import meridian.cache.cli.RespClient;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.Command;
-import meridian.cache.cli.RespClient;
 import meridian.store.Reply;
 import meridian.terminal.ClusterCommands;
 import org.junit.jupiter.api.AutoClose;
@@ -43,7 +43,7 @@ class AccessControlTest {
 
     @BeforeAll
     void enable() {
-        assertThat(early.ask("auth", "root", "anything")).isEqualTo("+OK");
+        assertThat(early.request("auth", "root", "anything")).isEqualTo("+OK");
         commands.enableAccessControl(
                 "readwrite own: --prefix --on cache",
                 "write drop: --prefix --on cache",
@@ -55,7 +55,7 @@ class AccessControlTest {
         RespClient client = nodes.client(0);
         List<String> command = new ArrayList<>(List.of("auth"));
         command.addAll(List.of(credentials));
-        assertThat(client.ask(command.toArray(String[]::new))).isEqualTo("+OK");
+        assertThat(client.request(command.toArray(String[]::new))).isEqualTo("+OK");
         return client;
     }
 
@@ -81,7 +81,7 @@ class AccessControlTest {
 
     @Test
     void a_login_from_before_access_control_proves_nothing() {
-        assertThat(early.ask("get", "k")).isEqualTo("-NOAUTH Authentication required.");
+        assertThat(early.request("get", "k")).isEqualTo("-NOAUTH Authentication required.");
     }
 
     @Test
@@ -94,7 +94,7 @@ class AccessControlTest {
                 if (!allowed.contains(command.name())) {
                     List<String> args = new ArrayList<>(Collections.nCopies(Math.abs(command.arity()), "1"));
                     args.set(0, command.name());
-                    assertThat(client.ask(args.toArray(String[]::new)))
+                    assertThat(client.request(args.toArray(String[]::new)))
                             .as(command.name())
                             .asString()
                             .startsWith("-NOPERM");
@@ -130,18 +130,18 @@ class AccessControlTest {
             })
     void is_denied(String line) {
         try (RespClient client = login("anna", "secret")) {
-            assertThat(client.ask(line.split(" ", -1))).asString().startsWith("-NOPERM");
+            assertThat(client.request(line.split(" ", -1))).asString().startsWith("-NOPERM");
         }
     }
 
     @Test
     void needs_no_more_than_the_command_uses() {
         try (RespClient client = login("anna", "secret")) {
-            assertThat(client.ask("set", "drop:a", "get")).isEqualTo("+OK");
-            assertThat(client.ask("sunionstore", "drop:s", "shown:s")).isEqualTo(":0");
-            assertThat(client.ask("copy", "shown:a", "drop:b")).isEqualTo(":0");
-            assertThat(client.ask("publish", "news:a", "m")).isEqualTo(":0");
-            assertThat(client.ask("psubscribe", "news:x*")).isEqualTo(List.of("$psubscribe", "$news:x*", ":1"));
+            assertThat(client.request("set", "drop:a", "get")).isEqualTo("+OK");
+            assertThat(client.request("sunionstore", "drop:s", "shown:s")).isEqualTo(":0");
+            assertThat(client.request("copy", "shown:a", "drop:b")).isEqualTo(":0");
+            assertThat(client.request("publish", "news:a", "m")).isEqualTo(":0");
+            assertThat(client.request("psubscribe", "news:x*")).isEqualTo(List.of("$psubscribe", "$news:x*", ":1"));
         }
     }
 
@@ -150,13 +150,13 @@ class AccessControlTest {
         try (RespClient root = login("root", "secret");
                 RespClient tracking = login("anna", "secret");
                 RespClient listening = login("anna", "secret")) {
-            String id = listening.ask("client", "id").toString().substring(1);
-            listening.ask("subscribe", "news:tracking");
-            assertThat(tracking.ask("client", "tracking", "on", "bcast", "redirect", id))
+            String id = listening.request("client", "id").toString().substring(1);
+            listening.request("subscribe", "news:tracking");
+            assertThat(tracking.request("client", "tracking", "on", "bcast", "redirect", id))
                     .isEqualTo("+OK");
 
-            root.ask("set", "hidden", "v");
-            root.ask("set", "shown:tracked", "v");
+            root.request("set", "hidden", "v");
+            root.request("set", "shown:tracked", "v");
 
             assertThat(listening.read())
                     .isEqualTo(List.of("$message", "$__redis__:invalidate", List.of("$shown:tracked")));
@@ -167,8 +167,8 @@ class AccessControlTest {
     void tracking_cannot_be_redirected_to_another_user() {
         try (RespClient root = login("root", "secret");
                 RespClient anna = login("anna", "secret")) {
-            String id = root.ask("client", "id").toString().substring(1);
-            assertThat(anna.ask("client", "tracking", "on", "bcast", "redirect", id))
+            String id = root.request("client", "id").toString().substring(1);
+            assertThat(anna.request("client", "tracking", "on", "bcast", "redirect", id))
                     .asString()
                     .startsWith("-ERR");
         }
@@ -196,7 +196,7 @@ class AccessControlTest {
                     .changePassword("bert", "other")
                     .join();
             assertClosed(client);
-            assertThat(later.ask("auth", token)).asString().startsWith("-WRONGPASS");
+            assertThat(later.request("auth", token)).asString().startsWith("-WRONGPASS");
         }
     }
 
@@ -206,7 +206,7 @@ class AccessControlTest {
         String token = loginToken("carl");
         List.of("user delete carl", "user add carl", "user grant carl root").forEach(this::asRoot);
         try (RespClient client = nodes.client(0)) {
-            assertThat(client.ask("auth", token)).asString().startsWith("-WRONGPASS");
+            assertThat(client.request("auth", token)).asString().startsWith("-WRONGPASS");
         }
     }
 
@@ -218,19 +218,19 @@ class AccessControlTest {
                 RespClient subscribed = login("anna", "secret");
                 RespClient blocked = login("anna", "secret");
                 RespClient queued = login("anna", "secret")) {
-            subscribed.ask("subscribe", "temp");
-            queued.ask("multi");
-            assertThat(queued.ask("llen", "temp")).isEqualTo("+QUEUED");
+            subscribed.request("subscribe", "temp");
+            queued.request("multi");
+            assertThat(queued.request("llen", "temp")).isEqualTo("+QUEUED");
             blocked.send("blpop", "temp", "0");
-            await(true, () -> root.ask("info").toString().contains("blocked_clients:1"));
+            await(true, () -> root.request("info").toString().contains("blocked_clients:1"));
 
             asRoot("role revoke clerk temp --on cache");
             asRoot("role revoke clerk temp --on channel");
-            root.ask("rpush", "temp", "secret");
+            root.request("rpush", "temp", "secret");
 
             assertClosed(subscribed);
             assertThat(blocked.read()).asString().startsWith("-NOPERM");
-            assertThat(queued.ask("exec")).asString().startsWith("[-NOPERM");
+            assertThat(queued.request("exec")).asString().startsWith("[-NOPERM");
         }
     }
 

@@ -33,11 +33,12 @@ class CacheContractTest extends ComponentContract {
     @Override
     protected ComponentContract.Client connect(int port, Optional<String> token) {
         RespClient redis = new RespClient(port);
-        token.ifPresent(secret -> assertThat(redis.ask("auth", "anna", secret)).isEqualTo("+OK"));
+        token.ifPresent(
+                secret -> assertThat(redis.request("auth", "anna", secret)).isEqualTo("+OK"));
         return new ComponentContract.Client() {
             @Override
             public void write(String key, String value) {
-                Object reply = redis.ask("set", key, value);
+                Object reply = redis.request("set", key, value);
                 if (!reply.equals("+OK")) {
                     throw new IllegalStateException(reply.toString());
                 }
@@ -45,7 +46,7 @@ class CacheContractTest extends ComponentContract {
 
             @Override
             public Optional<String> read(String key) {
-                return Optional.of(redis.ask("get", key).toString())
+                return Optional.of(redis.request("get", key).toString())
                         .filter(reply -> reply.startsWith("$"))
                         .map(reply -> reply.substring(1));
             }

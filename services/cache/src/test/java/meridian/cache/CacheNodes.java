@@ -31,14 +31,14 @@ record CacheNodes(TestCluster cluster) implements AutoCloseable {
     }
 
     /** Reconnects when the node closes the connection during a failover, as clients do. */
-    String ask(int node, String... command) {
+    String request(int node, String... command) {
         return Await.await("a reply to " + command[0], () -> askOnce(node, command), Optional::isPresent)
                 .orElseThrow();
     }
 
     private Optional<String> askOnce(int node, String... command) {
         try (RespClient client = client(node)) {
-            return Optional.of(client.ask(command).toString());
+            return Optional.of(client.request(command).toString());
         } catch (UncheckedIOException _) {
             return Optional.empty();
         }

@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.Optional;
 import meridian.base.Address;
 import meridian.base.Environment;
+import meridian.cache.cluster.CacheCluster;
 import meridian.cache.engine.Eviction;
 import meridian.cache.region.Regions;
-import meridian.cache.cluster.CacheCluster;
 import meridian.component.Startup;
 import meridian.server.PortConfig;
 
-/** Caches that are alone, for tests. */
+/** Standalone caches for tests. */
 final class Caches {
     static final long CLIENT_MEMORY = 40 << 20;
 

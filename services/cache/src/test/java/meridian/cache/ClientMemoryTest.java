@@ -15,9 +15,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import meridian.cache.engine.Eviction;
-import meridian.cache.cluster.ClientMemory;
 import meridian.cache.cli.RespClient;
+import meridian.cache.cluster.ClientMemory;
+import meridian.cache.engine.Eviction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What many clients can hold together. Each stays within its own limits; a modest one beside them must not notice. */
+/**
+ * The total memory of many clients. Each stays within its own limits; a small client beside them must not be affected.
+ */
 @Tag("node")
 @Timeout(120)
 @ParameterizedClass
@@ -43,16 +45,16 @@ class ClientMemoryTest {
 
     ClientMemoryTest(int shards) {
         server = Caches.start(8 << 20, Eviction.ALLKEYS_LFU, shards);
-        memory = server.spread().around().clientMemory();
+        memory = server.cluster().around().clientMemory();
         modest = new RespClient(server.address().port());
-        modest.ask("ping");
+        modest.request("ping");
     }
 
     @AfterEach
     @Timeout(30)
-    void all_is_given_back() throws Exception {
+    void all_memory_is_released() throws Exception {
         try (server) {
-            assertThat(modest.ask("ping")).isEqualTo("+PONG");
+            assertThat(modest.request("ping")).isEqualTo("+PONG");
             modest.close();
             for (AutoCloseable each : others) {
                 each.close();
@@ -97,20 +99,20 @@ class ClientMemoryTest {
                 client.read();
             }
         });
-        List<?> left = (List<?>) modest.ask("pubsub", "channels", "*-0");
+        List<?> left = (List<?>) modest.request("pubsub", "channels", "*-0");
         assertThat(left).hasSizeLessThan(3);
     }
 
     @Test
     void watched_keys() {
-        someAreDisconnected(MANY, (client, number) -> client.ask("watch", number + LARGE));
+        someAreDisconnected(MANY, (client, number) -> client.request("watch", number + LARGE));
     }
 
     @Test
     void open_transactions() {
         someAreDisconnected(MANY, (client, _) -> {
-            client.ask("multi");
-            client.ask("echo", LARGE);
+            client.request("multi");
+            client.request("echo", LARGE);
         });
     }
 
@@ -121,7 +123,7 @@ class ClientMemoryTest {
 
     @Test
     void prefixes_of_near_caches() {
-        someAreDisconnected(MANY, (client, _) -> client.ask("client", "tracking", "on", "bcast", "prefix", LARGE));
+        someAreDisconnected(MANY, (client, _) -> client.request("client", "tracking", "on", "bcast", "prefix", LARGE));
     }
 
     @Test
@@ -138,26 +140,26 @@ class ClientMemoryTest {
     }
 
     @Test
-    void who_is_done_holds_nothing() {
+    void an_idle_client_holds_no_memory() {
         for (int i = 0; i < MANY; i++) {
             RespClient client = another();
-            client.ask("watch", LARGE);
-            client.ask("multi");
-            client.ask("echo", LARGE);
-            client.ask("exec");
-            client.ask("blpop", LARGE, "0.001");
-            client.ask("subscribe", LARGE);
-            client.ask("unsubscribe");
+            client.request("watch", LARGE);
+            client.request("multi");
+            client.request("echo", LARGE);
+            client.request("exec");
+            client.request("blpop", LARGE, "0.001");
+            client.request("subscribe", LARGE);
+            client.request("unsubscribe");
         }
         assertThat(memory.evictions()).isZero();
     }
 
     @Test
-    void a_message_is_copied_for_as_many_as_there_is_room() {
+    void a_message_is_copied_to_as_many_subscribers_as_fit() {
         for (int i = 0; i < MANY; i++) {
-            another().ask("subscribe", "news");
+            another().request("subscribe", "news");
         }
-        assertThat(modest.ask("publish", "news", "hello")).isEqualTo(":" + MANY);
-        assertThat(modest.ask("publish", "news", LARGE)).isEqualTo(":41");
+        assertThat(modest.request("publish", "news", "hello")).isEqualTo(":" + MANY);
+        assertThat(modest.request("publish", "news", LARGE)).isEqualTo(":41");
     }
 }

@@ -36,11 +36,11 @@ import org.redisson.config.Config;
 import org.springframework.data.redis.connection.lettuce.LettuceConnectionFactory;
 import org.springframework.data.redis.core.StringRedisTemplate;
 
-/** The clients that people have, with the settings that they come with. */
+/** Popular client libraries with their default settings. */
 @Tag("conformance")
 @Timeout(60)
 class ClientsTest {
-    @SuppressWarnings("NullAway.Init") // JUnit calls what sets it.
+    @SuppressWarnings("NullAway.Init") // Set by a JUnit callback.
     private CacheServer server;
 
     @BeforeEach
@@ -71,16 +71,16 @@ class ClientsTest {
             TransactionResult result = redis.exec();
             assertThat(result.<Map<String, String>>get(1)).containsEntry("x", "1");
 
-            BlockingQueue<String> heard = new LinkedBlockingQueue<>();
+            BlockingQueue<String> received = new LinkedBlockingQueue<>();
             listening.addListener(new RedisPubSubAdapter<>() {
                 @Override
                 public void message(String channel, String message) {
-                    heard.add(message);
+                    received.add(message);
                 }
             });
             listening.sync().subscribe("news");
             redis.publish("news", "hello");
-            assertThat(heard.poll(10, TimeUnit.SECONDS)).isEqualTo("hello");
+            assertThat(received.poll(10, TimeUnit.SECONDS)).isEqualTo("hello");
 
             var later = client.connect().async().blpop(10, "list");
             redis.rpush("list", "first");
@@ -89,20 +89,20 @@ class ClientsTest {
         }
     }
 
-    /** Who keeps copies is told when somebody else changes the key. */
+    /** A caching client is notified when another client changes the key. */
     @Test
-    void lettuce_keeps_copies() throws Exception {
+    void lettuce_client_side_caching() throws Exception {
         try (RedisClient client = RedisClient.create(url());
                 StatefulRedisConnection<String, String> connection = client.connect();
                 StatefulRedisConnection<String, String> other = client.connect()) {
-            BlockingQueue<String> told = new LinkedBlockingQueue<>();
+            BlockingQueue<String> reported = new LinkedBlockingQueue<>();
             connection.addListener(message ->
-                    told.add(message.getContent(StringCodec.UTF8::decodeKey).toString()));
+                    reported.add(message.getContent(StringCodec.UTF8::decodeKey).toString()));
             connection.sync().clientTracking(TrackingArgs.Builder.enabled());
             other.sync().set("k", "old");
             connection.sync().get("k");
             other.sync().set("k", "new");
-            assertThat(told.poll(10, TimeUnit.SECONDS)).contains("invalidate", "k");
+            assertThat(reported.poll(10, TimeUnit.SECONDS)).contains("invalidate", "k");
         }
     }
 

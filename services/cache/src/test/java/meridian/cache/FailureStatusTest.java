@@ -69,10 +69,10 @@ class FailureStatusTest {
         Observed cache = new Observed(new ConcurrentHashMap<>());
         Semaphore proceed = new Semaphore(0);
         try (CacheNodes nodes = new CacheNodes(TestCluster.start(3, cache))) {
-            assertThat(nodes.ask(0, "set", "k", "v")).isEqualTo("+OK");
-            await(":2", () -> nodes.ask(0, "wait", "2", "1000"));
+            assertThat(nodes.request(0, "set", "k", "v")).isEqualTo("+OK");
+            await(":2", () -> nodes.request(0, "wait", "2", "1000"));
             int primary = IntStream.range(0, 3)
-                    .filter(node -> status(nodes.cluster().node(node)).contains(": owner"))
+                    .filter(node -> status(nodes.cluster().node(node)).contains(": primary"))
                     .findFirst()
                     .orElseThrow();
             NodeContext stuck = nodes.cluster().node(primary);
@@ -85,8 +85,8 @@ class FailureStatusTest {
                         "another primary",
                         () -> status(nodes.cluster().node((primary + 1) % 3))
                                 + status(nodes.cluster().node((primary + 2) % 3)),
-                        text -> text.contains(": owner"));
-                assertThat(nodes.ask((primary + 1) % 3, "get", "k")).isEqualTo("$v");
+                        text -> text.contains(": primary"));
+                assertThat(nodes.request((primary + 1) % 3, "get", "k")).isEqualTo("$v");
             } finally {
                 proceed.release();
             }
@@ -105,12 +105,12 @@ class FailureStatusTest {
     @Test
     void durable_keys_can_only_be_deleted_at_the_disk_reserve() {
         try (CacheNodes nodes = new CacheNodes(start("durable: [d]"))) {
-            assertThat(nodes.ask(0, "set", "d1", "v")).isEqualTo("+OK");
+            assertThat(nodes.request(0, "set", "d1", "v")).isEqualTo("+OK");
             nodes.cluster().setFreeDisk(0, 0.09);
 
-            assertThat(nodes.ask(0, "set", "d2", "v")).startsWith("-MISCONF The disk of n1 is full");
-            assertThat(nodes.ask(0, "del", "d1")).isEqualTo(":1");
-            assertThat(nodes.ask(0, "set", "in-memory", "v")).isEqualTo("+OK");
+            assertThat(nodes.request(0, "set", "d2", "v")).startsWith("-MISCONF The disk of n1 is full");
+            assertThat(nodes.request(0, "del", "d1")).isEqualTo(":1");
+            assertThat(nodes.request(0, "set", "in-memory", "v")).isEqualTo("+OK");
         }
     }
 

@@ -23,9 +23,9 @@ class FirstUseTest {
         assertThat(nodes.commands().done("status").lines().filter(line -> line.contains(IDLE)))
                 .hasSize(3);
 
-        assertThat(nodes.ask(follower, "set", "key", "value")).isEqualTo("+OK");
+        assertThat(nodes.request(follower, "set", "key", "value")).isEqualTo("+OK");
 
-        await(":2", () -> nodes.ask(follower, "wait", "2", "1000"));
+        await(":2", () -> nodes.request(follower, "wait", "2", "1000"));
         assertThat(nodes.commands().done("status")).doesNotContain(IDLE);
     }
 }

@@ -10,15 +10,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
-import meridian.cache.engine.Eviction;
 import meridian.cache.cli.RespClient;
+import meridian.cache.engine.Eviction;
 import meridian.testkit.SeededRandomness;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How often a key is still there when it is asked for, next to Redis with room for as many keys. */
+/** The hit rate, compared with Redis at the same key capacity. */
 @Tag("conformance")
 @Timeout(240)
 class HitRateTest {
@@ -31,12 +31,12 @@ class HitRateTest {
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
     private Path folder;
 
-    /** Which keys are asked for, by the number of the request and how many keys fit. */
+    /** Access traces: the key for each request number, given how many keys fit. */
     private static Map<String, IntUnaryOperator> traces(int fitting) {
         Map<String, IntUnaryOperator> traces = new LinkedHashMap<>();
         traces.put("zipf", zipf(fitting * 10, new SeededRandomness(1)));
         IntUnaryOperator popular = zipf(fitting * 10, new SeededRandomness(2));
-        // Every now and then somebody reads everything once.
+        // With periodic full scans.
         traces.put("scan", i -> i % (fitting * 4) < fitting * 2 ? fitting * 20 + i : popular.applyAsInt(i));
         traces.put("loop", i -> i % (fitting * 3 / 2));
         return traces;
@@ -47,7 +47,7 @@ class HitRateTest {
         return Objects.requireNonNull(traces(fitting).get(name));
     }
 
-    /** The second key is asked for half as often as the first, the third a third as often, and so on. */
+    /** A Zipf distribution. */
     private static IntUnaryOperator zipf(int keys, SeededRandomness random) {
         TreeMap<Double, Integer> below = new TreeMap<>();
         double sum = 0;
@@ -61,15 +61,15 @@ class HitRateTest {
     }
 
     private static double hitRate(RespClient cache, IntUnaryOperator trace) {
-        cache.ask("flushall");
+        cache.request("flushall");
         int hits = 0;
         for (int i = 0; i < REQUESTS; i += TOGETHER) {
-            List<String> asked = new ArrayList<>();
+            List<String> requested = new ArrayList<>();
             for (int j = 0; j < TOGETHER; j++) {
-                asked.add("key:%07d".formatted(trace.applyAsInt(i + j)));
-                cache.send("get", asked.getLast());
+                requested.add("key:%07d".formatted(trace.applyAsInt(i + j)));
+                cache.send("get", requested.getLast());
             }
-            List<String> missed = asked.stream()
+            List<String> missed = requested.stream()
                     .filter(_ -> cache.read().equals(RespClient.NOTHING))
                     .toList();
             hits += TOGETHER - missed.size();
@@ -82,13 +82,13 @@ class HitRateTest {
     /** How many keys fit. */
     private static int fill(RespClient cache, int keys) {
         for (int i = 0; i < keys; i++) {
-            cache.ask("set", "key:%07d".formatted(i), VALUE);
+            cache.request("set", "key:%07d".formatted(i), VALUE);
         }
-        return Integer.parseInt(cache.ask("dbsize").toString().substring(1));
+        return Integer.parseInt(cache.request("dbsize").toString().substring(1));
     }
 
     private static long used(RespClient redis) {
-        return redis.ask("info", "memory")
+        return redis.request("info", "memory")
                 .toString()
                 .lines()
                 .filter(line -> line.startsWith("used_memory:"))
@@ -98,24 +98,24 @@ class HitRateTest {
     }
 
     @Test
-    void what_is_asked_for_often_is_there_more_often_than_in_redis() throws Exception {
+    void the_hit_rate_is_higher_than_that_of_redis() throws Exception {
         try (RedisServer server = RedisServer.start(folder);
-                CacheServer ours = Caches.start(MEMORY, Eviction.ALLKEYS_LFU, 1);
+                CacheServer local = Caches.start(MEMORY, Eviction.ALLKEYS_LFU, 1);
                 RespClient redis = new RespClient(server.port());
-                RespClient own = new RespClient(ours.address().port())) {
+                RespClient own = new RespClient(local.address().port())) {
             int fitting = fill(own, MEMORY / VALUE.length());
-            redis.ask("flushall");
+            redis.request("flushall");
             long before = used(redis);
             fill(redis, fitting);
-            redis.ask("config", "set", "maxmemory", Long.toString(used(redis)));
+            redis.request("config", "set", "maxmemory", Long.toString(used(redis)));
             System.out.printf("%d keys fit; in Redis each takes %d bytes%n", fitting, (used(redis) - before) / fitting);
             for (String name : traces(fitting).keySet()) {
                 double rate = hitRate(own, trace(fitting, name));
                 for (String policy : List.of("allkeys-lru", "allkeys-lfu")) {
-                    redis.ask("config", "set", "maxmemory-policy", policy);
-                    double theirs = hitRate(redis, trace(fitting, name));
-                    System.out.printf("%s: %.3f, %s %.3f%n", name, rate, policy, theirs);
-                    assertThat(rate).as("%s, %s", name, policy).isGreaterThan(theirs - 0.01);
+                    redis.request("config", "set", "maxmemory-policy", policy);
+                    double remote = hitRate(redis, trace(fitting, name));
+                    System.out.printf("%s: %.3f, %s %.3f%n", name, rate, policy, remote);
+                    assertThat(rate).as("%s, %s", name, policy).isGreaterThan(remote - 0.01);
                 }
             }
         }

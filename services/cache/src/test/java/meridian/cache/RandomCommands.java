@@ -6,7 +6,7 @@ import java.util.List;
 import meridian.base.Machine;
 import meridian.testkit.SeededRandomness;
 
-/** Commands as clients could send them, and some that they should not. */
+/** Generator of random valid and invalid commands. */
 public final class RandomCommands {
     /**
      * What may stand for a word: {@code s l h t z x g b p} for a key that usually has a string, a list, a hash, a set, a sorted
@@ -117,7 +117,7 @@ public final class RandomCommands {
         return chosen + "{" + random.nextInt(4) + "}";
     }
 
-    /** One that two servers answer alike although they get it at different moments. */
+    /** A command whose reply does not depend on the time. */
     public String[] nextTimeless() {
         String[] command = next();
         if (command[0].equals("ttl")) {

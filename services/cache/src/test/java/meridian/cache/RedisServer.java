@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import meridian.cache.cli.RespClient;
 import meridian.testkit.FreePorts;
 
-/** Redis itself, as Debian has it, with nothing on the disk. */
+/** Debian's Redis server, without persistence. */
 record RedisServer(Process process, int port) implements AutoCloseable {
     static RedisServer start(Path folder) throws IOException, InterruptedException {
         int port = FreePorts.take(1);
@@ -27,7 +27,7 @@ record RedisServer(Process process, int port) implements AutoCloseable {
 
     private boolean isThere() throws InterruptedException {
         try (RespClient client = new RespClient(port)) {
-            return client.ask("ping").equals("+PONG");
+            return client.request("ping").equals("+PONG");
         } catch (UncheckedIOException _) {
             process.waitFor(50, TimeUnit.MILLISECONDS);
             return false;

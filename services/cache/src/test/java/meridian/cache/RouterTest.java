@@ -17,7 +17,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Keys in many shards: a client sees no difference, as long as it does not ask for what only one shard can do. */
+/** Sharding is transparent to clients, except for cross-slot commands. */
 @Timeout(60)
 class RouterTest {
     private static final int COMMANDS = 20_000;
@@ -80,7 +80,7 @@ class RouterTest {
 
     @Test
     void replies_are_those_of_one_shard_and_come_in_order() {
-        long seed = Seeds.asked().orElse(3L);
+        long seed = Seeds.requested().orElse(3L);
         SeededRandomness random = new SeededRandomness(seed);
         RandomCommands commands = new RandomCommands(random);
         List<String> different = new ArrayList<>();
@@ -109,15 +109,15 @@ class RouterTest {
     }
 
     @Test
-    void what_only_one_shard_can_do_is_refused() {
+    void cross_slot_commands_are_refused() {
         try (RespClient client = new RespClient(many.address().port())) {
-            assertThat(client.ask("sinterstore", "a", "b", "c").toString()).startsWith("-CROSSSLOT");
-            assertThat(client.ask("sinterstore", "{x}a", "{x}b")).isEqualTo(":0");
-            client.ask("multi");
-            client.ask("set", "a", "1");
-            assertThat(client.ask("set", "b", "1").toString()).startsWith("-CROSSSLOT");
-            assertThat(client.ask("exec").toString()).startsWith("-EXECABORT");
-            assertThat(client.ask("eval", "return redis.call('get', 'b')", "1", "a")
+            assertThat(client.request("sinterstore", "a", "b", "c").toString()).startsWith("-CROSSSLOT");
+            assertThat(client.request("sinterstore", "{x}a", "{x}b")).isEqualTo(":0");
+            client.request("multi");
+            client.request("set", "a", "1");
+            assertThat(client.request("set", "b", "1").toString()).startsWith("-CROSSSLOT");
+            assertThat(client.request("exec").toString()).startsWith("-EXECABORT");
+            assertThat(client.request("eval", "return redis.call('get', 'b')", "1", "a")
                             .toString())
                     .contains("non local key");
         }
@@ -127,72 +127,72 @@ class RouterTest {
     void long_values_go_through_as_a_whole() {
         try (RespClient client = new RespClient(many.address().port())) {
             String value = "x".repeat(3 << 20);
-            assertThat(client.ask("set", "long", value)).isEqualTo("+OK");
-            assertThat(client.ask("strlen", "long")).isEqualTo(":" + value.length());
+            assertThat(client.request("set", "long", value)).isEqualTo("+OK");
+            assertThat(client.request("strlen", "long")).isEqualTo(":" + value.length());
         }
     }
 
     @Test
-    void who_reads_late_gets_everything() {
+    void a_slow_reader_gets_all_replies() {
         try (RespClient client = new RespClient(many.address().port())) {
             String value = "x".repeat(1 << 20);
-            client.ask("set", "a", value);
-            int asked = 50;
-            for (int i = 0; i < asked; i++) {
+            client.request("set", "a", value);
+            int requested = 50;
+            for (int i = 0; i < requested; i++) {
                 client.send("get", "a");
             }
             // Until nothing more can be sent to it.
             try (RespClient other = new RespClient(many.address().port())) {
                 for (int i = 0; i < 2000; i++) {
-                    other.ask("ping");
+                    other.request("ping");
                 }
             }
-            for (int i = 0; i < asked; i++) {
+            for (int i = 0; i < requested; i++) {
                 assertThat(client.read().toString()).hasSize(value.length() + 1);
             }
         }
     }
 
     @Test
-    void a_walk_sees_all_shards() {
+    void a_scan_covers_all_shards() {
         try (RespClient client = new RespClient(many.address().port())) {
             Set<String> keys = IntStream.range(0, 500).mapToObj(i -> "$k" + i).collect(Collectors.toSet());
-            keys.forEach(key -> client.ask("set", key.substring(1), "v"));
+            keys.forEach(key -> client.request("set", key.substring(1), "v"));
             List<Object> found = new ArrayList<>();
             String cursor = "0";
             do {
-                List<?> step = (List<?>) client.ask("scan", cursor, "count", "20");
+                List<?> step = (List<?>) client.request("scan", cursor, "count", "20");
                 cursor = step.getFirst().toString().substring(1);
                 found.addAll((List<?>) step.getLast());
             } while (!cursor.equals("0"));
             assertThat(Set.copyOf(found)).isEqualTo(keys);
-            assertThat(client.ask("dbsize")).isEqualTo(":500");
-            assertThat(((List<?>) client.ask("keys", "*"))).hasSize(500);
+            assertThat(client.request("dbsize")).isEqualTo(":500");
+            assertThat(((List<?>) client.request("keys", "*"))).hasSize(500);
         }
     }
 
     @Test
-    void messages_and_news_of_keys_come_from_all_shards() {
+    void messages_and_keyspace_notifications_come_from_all_shards() {
         try (RespClient client = new RespClient(many.address().port());
                 RespClient listener = new RespClient(many.address().port());
                 RespClient near = new RespClient(many.address().port())) {
-            client.ask("config", "set", "notify-keyspace-events", "E$");
+            client.request("config", "set", "notify-keyspace-events", "E$");
             listener.send("subscribe", "news", "__keyevent@0__:set");
             assertThat(listener.read()).isEqualTo(List.of("$subscribe", "$news", ":1"));
             assertThat(listener.read()).isEqualTo(List.of("$subscribe", "$__keyevent@0__:set", ":2"));
-            assertThat(listener.ask("get", "a").toString()).startsWith("-ERR Can't execute 'get'");
+            assertThat(listener.request("get", "a").toString()).startsWith("-ERR Can't execute 'get'");
             for (String key : List.of("a", "b", "c", "d")) {
-                client.ask("set", key, "1");
+                client.request("set", key, "1");
                 assertThat(listener.read()).isEqualTo(List.of("$message", "$__keyevent@0__:set", "$" + key));
             }
-            assertThat(client.ask("publish", "news", "hello")).isEqualTo(":1");
+            assertThat(client.request("publish", "news", "hello")).isEqualTo(":1");
             assertThat(listener.read()).isEqualTo(List.of("$message", "$news", "$hello"));
 
-            near.ask("hello", "3");
-            assertThat(near.ask("client", "tracking", "on")).isEqualTo("+OK");
+            near.request("hello", "3");
+            assertThat(near.request("client", "tracking", "on")).isEqualTo("+OK");
             for (String key : List.of("a", "b", "c")) {
-                near.ask("get", key);
-                client.ask("set", key, "2");
+                near.request("get", key);
+                client.request("set", key, "2");
                 assertThat(near.read()).isEqualTo(List.of("$invalidate", List.of("$" + key)));
             }
         }

@@ -11,12 +11,12 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.access.Permission.Action;
+import meridian.cache.cli.RespClient;
 import meridian.cache.command.Commands;
 import meridian.cache.command.RequiredPermission;
+import meridian.cache.engine.Args;
 import meridian.cache.engine.CommandTable;
 import meridian.cache.engine.Eviction;
-import meridian.cache.engine.Args;
-import meridian.cache.cli.RespClient;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Seeds;
 import org.assertj.core.api.SoftAssertions;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Long sequences of commands, sent to Redis and to us: whatever it answers we answer, too. */
+/** Differential test: long command sequences get the same replies from Redis and from us. */
 @Tag("conformance")
 class SameAsRedisTest {
     private static final int COMMANDS = Integer.getInteger("meridian.commands", 60_000);
@@ -56,35 +56,35 @@ class SameAsRedisTest {
     @SuppressWarnings("NullAway.Init") // JUnit sets it.
     private Path folder;
 
-    @SuppressWarnings("NullAway.Init") // JUnit calls what sets it.
+    @SuppressWarnings("NullAway.Init") // Set by a JUnit callback.
     private RedisServer redis;
 
-    @SuppressWarnings("NullAway.Init") // JUnit calls what sets it.
-    private CacheServer ours;
+    @SuppressWarnings("NullAway.Init") // Set by a JUnit callback.
+    private CacheServer local;
 
     @BeforeEach
     void start() throws Exception {
         redis = RedisServer.start(folder);
-        ours = Caches.start(64 << 20, Eviction.NOEVICTION, 1);
+        local = Caches.start(64 << 20, Eviction.NOEVICTION, 1);
     }
 
     @AfterEach
     void stop() {
-        ours.close();
+        local.close();
         redis.close();
     }
 
     @Test
     void it_answers_as_redis_does() {
-        long seed = Seeds.asked().orElse(1L);
+        long seed = Seeds.requested().orElse(1L);
         RandomCommands commands = new RandomCommands(new SeededRandomness(seed));
         List<String> different = new ArrayList<>();
-        try (RespClient theirs = new RespClient(redis.port());
-                RespClient own = new RespClient(ours.address().port())) {
+        try (RespClient remote = new RespClient(redis.port());
+                RespClient own = new RespClient(local.address().port())) {
             for (int i = 0; i < COMMANDS && different.size() < 40; i++) {
                 String[] command = commands.nextTimeless();
-                String expected = plain(command[0], theirs.ask(command));
-                String actual = plain(command[0], own.ask(command));
+                String expected = plain(command[0], remote.request(command));
+                String actual = plain(command[0], own.request(command));
                 if (!expected.equals(actual)) {
                     different.add(i + ": " + String.join(" ", command) + "\n    redis: " + expected + "\n    ours:  "
                             + actual);
@@ -116,14 +116,14 @@ class SameAsRedisTest {
                 "rename k j",
                 "copy k j");
         try (CacheServer frozen = Caches.frozen(1);
-                RespClient theirs = new RespClient(redis.port());
+                RespClient remote = new RespClient(redis.port());
                 RespClient own = new RespClient(frozen.address().port())) {
             for (String first : changes) {
                 for (String second :
                         changes.stream().filter(each -> !each.equals(first)).toList()) {
                     assertThat(timesToLive(own, first, second))
                             .as("%s, then %s", first, second)
-                            .isEqualTo(timesToLive(theirs, first, second));
+                            .isEqualTo(timesToLive(remote, first, second));
                 }
             }
         }
@@ -131,8 +131,8 @@ class SameAsRedisTest {
 
     private static Object timesToLive(RespClient client, String first, String second) {
         List.of("multi", "del j", "set k 1", first, second, "ttl k", "ttl j")
-                .forEach(line -> client.ask(line.split(" ", -1)));
-        return client.ask("exec");
+                .forEach(line -> client.request(line.split(" ", -1)));
+        return client.request("exec");
     }
 
     @Test
@@ -157,11 +157,11 @@ class SameAsRedisTest {
                         "xinfo stream a")
                 .forEach(line -> all.add(line.split(" ", -1)));
         Set<String> missing = new TreeSet<>();
-        try (RespClient theirs = new RespClient(redis.port())) {
+        try (RespClient remote = new RespClient(redis.port())) {
             for (String[] command : all) {
                 String[] question = Stream.concat(Stream.of("command", "getkeysandflags"), Stream.of(command))
                         .toArray(String[]::new);
-                if (theirs.ask(question) instanceof List<?> keys) {
+                if (remote.request(question) instanceof List<?> keys) {
                     var required =
                             RequiredPermission.of(table.find(command[0]).orElseThrow(), Args.of((Object[]) command));
                     keys.stream()
@@ -174,7 +174,7 @@ class SameAsRedisTest {
     }
 
     private static boolean covers(List<RequiredPermission> required, List<?> keyAndFlags) {
-        Set<Action> ours = required.stream()
+        Set<Action> local = required.stream()
                 .filter(each -> keyAndFlags.getFirst().equals("$" + each.label()))
                 .flatMap(each -> each.action() == Action.READ_WRITE
                         ? Stream.of(Action.READ, Action.WRITE)
@@ -182,33 +182,33 @@ class SameAsRedisTest {
                 .collect(Collectors.toSet());
         List<?> flags = (List<?>) keyAndFlags.get(1);
         boolean writes = Stream.of("+insert", "+update", "+delete").anyMatch(flags::contains);
-        return !ours.isEmpty()
-                && (!flags.contains("+access") || ours.contains(Action.READ))
-                && (!writes || ours.contains(Action.WRITE));
+        return !local.isEmpty()
+                && (!flags.contains("+access") || local.contains(Action.READ))
+                && (!writes || local.contains(Action.WRITE));
     }
 
     /** Errors of the interpreter and its libraries are worded differently, so only their codes are compared. */
     @Test
     void scripts_return_what_they_return_in_redis() throws Exception {
         List<String> scripts = Files.readAllLines(Path.of("src/test/resources/meridian/cache/scripts.lua"));
-        try (RespClient theirs = new RespClient(redis.port());
-                RespClient own = new RespClient(ours.address().port())) {
-            List.of(theirs, own).forEach(client -> client.ask("set", "text", "abc"));
+        try (RespClient remote = new RespClient(redis.port());
+                RespClient own = new RespClient(local.address().port())) {
+            List.of(remote, own).forEach(client -> client.request("set", "text", "abc"));
             SoftAssertions.assertSoftly(all -> scripts.forEach(
-                    script -> all.assertThat(evaluate(own, script)).as(script).isEqualTo(evaluate(theirs, script))));
+                    script -> all.assertThat(evaluate(own, script)).as(script).isEqualTo(evaluate(remote, script))));
         }
     }
 
     private static String evaluate(RespClient client, String script) {
-        String reply = client.ask("eval", script, "0").toString();
+        String reply = client.request("eval", script, "0").toString();
         return reply.startsWith("-ERR") && !script.startsWith("error(") ? "-ERR" : reply;
     }
 
     @Test
     void the_guide_tells_what_is_missing() throws Exception {
         Set<String> missing = new TreeSet<>();
-        try (RespClient theirs = new RespClient(redis.port())) {
-            for (Object each : (List<?>) theirs.ask("command", "list")) {
+        try (RespClient remote = new RespClient(redis.port())) {
+            for (Object each : (List<?>) remote.request("command", "list")) {
                 String name = each.toString().substring(1);
                 if (!name.contains("|") && Commands.table().find(name).isEmpty()) {
                     missing.add("`" + name + "`");
@@ -220,7 +220,7 @@ class SameAsRedisTest {
                 .containsExactly("Not there: " + String.join(" ", missing) + ".");
     }
 
-    /** The same for replies that mean the same. */
+    /** Normalizes equivalent replies. */
     static String plain(String command, Object reply) {
         if (reply instanceof List<?> list) {
             List<String> parts = new ArrayList<>(

@@ -3,14 +3,17 @@ package meridian.cache;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
-import meridian.cache.engine.Eviction;
 import meridian.cache.cli.RespClient;
+import meridian.cache.engine.Eviction;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+/** Isolated, because a script runs until its CPU limit and would otherwise exceed the client's read timeout. */
+@Isolated
 @Timeout(60)
 class ScriptLimitsTest {
     @AutoClose
@@ -20,8 +23,8 @@ class ScriptLimitsTest {
     private final RespClient client = new RespClient(server.address().port());
 
     private String eval(String script) {
-        String reply = client.ask("eval", script, "0").toString();
-        assertThat(client.ask("ping")).isEqualTo("+PONG");
+        String reply = client.request("eval", script, "0").toString();
+        assertThat(client.request("ping")).isEqualTo("+PONG");
         return reply;
     }
 
@@ -88,8 +91,8 @@ class ScriptLimitsTest {
     @Test
     void a_read_only_script_cannot_write() {
         String write = "return redis.call('set', 'k', 'v')";
-        assertThat(client.ask("eval_ro", write, "0")).asString().contains("not allowed from read-only scripts");
+        assertThat(client.request("eval_ro", write, "0")).asString().contains("not allowed from read-only scripts");
         assertThat(eval("#!lua flags=no-writes\n" + write)).contains("not allowed from read-only scripts");
-        assertThat(client.ask("exists", "k")).isEqualTo(":0");
+        assertThat(client.request("exists", "k")).isEqualTo(":0");
     }
 }

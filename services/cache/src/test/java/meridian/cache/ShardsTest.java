@@ -41,7 +41,7 @@ class ShardsTest {
     private void start(String mode) {
         nodes = CacheNodes.start("shards: 6, mode: " + mode, "local", "local", "local");
         for (int node : List.of(0, 1, 2)) {
-            await(List.of(2L, 2L, 2L), () -> List.copyOf(owners(node).values()));
+            await(List.of(2L, 2L, 2L), () -> List.copyOf(primaries(node).values()));
         }
     }
 
@@ -55,9 +55,9 @@ class ShardsTest {
     }
 
     /** The ports of the nodes that own slots, each with how many ranges. */
-    private Map<String, Long> owners(int node) {
+    private Map<String, Long> primaries(int node) {
         try (RespClient client = new RespClient(port(node))) {
-            return ((List<?>) client.ask("cluster", "slots"))
+            return ((List<?>) client.request("cluster", "slots"))
                     .stream()
                             .map(range ->
                                     ((List<?>) ((List<?>) range).get(2)).get(1).toString())
@@ -73,27 +73,27 @@ class ShardsTest {
         clusterClientsFindTheirKeys();
         for (int i = 0; i < NODES; i++) {
             try (RespClient plain = new RespClient(port(i))) {
-                assertThat(plain.ask("get", "k7")).isEqualTo("$v7");
-                assertThat((List<?>) plain.ask("keys", "k*")).hasSize(KEYS);
+                assertThat(plain.request("get", "k7")).isEqualTo("$v7");
+                assertThat((List<?>) plain.request("keys", "k*")).hasSize(KEYS);
             }
         }
     }
 
     @Test
-    void in_cluster_mode_clients_are_sent_to_the_owner() throws Exception {
+    void in_cluster_mode_clients_are_redirected_to_the_primary() throws Exception {
         start("cluster");
         clusterClientsFindTheirKeys();
-        int owner = IntStream.range(0, NODES)
-                .filter(node -> nodes.ask(node, "get", "k7").equals("$v7"))
+        int primary = IntStream.range(0, NODES)
+                .filter(node -> nodes.request(node, "get", "k7").equals("$v7"))
                 .findAny()
                 .orElseThrow();
-        try (RespClient other = new RespClient(port((owner + 1) % NODES))) {
-            String slot = other.ask("cluster", "keyslot", "k7").toString().substring(1);
-            String moved = "-MOVED " + slot + " 127.0.0.1:" + port(owner);
-            assertThat(other.ask("get", "k7")).isEqualTo(moved);
-            other.ask("multi");
-            assertThat(other.ask("del", "k7")).isEqualTo(moved);
-            assertThat(other.ask("exec")).asString().startsWith("-EXECABORT");
+        try (RespClient other = new RespClient(port((primary + 1) % NODES))) {
+            String slot = other.request("cluster", "keyslot", "k7").toString().substring(1);
+            String moved = "-MOVED " + slot + " 127.0.0.1:" + port(primary);
+            assertThat(other.request("get", "k7")).isEqualTo(moved);
+            other.request("multi");
+            assertThat(other.request("del", "k7")).isEqualTo(moved);
+            assertThat(other.request("exec")).asString().startsWith("-EXECABORT");
         }
         for (int i = 0; i < 10; i++) {
             assertThat(nodes.commands().done("cache get k" + i)).isEqualToIgnoringNewLines("v" + i);
@@ -142,22 +142,22 @@ class ShardsTest {
     }
 
     @Test
-    void a_node_that_ends_takes_no_keys_with_it() {
+    void a_stopped_node_loses_no_keys() {
         start("plain");
         for (int i = 0; i < KEYS; i++) {
-            assertThat(ask("set", "k" + i, "v" + i)).isEqualTo("+OK");
+            assertThat(request("set", "k" + i, "v" + i)).isEqualTo("+OK");
         }
-        await(":1", () -> ask("wait", "1", "100"));
+        await(":1", () -> request("wait", "1", "100"));
         nodes.cluster().stop(2);
         Set<String> found = new HashSet<>();
         for (int i = 0; i < KEYS; i++) {
-            found.add(ask("get", "k" + i));
+            found.add(request("get", "k" + i));
         }
         assertThat(found).hasSize(KEYS).doesNotContain("nil");
-        await(NODES - 1, () -> owners(0).size());
+        await(NODES - 1, () -> primaries(0).size());
     }
 
-    private String ask(String... args) {
-        return nodes.ask(0, args);
+    private String request(String... args) {
+        return nodes.request(0, args);
     }
 }

@@ -27,10 +27,10 @@ class ThreeNodesTest {
     void any_node_answers() {
         try (RespClient first = nodes.client(0);
                 RespClient last = nodes.client(2)) {
-            assertThat(first.ask("set", "shared", "v")).isEqualTo("+OK");
-            assertThat(last.ask("get", "shared")).isEqualTo("$v");
+            assertThat(first.request("set", "shared", "v")).isEqualTo("+OK");
+            assertThat(last.request("get", "shared")).isEqualTo("$v");
             last.send("blpop", "list", "0");
-            assertThat(first.ask("rpush", "list", "x")).isEqualTo(":1");
+            assertThat(first.request("rpush", "list", "x")).isEqualTo(":1");
             assertThat(last.read()).isEqualTo(List.of("$list", "$x"));
         }
     }
@@ -48,50 +48,52 @@ class ThreeNodesTest {
 
     @Test
     void a_replica_takes_over_when_the_primary_stops() {
-        assertThat(nodes.ask(0, "set", "replicated", "v")).isEqualTo("+OK");
-        await(":2", () -> nodes.ask(0, "wait", "2", "1000"));
+        assertThat(nodes.request(0, "set", "replicated", "v")).isEqualTo("+OK");
+        await(":2", () -> nodes.request(0, "wait", "2", "1000"));
         String status = commands.done("status --output json");
         int primary = IntStream.range(0, 3)
                 .filter(node -> status.lines()
-                        .anyMatch(line -> line.contains(nodes.port(node) + ": ") && line.contains("owner")))
+                        .anyMatch(line -> line.contains(nodes.port(node) + ": ") && line.contains("primary")))
                 .findFirst()
                 .orElseThrow();
 
         nodes.cluster().stop(primary);
 
         try {
-            assertThat(nodes.ask((primary + 1) % 3, "get", "replicated")).isEqualTo("$v");
+            assertThat(nodes.request((primary + 1) % 3, "get", "replicated")).isEqualTo("$v");
         } finally {
             nodes.cluster().start();
-            await(":2", () -> nodes.ask(primary, "wait", "2", "1000"));
+            await(":2", () -> nodes.request(primary, "wait", "2", "1000"));
         }
     }
 
     @Test
     void a_user_has_only_the_permissions_of_its_roles() {
-        nodes.ask(0, "set", "k", "v");
+        nodes.request(0, "set", "k", "v");
         commands.enableAccessControl("readwrite cart: --prefix --on cache");
         try (RespClient client = nodes.client(1)) {
-            await("-NOAUTH Authentication required.", () -> client.ask("get", "k"));
-            assertThat(client.ask("auth", "anna", "wrong").toString()).startsWith("-WRONGPASS");
-            assertThat(client.ask("auth", "anna", "secret")).isEqualTo("+OK");
-            assertThat(client.ask("set", "cart:1", "x")).isEqualTo("+OK");
-            assertThat(client.ask("get", "k").toString()).startsWith("-NOPERM");
-            assertThat(client.ask("eval", "return redis.call('get', 'k')", "0").toString())
+            await("-NOAUTH Authentication required.", () -> client.request("get", "k"));
+            assertThat(client.request("auth", "anna", "wrong").toString()).startsWith("-WRONGPASS");
+            assertThat(client.request("auth", "anna", "secret")).isEqualTo("+OK");
+            assertThat(client.request("set", "cart:1", "x")).isEqualTo("+OK");
+            assertThat(client.request("get", "k").toString()).startsWith("-NOPERM");
+            assertThat(client.request("eval", "return redis.call('get', 'k')", "0")
+                            .toString())
                     .startsWith("-NOPERM");
-            client.ask("rpush", "cart:list", "k");
-            assertThat(client.ask("sort", "cart:list", "alpha", "get", "*").toString())
+            client.request("rpush", "cart:list", "k");
+            assertThat(client.request("sort", "cart:list", "alpha", "get", "*").toString())
                     .startsWith("-NOPERM");
-            assertThat(client.ask("sort", "cart:list", "alpha", "store", "k").toString())
+            assertThat(client.request("sort", "cart:list", "alpha", "store", "k")
+                            .toString())
                     .startsWith("-NOPERM");
-            assertThat(client.ask("flushall").toString()).startsWith("-NOPERM");
-            assertThat(client.ask("auth", "root", "secret")).isEqualTo("+OK");
-            assertThat(client.ask("get", "k")).isEqualTo("$v");
+            assertThat(client.request("flushall").toString()).startsWith("-NOPERM");
+            assertThat(client.request("auth", "root", "secret")).isEqualTo("+OK");
+            assertThat(client.request("get", "k")).isEqualTo("$v");
         } finally {
             commands.disableAccessControl();
         }
         for (int node : List.of(0, 1, 2)) {
-            await("$v", () -> nodes.ask(node, "get", "k"));
+            await("$v", () -> nodes.request(node, "get", "k"));
         }
     }
 }

@@ -17,9 +17,9 @@ import meridian.store.StoreError;
 import meridian.store.Transaction;
 
 /**
- * One attempt on its way from the door to its end.
+ * One acquire attempt, from admission to completion.
  *
- * @param <T> how it ended when nothing went wrong
+ * @param <T> the result type on success
  */
 abstract class AcquireAttempt<T> implements Waiter {
     private final Claim<T> claim;
@@ -32,7 +32,7 @@ abstract class AcquireAttempt<T> implements Waiter {
     private final Limit attempts;
     private int attempt;
     private Ticket ticket;
-    private Asked asked = new Asked(0, true);
+    private Position requested = new Position(0, true);
 
     AcquireAttempt(Claim<T> claim, QueuedResource resource, Keys keys, AcquireRequest request) {
         this.claim = claim;
@@ -46,7 +46,7 @@ abstract class AcquireAttempt<T> implements Waiter {
         this.ticket = new Ticket(0, request.key());
     }
 
-    /** What is wanted, with which session and by which key of it, and whether it may take a while. */
+    /** The requested mode, the session and its key, and whether the attempt may wait. */
     record AcquireRequest(AcquireMode mode, long lease, Bytes key, boolean isPatient) {}
 
     abstract void begin();
@@ -98,24 +98,24 @@ abstract class AcquireAttempt<T> implements Waiter {
     }
 
     @Override
-    public final Asked asked() {
-        return asked;
+    public final Position requested() {
+        return requested;
     }
 
     @Override
-    public final void answersFor(Waiter other) {
-        if (other.asked().revision() > asked.revision()) {
-            asked = other.asked();
+    public final void isPrimaryOf(Waiter other) {
+        if (other.requested().revision() > requested.revision()) {
+            requested = other.requested();
         }
     }
 
-    /** This attempt has put the key there. */
+    /** This attempt has written the key. */
     final void standsAt(long revision) {
         ticket = new Ticket(revision, key());
-        asked = new Asked(revision, true);
+        requested = new Position(revision, true);
     }
 
-    /** @param outcome of a key that was put, or read if it was there */
+    /** @param outcome of putting the key, or of reading it if it existed */
     final void stand(Result.Nested outcome, Reply.Header header) {
         if (outcome.succeeded()) {
             standsAt(header.revision());
@@ -125,7 +125,7 @@ abstract class AcquireAttempt<T> implements Waiter {
         }
     }
 
-    /** The session's own key stands in the queue already, from an earlier attempt. */
+    /** The session's own key is already in the queue, from an earlier attempt. */
     final void joinEarlierSelf(KeyValue own) {
         ticket = Ticket.of(own);
         mode.joined(own.value())
@@ -134,9 +134,9 @@ abstract class AcquireAttempt<T> implements Waiter {
     }
 
     /**
-     * The key is written even if it stays as it is: by that the earlier attempt, on another node maybe, sees that it is not
-     * its own to take back any more. Only what was read is replaced. Otherwise another attempt was faster, and what that
-     * wrote counts.
+     * The key is written even if unchanged: the earlier attempt, possibly on another node, then sees that it may no
+     * longer withdraw it. The write is a compare-and-swap. If it fails, another attempt was faster, and its value
+     * counts.
      */
     private void rewrite(KeyValue own, Bytes next) {
         List<Comparison> mayJoin = next.equals(own.value()) ? List.of() : mode.mayJoin(keys, ticket);
@@ -151,7 +151,7 @@ abstract class AcquireAttempt<T> implements Waiter {
                         case Reply.Refused<TransactionResult>(StoreError error) ->
                             claim.end(new Reply.Refused<>(error));
                         case Reply.NotApplied<TransactionResult> _, Reply.Unknown<TransactionResult> _ ->
-                            claim.end(Reply.unknown("it stands in line, maybe with its earlier value: " + outcome));
+                            claim.end(Reply.unknown("it is in the queue, possibly with its earlier value: " + outcome));
                     }
                 });
     }
@@ -160,16 +160,16 @@ abstract class AcquireAttempt<T> implements Waiter {
         if (!result.succeeded()) {
             beginAgain();
         } else if (((Result.Nested) result.results().getFirst()).succeeded()) {
-            asked = new Asked(header.revision(), !hasAlready(own.value()));
+            requested = new Position(header.revision(), !hasAlready(own.value()));
             standInLine();
         } else {
             claim.end(Reply.notApplied(Refusal.INVALID, mode.clash()));
         }
     }
 
-    /** May a session whose key said this have had what is wanted before this attempt? */
-    boolean hasAlready(Bytes said) {
-        return mode.isMetBy(said);
+    /** Whether a session whose key had this value may have held the resource before this attempt. */
+    boolean hasAlready(Bytes reported) {
+        return mode.isMetBy(reported);
     }
 
     private void beginAgain() {
@@ -177,7 +177,7 @@ abstract class AcquireAttempt<T> implements Waiter {
             begin();
         } else {
             claim.end(Reply.notApplied(
-                    Refusal.OVERLOADED, "other attempts of the same session were faster again and again: " + tries()));
+                    Refusal.OVERLOADED, "too many conflicts with other attempts of the same session: " + tries()));
         }
     }
 
@@ -185,7 +185,7 @@ abstract class AcquireAttempt<T> implements Waiter {
         return attempts.allows(++attempt);
     }
 
-    /** How many tries were too many. */
+    /** The retry limit message. */
     final String tries() {
         return attempts.exceeded(attempt);
     }
@@ -211,8 +211,8 @@ abstract class AcquireAttempt<T> implements Waiter {
     }
 
     /**
-     * Either its session has ended, or the key was taken back, as by another attempt of the session that was given up.
-     * Whether this one is still wanted only the client knows, so that is told to ask again.
+     * Either its session has expired, or the key was withdrawn, as by a canceled attempt of the same session. Only the
+     * client knows whether this one is still wanted, so it is told to retry.
      */
     final void keyIsGone() {
         store.leaseStatus(lease, false)
@@ -222,7 +222,7 @@ abstract class AcquireAttempt<T> implements Waiter {
                                         ? done(sessionEnded())
                                         : Reply.notApplied(
                                                 Refusal.OVERTAKEN,
-                                                "its key was taken out of the line, as when another attempt of the same session is given up")));
+                                                "its key was removed from the queue, as when another attempt of the same session is canceled")));
     }
 
     @Override
@@ -245,28 +245,28 @@ abstract class AcquireAttempt<T> implements Waiter {
         } else if (mayHold) {
             withdrawUnlessHeld(done(givenUp()));
         } else {
-            giveUp();
+            abort();
         }
     }
 
-    /** What the session has had since before this attempt stays. */
+    /** A hold from before this attempt is kept. */
     private void withdrawUnlessHeld(Reply<T> end) {
-        if (asked.isNew()) {
+        if (requested.isNew()) {
             withdraw(end);
         } else {
             QueueSnapshot.read(store, keys).thenAccept(outcome -> {
                 if (isWithout(outcome)) {
                     withdraw(end);
                 } else {
-                    claim.end(Reply.unknown("the session may hold it since an earlier attempt, and goes on to"));
+                    claim.end(Reply.unknown("the session may hold it from an earlier attempt, and keeps it"));
                 }
             });
         }
     }
 
     /**
-     * Who still has to wait had nothing either when this attempt wrote the key; and if another one's turn comes from now
-     * on, that writes the key, too, and what is taken back here is not what it says any more.
+     * An attempt that still has to wait held nothing when it wrote the key; and if another attempt's turn comes later,
+     * that one also writes the key, so this withdrawal no longer matches it.
      */
     private boolean isWithout(Reply<QueueSnapshot> outcome) {
         return outcome instanceof Reply.Done<QueueSnapshot>(QueueSnapshot found, Reply.Header _)
@@ -277,13 +277,13 @@ abstract class AcquireAttempt<T> implements Waiter {
         queues.leave(keys);
     }
 
-    final void giveUp() {
+    final void abort() {
         withdraw(done(givenUp()));
     }
 
-    /** @param end how it ends when it certainly stands in the queue no more */
+    /** @param end the outcome once it is certainly out of the queue */
     void withdraw(Reply<T> end) {
-        store.transact(mode.takeBack(ticket, asked.revision())).thenAccept(outcome -> {
+        store.transact(mode.takeBack(ticket, requested.revision())).thenAccept(outcome -> {
             if (!(outcome instanceof Reply.Done<TransactionResult>(TransactionResult result, Reply.Header _))) {
                 staysInLine(outcome);
             } else if (result.succeeded() || findOwn(result).isEmpty()) {
@@ -294,7 +294,7 @@ abstract class AcquireAttempt<T> implements Waiter {
         });
     }
 
-    /** What the key says, if it is there, after an attempt to take it back that came to nothing. */
+    /** The key, if it exists, after a failed withdrawal. */
     final Optional<KeyValue> findOwn(TransactionResult result) {
         return TxnOps.found(result.results().getFirst()).stream()
                 .filter(own -> Ticket.of(own).equals(ticket))
@@ -302,12 +302,12 @@ abstract class AcquireAttempt<T> implements Waiter {
     }
 
     final void staysForAnother() {
-        claim.end(Reply.unknown("the session has asked again meanwhile, and what it has there stays"));
+        claim.end(Reply.unknown("the session has retried meanwhile, and its entry is kept"));
     }
 
-    /** @param why how the attempt to leave ended */
+    /** @param why the outcome of the withdrawal */
     final void staysInLine(Object why) {
-        claim.end(Reply.unknown("it stands in line until its session ends: " + why));
+        claim.end(Reply.unknown("it stays in the queue until its session ends: " + why));
     }
 
     private static <R> Reply<R> done(R how) {

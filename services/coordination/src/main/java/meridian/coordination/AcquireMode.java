@@ -9,76 +9,75 @@ import meridian.store.Operation;
 import meridian.store.Transaction;
 
 /**
- * What somebody wants under a name. It decides from the queue as it stands whose turn it is. Whoever comes later stands
- * behind, so of those who wait it is never a later one's turn before an earlier one's, and a turn that has come does not
- * go away.
+ * The mode in which a name is acquired. It determines from the current queue whose turn it is. The queue is FIFO, so a
+ * later waiter's turn never comes before an earlier one's, and a turn is never revoked.
  */
 sealed interface AcquireMode {
-    /** The value of a session's key that shares. Whatever else a key says, it shares with nobody. */
+    /** The value of a shared holder's key. Any other value is exclusive. */
     Bytes SHARED = Bytes.utf8("meridian:shared");
 
-    /** The value of a session's key that wants a lock for itself, as etcd writes it. */
+    /** The value of an exclusive holder's key, as etcd writes it. */
     Bytes EXCLUSIVE = Bytes.EMPTY;
 
-    /** The value of a session's key that has both sides of a lock: it shares with nobody until it lets go of one. */
+    /** The value of a key that holds both sides of a lock: it is exclusive until it releases one. */
     Bytes BOTH = Bytes.utf8("meridian:both");
 
-    /** What its key says. */
+    /** The value of its key. */
     Bytes value();
 
     QueueProgress progress(Ticket ticket, QueueSnapshot snapshot);
 
-    /** Why it cannot be its turn, as things stand, however long it waits. */
-    default Optional<String> objection(Ticket ticket, QueueSnapshot snapshot) {
+    /** Why its turn can never come in the current state. */
+    default Optional<String> rejection(Ticket ticket, QueueSnapshot snapshot) {
         return Optional.empty();
     }
 
-    /** Would it be its turn at once if it came now? */
+    /** Whether a new request would be granted immediately. */
     boolean fits(QueueSnapshot snapshot);
 
-    /** What the session's own key has to say from now on, which stands in the queue already; nothing if it cannot be had. */
-    default Optional<Bytes> joined(Bytes said) {
-        return Optional.of(said);
+    /** The new value for the session's key, which is already in the queue; empty if the modes conflict. */
+    default Optional<Bytes> joined(Bytes reported) {
+        return Optional.of(reported);
     }
 
-    /** What has to be true when the key at this place begins to say so. */
+    /** The conditions for changing this ticket's key to that value. */
     default List<Comparison> mayJoin(Keys keys, Ticket ticket) {
         return List.of();
     }
 
-    /** Why it cannot be had by a key that says something else. */
+    /** The error for a key with a conflicting value. */
     default String clash() {
-        return "the session stands there already, and wants something else: let go of that first";
+        return "the session already has an entry with another mode: release that first";
     }
 
-    /** Does a key that says this stand for the demand? */
-    default boolean isMetBy(Bytes said) {
+    /** Whether a key with this value satisfies the request. */
+    default boolean isMetBy(Bytes reported) {
         return true;
     }
 
-    /** The same, asked of the store. */
+    /** The same, as a store comparison. */
     default Comparison isMetAt(Bytes key) {
         return TxnOps.isThere(key);
     }
 
-    /** Gives back what was got, or what waits, at a place. */
+    /** Releases a ticket's hold, or cancels its wait. */
     default Transaction letGo(Ticket ticket) {
         return new Transaction(List.of(ticket.isThere()), List.of(TxnOps.delete(ticket.key())), List.of());
     }
 
     /**
-     * The same for an attempt that is given up, unless its session has asked again since: then the key is read.
+     * The same for a canceled attempt, unless its session has retried since: then the key is read.
      *
-     * @param asked when the attempt wrote the key
+     * @param requested the revision at which the attempt wrote the key
      */
-    default Transaction takeBack(Ticket ticket, long asked) {
+    default Transaction takeBack(Ticket ticket, long requested) {
         return new Transaction(
-                List.of(TxnOps.isUnchanged(ticket.key(), asked)),
+                List.of(TxnOps.isUnchanged(ticket.key(), requested)),
                 List.of(new Operation.Nested(letGo(ticket))),
                 List.of(TxnOps.read(ticket.key())));
     }
 
-    /** To lead: nobody stands before it, and its key says what it wants to be known by. */
+    /** Leadership: it is first in the queue, and its key holds the proclaimed value. */
     record Leading(Bytes value) implements AcquireMode {
         @Override
         public QueueProgress progress(Ticket ticket, QueueSnapshot snapshot) {
@@ -91,12 +90,12 @@ sealed interface AcquireMode {
         }
 
         @Override
-        public Optional<Bytes> joined(Bytes said) {
+        public Optional<Bytes> joined(Bytes reported) {
             return Optional.of(value);
         }
     }
 
-    /** The exclusive side of a lock: nobody stands before it. */
+    /** The exclusive side of a lock: it is first in the queue. */
     record Exclusive() implements AcquireMode {
         @Override
         public Bytes value() {
@@ -113,21 +112,20 @@ sealed interface AcquireMode {
             return snapshot.isEmpty();
         }
 
-        /** A reader that became a writer would wait for the other readers, and they for it if they wanted the same. */
+        /** An upgrading reader would wait for the other readers, and deadlock with any that also upgrade. */
         @Override
-        public Optional<Bytes> joined(Bytes said) {
-            return said.equals(SHARED) ? Optional.empty() : Optional.of(said);
+        public Optional<Bytes> joined(Bytes reported) {
+            return reported.equals(SHARED) ? Optional.empty() : Optional.of(reported);
         }
 
         @Override
         public String clash() {
-            return "the session shares the lock already, or waits to: let go of that first, because two who share and"
-                    + " both want more would wait for each other";
+            return "the session already holds or waits for the shared side: release that first, because two upgrading readers would deadlock";
         }
 
         @Override
-        public boolean isMetBy(Bytes said) {
-            return !said.equals(SHARED);
+        public boolean isMetBy(Bytes reported) {
+            return !reported.equals(SHARED);
         }
 
         @Override
@@ -141,7 +139,7 @@ sealed interface AcquireMode {
         }
     }
 
-    /** The shared side of a lock: nobody stands before it who does not share. */
+    /** The shared side of a lock: no exclusive entry is ahead of it. */
     record Shared() implements AcquireMode {
         @Override
         public Bytes value() {
@@ -159,11 +157,11 @@ sealed interface AcquireMode {
         }
 
         @Override
-        public Optional<Bytes> joined(Bytes said) {
-            return Optional.of(isMetBy(said) ? said : BOTH);
+        public Optional<Bytes> joined(Bytes reported) {
+            return Optional.of(isMetBy(reported) ? reported : BOTH);
         }
 
-        /** Who holds the exclusive side gets this one at once, so nobody ever waits with a key that has both. */
+        /** The exclusive holder gets this side immediately, so a key with both sides never waits. */
         @Override
         public List<Comparison> mayJoin(Keys keys, Ticket ticket) {
             return List.of(TxnOps.isFirst(keys.ofSessions(), ticket));
@@ -171,12 +169,12 @@ sealed interface AcquireMode {
 
         @Override
         public String clash() {
-            return "the session waits for the exclusive side already: ask for the shared one when it has that";
+            return "the session is waiting for the exclusive side: request the shared one once it holds that";
         }
 
         @Override
-        public boolean isMetBy(Bytes said) {
-            return said.equals(SHARED) || said.equals(BOTH);
+        public boolean isMetBy(Bytes reported) {
+            return reported.equals(SHARED) || reported.equals(BOTH);
         }
 
         @Override
@@ -190,7 +188,7 @@ sealed interface AcquireMode {
         }
     }
 
-    /** So many permits of a semaphore: it and all who stand before it have no more than there are. */
+    /** Permits of a semaphore: it and all entries ahead of it need no more than the total. */
     record Permits(int count) implements AcquireMode {
         @Override
         public Bytes value() {
@@ -203,7 +201,7 @@ sealed interface AcquireMode {
         }
 
         @Override
-        public Optional<String> objection(Ticket ticket, QueueSnapshot snapshot) {
+        public Optional<String> rejection(Ticket ticket, QueueSnapshot snapshot) {
             PermitQuota quota = snapshot.quota();
             return count <= quota.permits() || quota.reaches(ticket)
                     ? Optional.empty()
@@ -216,13 +214,13 @@ sealed interface AcquireMode {
         }
 
         @Override
-        public Optional<Bytes> joined(Bytes said) {
-            return isMetBy(said) ? Optional.of(said) : Optional.empty();
+        public Optional<Bytes> joined(Bytes reported) {
+            return isMetBy(reported) ? Optional.of(reported) : Optional.empty();
         }
 
         @Override
-        public boolean isMetBy(Bytes said) {
-            return said.equals(value());
+        public boolean isMetBy(Bytes reported) {
+            return reported.equals(value());
         }
 
         @Override
@@ -232,11 +230,11 @@ sealed interface AcquireMode {
 
         @Override
         public String clash() {
-            return "the same attempt asked for another number of permits: give each attempt a number of its own";
+            return "the same attempt requested a different number of permits: use a new attempt number";
         }
     }
 
-    /** To go on together with so many others. */
+    /** A party of a barrier of this size. */
     record Party(int parties) implements AcquireMode {
         @Override
         public Bytes value() {
@@ -249,12 +247,12 @@ sealed interface AcquireMode {
         }
 
         @Override
-        public Optional<String> objection(Ticket ticket, QueueSnapshot snapshot) {
+        public Optional<String> rejection(Ticket ticket, QueueSnapshot snapshot) {
             return snapshot.rounds()
                     .parties()
                     .filter(others -> others != parties && !snapshot.rounds().hasPassed(ticket))
-                    .map(others -> "those who wait at this barrier say that it has " + others + " parties, not "
-                            + parties + ": say the same");
+                    .map(others -> "the parties waiting at this barrier specify " + others + " parties, not " + parties
+                            + ": use the same number");
         }
 
         @Override
@@ -263,7 +261,7 @@ sealed interface AcquireMode {
         }
     }
 
-    /** @param other what the key says from then on if it has both sides now */
+    /** @param other the key's new value if it currently has both sides */
     private static Transaction letGoOfSide(Ticket ticket, Bytes other, Comparison hasOnlyThis) {
         Operation end =
                 TxnOps.nested(List.of(ticket.isThere(), hasOnlyThis), List.of(TxnOps.delete(ticket.key())), List.of());

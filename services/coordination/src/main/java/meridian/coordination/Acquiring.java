@@ -14,16 +14,16 @@ abstract class Acquiring extends AcquireAttempt<Acquisition> {
 
     final void winAtOnce(Reply.Header header) {
         if (claim().isCancelled()) {
-            giveUp();
+            abort();
         } else {
             hold(header);
         }
     }
 
-    /** Whoever holds has written its key last, so that no other attempt of the session takes it back. */
+    /** A holder has written its key last, so that no other attempt of the session withdraws it. */
     @Override
     final void won(KeyValue own, Reply.Header header, int order) {
-        if (own.modRevision() == asked().revision()) {
+        if (own.modRevision() == requested().revision()) {
             hold(header);
         } else {
             takeOver();

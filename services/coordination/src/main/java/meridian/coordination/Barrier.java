@@ -4,13 +4,13 @@ import java.time.Duration;
 import meridian.base.Bytes;
 
 /**
- * Lets parties go on together: each waits until as many have arrived as there are parties. Then the next round begins.
+ * A cyclic barrier: each party waits until all have arrived. Then the next round begins.
  *
- * <p>A party is a session. One whose session ends before its round is full is not counted. All who use a name have to say
- * the same number of parties; who says another than those who wait is refused.
+ * <p>A party is a session. One whose session expires before its round is full is not counted. All users of a name must
+ * give the same number of parties; a number that differs from the waiters' is refused.
  *
- * <p>A session passes once. When it asks again, because it did not hear what became of its earlier attempt, it stands
- * where it stood, and hears what it would have heard. For the next round it takes a new session.
+ * <p>A session passes once. When it retries after an unknown outcome, it keeps its position and gets the same result.
+ * For the next round it needs a new session.
  */
 public final class Barrier {
     private final QueuedResource resource;
@@ -26,7 +26,7 @@ public final class Barrier {
         return arrive(lease, parties, true);
     }
 
-    /** Waits no longer than that. */
+    /** Waits until the timeout. */
     public Claim<BarrierResult> await(long lease, int parties, Duration timeout) {
         return resource.within(timeout, await(lease, parties));
     }
@@ -38,8 +38,7 @@ public final class Barrier {
 
     private Claim<BarrierResult> arrive(long lease, int parties, boolean isPatient) {
         if (parties < 1) {
-            throw new IllegalArgumentException(
-                    "a barrier with " + parties + " parties has nobody to wait for: give at least 1");
+            throw new IllegalArgumentException("a barrier with " + parties + " parties is invalid: give at least 1");
         }
         return resource.arrive(keys, lease, parties, isPatient);
     }

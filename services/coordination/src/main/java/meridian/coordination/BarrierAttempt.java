@@ -13,10 +13,10 @@ import meridian.store.Store.TransactionResult;
 import meridian.store.Transaction;
 
 /**
- * One party on its way through a barrier.
+ * One party's attempt to pass a barrier.
  *
- * <p>Its key stays when it has passed, until its session ends. So whoever did not hear of it, because a node died, asks
- * again and hears what it would have heard.
+ * <p>Its key stays after it has passed, until its session ends. So a client that missed the result, because a node
+ * died, retries and gets the same result.
  */
 final class BarrierAttempt extends AcquireAttempt<BarrierResult> {
     private final Bytes round;
@@ -47,9 +47,9 @@ final class BarrierAttempt extends AcquireAttempt<BarrierResult> {
         }
     }
 
-    /** Whoever asks again and gives up then does so for good, or the others would wait for nobody. */
+    /** Canceling a retry withdraws the party entirely, or the others would wait for an absent party. */
     @Override
-    boolean hasAlready(Bytes said) {
+    boolean hasAlready(Bytes reported) {
         return false;
     }
 
@@ -58,7 +58,7 @@ final class BarrierAttempt extends AcquireAttempt<BarrierResult> {
         claim().end(new BarrierResult.Passed(order));
     }
 
-    /** What the key of the rounds says is known first, because only as long as it says so it can be left. */
+    /** Reads the rounds key first, because the party may only leave while that is unchanged. */
     @Override
     void withdraw(Reply<BarrierResult> end) {
         TxnOps.read(store(), KeyRange.single(round)).thenAccept(outcome -> {
@@ -72,19 +72,20 @@ final class BarrierAttempt extends AcquireAttempt<BarrierResult> {
 
     private void withdraw(Reply<BarrierResult> end, Optional<KeyValue> rounds) {
         if (!triesAgain()) {
-            staysInLine("others change the barrier again and again: " + tries());
+            staysInLine("too many conflicts on the barrier: " + tries());
         } else if (BarrierGenerations.isPassed(ticket(), rounds)) {
-            // It hears so from the queue.
+            // The queue will notify it.
             queues().enter(keys()).join(this);
         } else {
-            Bytes said = rounds.map(KeyValue::value).orElse(Bytes.EMPTY);
-            // Each round that is completed changes what it says; others who leave do not, and are not in the way.
-            Comparison isSameRound =
-                    rounds.isPresent() ? TxnOps.says(round, Comparison.Relation.EQUAL, said) : TxnOps.wasMadeAt(round, 0);
+            Bytes reported = rounds.map(KeyValue::value).orElse(Bytes.EMPTY);
+            // Each completed round changes its value; other leaving parties do not, and so do not conflict.
+            Comparison isSameRound = rounds.isPresent()
+                    ? TxnOps.says(round, Comparison.Relation.EQUAL, reported)
+                    : TxnOps.wasCreatedAt(round, 0);
             store().transact(new Transaction(
-                            List.of(TxnOps.isUnchanged(key(), asked().revision()), isSameRound),
-                            // Writing it, too, keeps whoever saw the round full with this party from completing it.
-                            List.of(TxnOps.delete(key()), TxnOps.put(round, said, 0)),
+                            List.of(TxnOps.isUnchanged(key(), requested().revision()), isSameRound),
+                            // Writing it too keeps a node that saw the round full with this party from completing it.
+                            List.of(TxnOps.delete(key()), TxnOps.put(round, reported, 0)),
                             List.of(TxnOps.read(key()))))
                     .thenAccept(outcome -> withdrawn(outcome, end));
         }
@@ -96,13 +97,13 @@ final class BarrierAttempt extends AcquireAttempt<BarrierResult> {
         } else if (result.succeeded()) {
             claim().end(end);
         } else {
-            // Where the key is gone, it may have been counted before.
+            // If the key is gone, it may have been counted before.
             findOwn(result).ifPresentOrElse(own -> stays(own, end), this::keyIsGone);
         }
     }
 
     private void stays(KeyValue own, Reply<BarrierResult> end) {
-        if (own.modRevision() == asked().revision()) {
+        if (own.modRevision() == requested().revision()) {
             withdraw(end);
         } else {
             staysForAnother();

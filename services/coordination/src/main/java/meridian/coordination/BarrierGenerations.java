@@ -12,13 +12,13 @@ import meridian.store.KeyValue;
 import meridian.store.Transaction;
 
 /**
- * The rounds of a barrier. One key says whose round is complete, by the revision of each one's place, and how many came
- * before it in its round: {@code 31:0 40:1 57:2}. Who stands behind all of these waits for the next round.
+ * The rounds of a barrier. One key records the parties whose round is complete, by the revision of each one's ticket
+ * and its arrival index in its round: {@code 31:0 40:1 57:2}. Parties behind all of these wait for the next round.
  *
- * <p>That a round is full is no state but something that was so at some moment: whoever sees it writes it down, unless
- * the key was written meanwhile, and only what is written down counts. So it does not matter how many nodes see it, nor
- * whether one of them dies: nobody goes on before it is written, and as soon as it is, all know who goes on. Who asks
- * again later hears the same, whoever has left by then.
+ * <p>A full round is a momentary observation, not a state: any node that sees it records it by compare-and-swap, and
+ * only the record counts. So it does not matter how many nodes see it, or whether one of them dies: no party passes
+ * before it is written, and afterwards all agree on which parties pass. A later retry gets the same result, whichever
+ * parties have left by then.
  */
 final class BarrierGenerations {
     private final Bytes key;
@@ -26,16 +26,16 @@ final class BarrierGenerations {
     private Optional<KeyValue> record = Optional.empty();
     private long through;
 
-    /** Those who have passed and are still there, and how many came before each of them in its round. */
+    /** The parties that have passed and are still present, with their arrival indexes. */
     private final NavigableMap<Ticket, Integer> passed = new TreeMap<>();
 
-    /** @param inOrder who stands in the queue, kept up to date by whoever owns it */
+    /** @param inOrder the queue's entries, kept up to date by its owner */
     BarrierGenerations(Bytes key, NavigableMap<Ticket, KeyValue> inOrder) {
         this.key = key;
         this.inOrder = inOrder;
     }
 
-    /** Is that in the record? Then its round is complete. */
+    /** Whether the ticket is in the record, so that its round is complete. */
     static boolean isPassed(Ticket ticket, Optional<KeyValue> record) {
         return arrivals(record).containsKey(ticket.revision());
     }
@@ -52,7 +52,7 @@ final class BarrierGenerations {
         return arrivals;
     }
 
-    void say(Optional<KeyValue> what) {
+    void send(Optional<KeyValue> what) {
         record = what;
         passed.clear();
         arrivals(what).forEach((revision, arrival) -> {
@@ -90,7 +90,7 @@ final class BarrierGenerations {
                 .orElseGet(QueueProgress.Later::new);
     }
 
-    /** The last one of the next round if it is full. Whoever says another number has to go first. */
+    /** The last ticket of the next round if it is full. A party with a different number must leave first. */
     private Optional<Ticket> lastOf(int parties) {
         if (inOrder.size() - passed.size() < parties) {
             return Optional.empty();
@@ -124,7 +124,7 @@ final class BarrierGenerations {
                 List.of());
     }
 
-    /** How many parties the first one of the next round says there are. */
+    /** The number of parties according to the first entry of the next round. */
     Optional<Integer> parties() {
         return Optional.ofNullable(waiting().firstEntry())
                 .map(first -> Math.clamp(TxnOps.number(first.getValue().value(), 0), 0, Integer.MAX_VALUE));

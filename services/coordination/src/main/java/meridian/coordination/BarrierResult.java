@@ -1,17 +1,17 @@
 package meridian.coordination;
 
-/** How an attempt to go through a barrier ended. */
+/** The outcome of an attempt to pass a barrier. */
 public sealed interface BarrierResult {
     /**
-     * As many as there are parties had arrived.
+     * All parties had arrived.
      *
      * @param arrival how many of its round had arrived before
      */
     record Passed(int arrival) implements BarrierResult {}
 
-    /** The lease ended while it waited. It is not counted. */
+    /** The lease expired while it waited. It is not counted. */
     record SessionEnded() implements BarrierResult {}
 
-    /** It was cancelled, or its patience ended, before all had arrived. It is not counted, and waits no more. */
+    /** It was canceled or timed out before all had arrived. It is not counted, and no longer waits. */
     record GivenUp() implements BarrierResult {}
 }

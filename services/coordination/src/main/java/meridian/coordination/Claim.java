@@ -6,18 +6,12 @@ import meridian.store.Reply;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An attempt that may have to wait: to get a lock or permits, to win an election, to go through a barrier or a latch. Its
- * outcome says how it ended:
+ * An attempt that may have to wait: to get a lock or permits, to win an election, to pass a barrier or a latch. Its
+ * outcome is one of: <ul> <li>done: see the {@code T} <li>refused or not applied: it is not in the queue <li>unknown:
+ * it may be in the queue, and so may acquire eventually. A retry with the same lease is safe for locks, elections and
+ * barriers, since the lease's key is in the queue only once; revoking the lease removes it for certain </ul>
  *
- * <ul>
- *   <li>done: as the {@code T} says
- *   <li>refused or not applied: it does not stand in the queue
- *   <li>unknown: it may stand in the queue, and so may hold sooner or later. Trying again with the same lease is safe for
- *       locks, elections and barriers, since the lease's key stands in the queue only once; ending the lease ends it for
- *       certain
- * </ul>
- *
- * @param <T> how it ended when nothing went wrong
+ * @param <T> the result type on success
  */
 public final class Claim<T> {
     private final CompletableFuture<Reply<T>> outcome = new CompletableFuture<>();
@@ -29,12 +23,12 @@ public final class Claim<T> {
         this.whenStopped = whenStopped;
     }
 
-    /** One that stands in the queue while it waits. */
+    /** A claim that is in the queue while it waits. */
     static <T> Claim<T> queued() {
         return new Claim<>(Reply.unknown("the node is stopping; the key stays in the queue"));
     }
 
-    /** One that only looks on. */
+    /** A claim that only observes. */
     static <T> Claim<T> lookingOn() {
         return new Claim<>(Reply.notApplied(Refusal.STOPPED, "the node is stopping"));
     }
@@ -44,7 +38,7 @@ public final class Claim<T> {
         return outcome;
     }
 
-    /** Gives up, and leaves the queue, unless it has ended. The outcome tells which of both it was. */
+    /** Cancels the claim and leaves the queue, unless it has completed. The outcome shows which. */
     public void cancel() {
         Runnable withdraw;
         synchronized (this) {
@@ -62,7 +56,7 @@ public final class Claim<T> {
     /**
      * From here on it can be withdrawn.
      *
-     * @return false when it was cancelled before: then it is for the caller to withdraw it
+     * @return false if it was already canceled: the caller must then withdraw it
      */
     synchronized boolean waits(Runnable newWithdrawal) {
         withdrawal = newWithdrawal;
@@ -73,7 +67,7 @@ public final class Claim<T> {
         return cancelled;
     }
 
-    /** The node stops: whoever waits hears that it does not wait here any more. */
+    /** The node is stopping: notifies the waiter that it no longer waits here. */
     void stop() {
         end(whenStopped);
     }

@@ -5,9 +5,9 @@ import meridian.base.Randomness;
 import meridian.store.Store;
 
 /**
- * Locks, semaphores, elections, latches, barriers and shared values on one node. They are made on demand and cost nothing
- * while nobody uses them; names are any bytes, and a name is one thing. It does not own the store; close it before the
- * store.
+ * Locks, semaphores, elections, latches, barriers and shared values on one node. They are created on demand and cost
+ * nothing while unused; names are arbitrary bytes, and a name identifies one object. It does not own the store; close
+ * it before the store.
  */
 public final class Coordination implements AutoCloseable {
     private final Threads threads;

@@ -6,16 +6,18 @@ import java.util.Optional;
 import meridian.access.Permission;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.command.HelpTopic;
+import meridian.component.AdminAuth;
 import meridian.component.Component;
 import meridian.component.ConsolePage;
 import meridian.component.NodeContext;
-import meridian.component.AdminAuth;
 import meridian.component.RunningComponent;
 import meridian.coordination.command.CoordinationCommands;
+import meridian.coordination.console.LocksPage;
 import meridian.server.AdminHandler;
 import meridian.server.config.Fields;
 
-/** Locks, elections and other coordination. Offers them to whoever has a protocol for them. */
+/** Locks, elections and other coordination. Provides them to protocol adapters. */
 public final class CoordinationComponent implements Component<CoordinationConfig> {
     @Override
     public String name() {
@@ -58,7 +60,13 @@ public final class CoordinationComponent implements Component<CoordinationConfig
     }
 
     @Override
+    public HelpTopic helpTopic() {
+        return HelpTopic.COORDINATION;
+    }
+
+    @Override
     public Optional<ConsolePage> page() {
-        return Optional.of(new ConsolePage("locks", "Locks", List.of(Permission.KEYS), _ -> ConsolePage.Headline.NONE));
+        return Optional.of(new ConsolePage(
+                "coordination", "Coordination", List.of(Permission.KEYS), _ -> ConsolePage.Headline.NONE));
     }
 }

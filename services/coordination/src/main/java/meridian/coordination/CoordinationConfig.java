@@ -18,12 +18,12 @@ public record CoordinationConfig(
                         "waiters-max",
                         Kinds.COUNT,
                         "100000",
-                        "Attempts of this node's clients to get a lock or permits, to win an election, or to go through a latch or a barrier that may be open at a time; and as many changes of shared values."),
+                        "Maximum open attempts of this node's clients to get a lock or permits, win an election, or pass a latch or a barrier; and as many changes of shared values."),
                 fields.value(
                         "line-bytes-max",
                         Kinds.BYTES,
                         "64MiB",
-                        "What the keys under one name may take in this node's memory while one of its clients waits there."),
+                        "Memory limit for the keys under one name while a client of this node waits there."),
                 fields.value("threads", Kinds.COUNT, "2", "Threads that follow the wait queues of all names."),
                 fields.value(
                         "attempts-max", Kinds.COUNT, "100", "Retries of a change that conflicts with concurrent ones."),
@@ -31,12 +31,12 @@ public record CoordinationConfig(
                         "retry-pause",
                         Kinds.PERIOD,
                         "100ms",
-                        "How long to wait before asking again who is there when nobody leads."),
+                        "Delay before rereading a wait queue while there is no leader."),
                 fields.value(
                         "lag-max",
                         Kinds.PERIOD_OR_NONE,
                         "100ms",
-                        "A node that tells somebody that its turn has come has asked the leader no longer ago than this whether it knows all that was done. `0s` asks each time, which makes handing over slower."));
+                        "Maximum staleness of the read that confirms a waiter's turn. `0s` contacts the leader each time, which slows down hand-overs."));
     }
 
     Limit waiters() {

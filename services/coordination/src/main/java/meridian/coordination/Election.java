@@ -9,7 +9,7 @@ import meridian.store.RangeQuery;
 import meridian.store.Reply;
 import meridian.store.Store;
 
-/** An election: candidates stand in the queue, the first one leads and says what it wants to be known by. */
+/** Leader election: candidates queue up, and the first one leads and proclaims a value. */
 public final class Election {
     private final QueuedResource resource;
     private final Store store;
@@ -21,22 +21,22 @@ public final class Election {
         this.keys = Keys.of(name);
     }
 
-    /** Stands for election with a session; ends when it leads, or never will. */
+    /** Campaigns with a session; completes when it leads, or never will. */
     public Claim<Acquisition> campaign(long lease, Bytes value) {
         return resource.enter(keys, QueuedResource.request(keys, lease, new AcquireMode.Leading(value), true));
     }
 
-    /** The leader says something else. Says whether it still led. */
+    /** Proclaims a new value. Returns whether it was still the leader. */
     public CompletableFuture<Reply<Boolean>> proclaim(Hold leader, Bytes value) {
         return resource.write(leader, value);
     }
 
-    /** The leader steps down. Says whether it still led. */
+    /** Resigns. Returns whether it was still the leader. */
     public CompletableFuture<Reply<Boolean>> resign(Hold leader) {
         return resource.release(leader, new AcquireMode.Leading(Bytes.EMPTY));
     }
 
-    /** Who leads, linearizably. */
+    /** The current leader, read linearizably. */
     public CompletableFuture<Reply<Optional<KeyValue>>> leader() {
         RangeQuery first = new RangeQuery(
                 keys.all(),
@@ -55,10 +55,10 @@ public final class Election {
                 .thenApply(reply -> reply.map(read -> read.keyValues().stream().findFirst()));
     }
 
-    /** Follows who leads, from a state that is at least as new as this call. Ends when it is closed. */
+    /** Observes the leader until closed, from a state that is at least as new as this call. */
     public Observation observe(LeaderObserver observer) {
         Observation observation = new Observation(resource.queues(), keys, observer);
-        // Only brings this node up to date: what it has applied then is what the queue begins with.
+        // Only a read barrier: the queue starts from the state applied by then.
         store.read(RangeQuery.of(KeyRange.single(keys.prefix()))).whenComplete((_, _) -> observation.begin());
         return observation;
     }

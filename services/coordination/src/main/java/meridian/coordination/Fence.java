@@ -1,9 +1,8 @@
 package meridian.coordination;
 
 /**
- * The number of one holding of a lock: greater than that of every earlier holding of the same lock. It is the revision
- * that made the holder's key, so a transaction can demand it: compare the key's create revision with it, and the write
- * of a holder that has lost the lock is not done.
+ * A fencing token: greater than that of every earlier acquisition of the same lock. It is the create revision of the
+ * holder's key, so a transaction can compare it, and the write of a holder that has lost the lock is not applied.
  */
 public record Fence(long revision) implements Comparable<Fence> {
     @Override

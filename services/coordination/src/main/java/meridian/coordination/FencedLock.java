@@ -6,17 +6,17 @@ import meridian.base.Bytes;
 import meridian.store.Reply;
 
 /**
- * A lock that one session holds at a time, or several that share it, with a {@link Fence} for each holding. A session is
- * a lease, which its owner keeps alive; when it ends, so does whatever it holds or waits for.
+ * A read-write lock with a {@link Fence} for each acquisition. A session is a lease that its owner keeps alive; when it
+ * expires, all its holds and waits end.
  *
- * <p>All stand in one queue: who shares waits for those before it who do not, so nobody waits for ever.
+ * <p>All requests share one FIFO queue: a reader waits for the writers ahead of it, so no request starves.
  *
- * <p>Who may have lost the lock without knowing it, because it was paused or cut off, is kept from harm by the fence
- * alone: write with the condition {@link Hold#stillHeld}, or hand the fence to whoever has to refuse older ones.
+ * <p>Only the fence protects against a holder that has lost the lock unknowingly, because it was paused or partitioned:
+ * write with the condition {@link Hold#stillHeld}, or pass the fence to the resource that must reject older ones.
  *
- * <p>A session that asks for what it holds gets it again, with the same fence; letting go once is enough. A session that
- * holds the lock for itself and asks to share it gets that, too, at once: it has both until it lets go of one, and when
- * it lets go of the exclusive side, nobody comes in between. The other way round it is refused.
+ * <p>A session that requests what it holds gets it again, with the same fence; one release is enough. An exclusive
+ * holder also gets the shared side immediately: it has both until it releases one, and releasing the exclusive side is
+ * an atomic downgrade. An upgrade is refused.
  */
 public final class FencedLock {
     private static final AcquireMode EXCLUSIVE = new AcquireMode.Exclusive();
@@ -35,22 +35,22 @@ public final class FencedLock {
         return resource.enter(keys, QueuedResource.request(keys, lease, EXCLUSIVE, true));
     }
 
-    /** Waits no longer than that. */
+    /** Waits until the timeout. */
     public Claim<Acquisition> acquire(long lease, Duration timeout) {
         return resource.within(timeout, acquire(lease));
     }
 
-    /** Does not stand in the queue: gets the lock, or has given up. */
+    /** Does not queue: gets the lock, or gives up. */
     public CompletableFuture<Reply<Acquisition>> tryAcquire(long lease) {
         return resource.enterIfEmpty(keys, lease);
     }
 
-    /** Waits as long as the lease lives, for those before it who do not share. */
+    /** Waits for the exclusive requests ahead of it, as long as the lease lives. */
     public Claim<Acquisition> acquireShared(long lease) {
         return resource.enter(keys, QueuedResource.request(keys, lease, SHARED, true));
     }
 
-    /** Waits no longer than that. */
+    /** Waits until the timeout. */
     public Claim<Acquisition> acquireShared(long lease, Duration timeout) {
         return resource.within(timeout, acquireShared(lease));
     }
@@ -60,12 +60,12 @@ public final class FencedLock {
         return resource.enterIfFree(keys, QueuedResource.request(keys, lease, SHARED, false));
     }
 
-    /** Lets go of both sides, if the session has both. Says whether one was still held. */
+    /** Releases both sides, if the session has both. Returns whether one was still held. */
     public CompletableFuture<Reply<Boolean>> releaseAll(Hold hold) {
         return resource.release(hold, new AcquireMode.Leading(Bytes.EMPTY));
     }
 
-    /** Says whether it was still held. */
+    /** Returns whether it was still held. */
     public CompletableFuture<Reply<Boolean>> release(Hold hold) {
         return resource.release(hold, hold.shared() ? SHARED : EXCLUSIVE);
     }

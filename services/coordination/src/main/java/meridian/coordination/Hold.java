@@ -4,12 +4,12 @@ import meridian.base.Bytes;
 import meridian.store.Comparison;
 
 /**
- * A lock or permits that are held, or an election that was won.
+ * A held lock or permits, or a won election.
  *
- * @param key the holder's key; what it stands for is held as long as it is there with this create revision
- * @param lease the lease the key goes with
- * @param shared whether others may hold the lock at the same time who share it, too
- * @param permits how many permits it is; 0 for a lock or an election
+ * @param key the holder's key; the hold lasts while it exists with this create revision
+ * @param lease the key's lease
+ * @param shared whether it is the shared side of the lock
+ * @param permits the number of permits; 0 for a lock or an election
  */
 public record Hold(Bytes key, long lease, Fence fence, boolean shared, int permits) {
     public Hold(Bytes key, long lease, Fence fence) {

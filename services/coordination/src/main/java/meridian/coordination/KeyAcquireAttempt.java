@@ -8,13 +8,16 @@ import meridian.store.Result;
 import meridian.store.Store.TransactionResult;
 import meridian.store.Transaction;
 
-/** An attempt with the one key that a session has under a name: to get a lock, or to lead. */
+/** An attempt with a session's single key under a name: to get a lock, or to lead. */
 final class KeyAcquireAttempt extends Acquiring {
     KeyAcquireAttempt(Claim<Acquisition> claim, QueuedResource resource, Keys keys, AcquireRequest request) {
         super(claim, resource, keys, request);
     }
 
-    /** With nobody there it holds at once; else its key goes into the queue, unless the session's key stands there. */
+    /**
+     * Acquires immediately if the queue is empty; otherwise enqueues its key, unless the session's key is already
+     * there.
+     */
     @Override
     void begin() {
         Operation put = TxnOps.put(key(), mode().value(), lease());
@@ -23,7 +26,7 @@ final class KeyAcquireAttempt extends Acquiring {
         store().transact(transaction, urgency()).thenAccept(this::entered);
     }
 
-    /** Behind a long queue nothing comes of a place in it until others let go, so it travels with what they write. */
+    /** At the end of a long queue an entry has no effect until others release, so it is batched with their writes. */
     private Urgency urgency() {
         return isPatient() && queues().isLong(keys()) ? Urgency.WITH_OTHERS : Urgency.AT_ONCE;
     }

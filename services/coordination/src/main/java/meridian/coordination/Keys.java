@@ -7,10 +7,10 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 
 /**
- * The keys under one name. Those of sessions begin with a hexadecimal digit or a sign, so the others, which say what a
- * name is, can never be taken for one of them.
+ * The keys under one name. Session keys start with a hexadecimal digit or a sign, so the metadata keys can never be
+ * mistaken for them.
  *
- * @param prefix what all of them begin with
+ * @param prefix their common prefix
  */
 record Keys(Bytes prefix) {
     private static final int RADIX = 16;
@@ -19,7 +19,7 @@ record Keys(Bytes prefix) {
         return new Keys(append(name, "/"));
     }
 
-    /** The name under which a session's key stands; nothing if it is no key of a recipe. */
+    /** The name that a session's key belongs to; empty if it is not a recipe key. */
     static Optional<Bytes> nameOf(Bytes key, long lease) {
         int slash = key.length() - 1;
         while (slash > 0 && key.at(slash) != '/') {
@@ -27,11 +27,11 @@ record Keys(Bytes prefix) {
         }
         Bytes name = Bytes.wrap(Arrays.copyOf(key.array(), Math.max(0, slash)));
         Keys keys = of(name);
-        boolean isOurs = key.equals(keys.of(lease)) || key.startsWith(append(keys.of(lease), "-"));
-        return isOurs && !name.isEmpty() ? Optional.of(name) : Optional.empty();
+        boolean isOwn = key.equals(keys.of(lease)) || key.startsWith(append(keys.of(lease), "-"));
+        return isOwn && !name.isEmpty() ? Optional.of(name) : Optional.empty();
     }
 
-    /** A session's only key here, as etcd's clients print it, which also print a sign. */
+    /** A session's only key here, formatted as by etcd's clients, which also print a sign. */
     Bytes of(long lease) {
         return append(prefix, Long.toString(lease, RADIX));
     }
@@ -41,17 +41,17 @@ record Keys(Bytes prefix) {
         return append(prefix, Long.toString(lease, RADIX) + "-" + Long.toUnsignedString(number, RADIX));
     }
 
-    /** Says how many permits a semaphore has. */
+    /** Holds a semaphore's number of permits. */
     Bytes permits() {
         return append(prefix, "permits");
     }
 
-    /** Says which rounds of a barrier are complete. */
+    /** Holds a barrier's completed rounds. */
     Bytes round() {
         return append(prefix, "round");
     }
 
-    /** Says how often a latch has to be counted down. */
+    /** Holds a latch's count. */
     Bytes latch() {
         return append(prefix, "latch");
     }

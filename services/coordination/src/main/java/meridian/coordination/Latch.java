@@ -12,8 +12,8 @@ import meridian.store.Result;
 import meridian.store.StoreError;
 
 /**
- * A count that all share and count down, and wait for that it is 0. Then it may be set anew. It is the decimal digits
- * under one key, which is not there when the count is 0.
+ * A countdown latch: clients count it down and wait for 0, after which it may be set again. It is stored as decimal
+ * digits under one key, which does not exist while the count is 0.
  */
 public final class Latch {
     private final QueuedResource resource;
@@ -26,7 +26,7 @@ public final class Latch {
         this.key = Keys.of(name).latch();
     }
 
-    /** Sets the count if it stands at 0; says whether it did. */
+    /** Sets the count if it is 0; returns whether it did. */
     public CompletableFuture<Reply<Boolean>> set(int count) {
         if (count < 1) {
             throw new IllegalArgumentException("a latch with the count " + count + " is open: give at least 1");
@@ -37,7 +37,7 @@ public final class Latch {
                 .thenApply(outcome -> outcome.map(changed -> changed.before().isEmpty()));
     }
 
-    /** Counts down by one, unless it stands at 0; says what the count is then. */
+    /** Counts down by one, unless the count is 0; returns the new count. */
     public CompletableFuture<Reply<Integer>> countDown() {
         return sharedValues
                 .change(key, before -> Outcome.applied(digits(count(before) - 1)))
@@ -58,7 +58,7 @@ public final class Latch {
         return count <= 0 ? Optional.empty() : Optional.of(Bytes.utf8(Integer.toString(count)));
     }
 
-    /** Waits until the count is 0. Answers yes, or no when it was cancelled before. */
+    /** Waits until the count is 0. Returns true, or false if it was canceled first. */
     public Claim<Boolean> await() {
         Claim<Boolean> claim = Claim.lookingOn();
         if (resource.admit(claim)) {
@@ -74,18 +74,18 @@ public final class Latch {
         return claim;
     }
 
-    /** Waits no longer than that. */
+    /** Waits until the timeout. */
     public Claim<Boolean> await(Duration timeout) {
         return resource.within(timeout, await());
     }
 
-    /** All who wait here on this node look at one copy of the count, which one watch keeps up to date. */
+    /** All waiters on this node share one cached count, which one watch keeps up to date. */
     private final class Watching implements LeaderObserver {
         private final Claim<Boolean> claim;
         private final long stoodAt;
         private final Observation observation;
 
-        /** @param stoodAt a revision at which the count was not 0; what the copy knows of earlier ones does not count */
+        /** @param stoodAt a revision at which the count was not 0; earlier cached states are ignored */
         Watching(Claim<Boolean> claim, long stoodAt) {
             this.claim = claim;
             this.stoodAt = stoodAt;

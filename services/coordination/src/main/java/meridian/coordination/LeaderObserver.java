@@ -4,15 +4,15 @@ import java.util.Optional;
 import meridian.store.KeyValue;
 import meridian.store.StoreError;
 
-/** Hears who leads. Called by one thread at a time, which it must not block. */
+/** Observes an election's leader. Called by one thread at a time, which it must not block. */
 public interface LeaderObserver {
     /**
-     * The first call says who leads now, the later ones what changes: another leader, nobody, or what the leader says.
+     * The first call reports the current leader, later ones each change: another leader, none, or a new value.
      *
      * @param revision the revision of that state
      */
     void leads(Optional<KeyValue> leader, long revision);
 
-    /** There will be nothing more. */
+    /** No more calls follow. */
     void refused(StoreError error);
 }

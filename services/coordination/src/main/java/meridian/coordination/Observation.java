@@ -2,7 +2,7 @@ package meridian.coordination;
 
 import org.jspecify.annotations.Nullable;
 
-/** Somebody who follows an election, until it is closed. */
+/** A subscription to an election, until it is closed. */
 public final class Observation implements AutoCloseable {
     private final WaitQueues queues;
     private final Keys keys;
@@ -23,7 +23,7 @@ public final class Observation implements AutoCloseable {
         }
     }
 
-    /** May be followed by one last call that is on its way. */
+    /** May be followed by one last in-flight call. */
     @Override
     public synchronized void close() {
         closed = true;

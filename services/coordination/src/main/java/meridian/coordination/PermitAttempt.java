@@ -10,17 +10,21 @@ import meridian.store.Result;
 import meridian.store.Store.TransactionResult;
 import meridian.store.Transaction;
 
-/** An attempt to get permits. Each has a key of its own, so a session may have several. */
+/** An attempt to get permits. Each has its own key, so a session may have several. */
 final class PermitAttempt extends Acquiring {
     private final AcquireMode.Permits permits;
 
     PermitAttempt(
-            Claim<Acquisition> claim, QueuedResource resource, Keys keys, AcquireRequest request, AcquireMode.Permits permits) {
+            Claim<Acquisition> claim,
+            QueuedResource resource,
+            Keys keys,
+            AcquireRequest request,
+            AcquireMode.Permits permits) {
         super(claim, resource, keys, request);
         this.permits = permits;
     }
 
-    /** Where there are too few permits in all, nothing is put there that would have to be taken back. */
+    /** If the total is too small, nothing is written that would have to be withdrawn. */
     @Override
     void begin() {
         Operation put = TxnOps.put(key(), permits.value(), lease());
@@ -46,7 +50,7 @@ final class PermitAttempt extends Acquiring {
         }
     }
 
-    /** @param own what an earlier try of the same attempt has put there, when there were more permits */
+    /** @param own the key that an earlier try of this attempt wrote, when there were more permits */
     private void refused(List<KeyValue> record, List<KeyValue> own) {
         if (own.isEmpty()) {
             String why = new QueueSnapshot(keys(), record).quota().tooMany(permits.count());

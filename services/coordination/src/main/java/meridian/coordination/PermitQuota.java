@@ -9,10 +9,10 @@ import meridian.store.Comparison.Relation;
 import meridian.store.KeyValue;
 
 /**
- * How many permits a semaphore has, and how far in the queue they reach.
+ * A semaphore's number of permits, and how far into the queue they reach.
  *
- * <p>Those who hold are the first ones of a queue: all who fit, together with those before them. When the number becomes
- * smaller, those who hold go on holding; so it is written down with the place up to which they stood then.
+ * <p>The holders are the first entries of the queue: all that fit, together with those ahead of them. When the number
+ * decreases, holders keep their permits; so it is stored with the position of the last holder at that time.
  */
 final class PermitQuota {
     private static final int DIGITS = 10;
@@ -23,22 +23,22 @@ final class PermitQuota {
     private int permits;
     private long through;
 
-    /** The last one that holds. It never goes back: who holds keeps what it has. */
+    /** The last holder. It never moves back: holders keep their permits. */
     private Ticket last = BEFORE_ALL;
 
     private long held;
 
-    /** @param inOrder who stands in the queue, kept up to date by whoever owns it */
+    /** @param inOrder the queue's entries, kept up to date by its owner */
     PermitQuota(NavigableMap<Ticket, KeyValue> inOrder) {
         this.inOrder = inOrder;
     }
 
-    /** Digits of a fixed number, so that the store can compare numbers as it compares values. */
+    /** Fixed-width digits, so that the store's value comparison orders the numbers. */
     static Bytes value(int permits, long through) {
         return Bytes.utf8(digits(permits) + " " + through);
     }
 
-    /** Holds when there are at least so many. Never holds when nobody has said how many there are. */
+    /** True if there are at least this many. Never true if the number is not set. */
     static Comparison isAtLeast(Bytes key, int permits) {
         return TxnOps.says(key, Relation.GREATER, Bytes.utf8(digits(permits)));
     }
@@ -48,14 +48,14 @@ final class PermitQuota {
         return "0".repeat(DIGITS - digits.length()) + digits;
     }
 
-    void say(Optional<KeyValue> what) {
+    void send(Optional<KeyValue> what) {
         record = what;
         String[] parts = what.map(it -> it.value().toUtf8()).orElse("").split(" ", 2);
         permits = Math.clamp(TxnOps.number(Bytes.utf8(parts[0]), 0), 0, Integer.MAX_VALUE);
         through = parts.length < 2 ? 0 : TxnOps.number(Bytes.utf8(parts[1]), 0);
     }
 
-    /** Somebody came, or asks for another number. */
+    /** An entry was added, or requests another number. */
     void put(Ticket ticket, KeyValue keyValue) {
         if (ticket.compareTo(last) <= 0) {
             held += need(keyValue);
@@ -68,7 +68,7 @@ final class PermitQuota {
         }
     }
 
-    /** A key that is not ours and says no number is taken to want one permit. */
+    /** A foreign key without a number counts as one permit. */
     private static long need(KeyValue keyValue) {
         return Math.max(1, TxnOps.number(keyValue.value(), 1));
     }
@@ -95,12 +95,12 @@ final class PermitQuota {
         return permits;
     }
 
-    /** Has anybody said how many there are? */
+    /** Whether the number of permits is set. */
     boolean isSaid() {
         return record.isPresent();
     }
 
-    /** The revision that said how many there are; 0 if nobody did. */
+    /** The revision that set the number; 0 if it is not set. */
     long revision() {
         return record.map(KeyValue::modRevision).orElse(0L);
     }
@@ -111,13 +111,13 @@ final class PermitQuota {
         return Math.clamp(permits - held, Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
-    /** What somebody who comes now could have at once. */
+    /** The permits that a new request could get immediately. */
     int free() {
         int available = available();
         return inOrder.higherKey(last) == null ? Math.max(0, available) : 0;
     }
 
-    /** The place up to which all hold now, wherever the number goes. */
+    /** The position up to which all entries hold permits now, however the number changes. */
     long heldThrough() {
         advance();
         return last.revision();
@@ -125,7 +125,8 @@ final class PermitQuota {
 
     String tooMany(int count) {
         return isSaid()
-                ? count + " permits were asked for, and there are " + permits + " in all: ask for fewer, or set more"
-                : "nobody has said how many permits there are: set their number first";
+                ? count + " permits were requested, but there are " + permits
+                        + " in all: request fewer, or raise the limit"
+                : "the number of permits is not set: set it first";
     }
 }

@@ -14,15 +14,15 @@ import meridian.store.Reply;
 import meridian.store.Store;
 
 /**
- * Who holds and who waits, under all names that anybody uses now. There is no list of names: they are found by the leases of the
- * sessions that stand in their queues.
+ * Holders and waiters of all names in use. There is no list of names: they are found through the leases of the sessions
+ * in their queues.
  */
 public final class QueueOverview {
-    /** Of more sessions the overview leaves some out. */
+    /** Beyond this many sessions the overview is incomplete. */
     private static final int LEASES_MAX = 5_000;
 
-    /** As many as may be asked for at once without keeping others waiting. */
-    private static final int ASKED_AT_ONCE = 64;
+    /** Concurrent queries, limited so as not to delay other clients. */
+    private static final int CONCURRENT_REQUESTS = 64;
 
     private final Store store;
     private final Map<Long, Store.LeaseStatus> leases = new HashMap<>();
@@ -32,20 +32,20 @@ public final class QueueOverview {
         this.store = store;
     }
 
-    /** What a name stands for, as far as its keys tell. */
+    /** A name's recipe, as inferred from its keys. */
     public enum Kind {
         LOCK,
-        /** A lock that some share. */
+        /** A read-write lock. */
         RW,
         SEMAPHORE,
         ELECTION,
         BARRIER
     }
 
-    /** @param remaining of the session's lease; nothing if it is not known */
+    /** @param remaining of the session's lease; empty if unknown */
     public record Entry(KeyValue keyValue, Optional<Store.LeaseStatus> remaining) {}
 
-    /** @param holders are before the waiters, in the order in which they came */
+    /** @param holders precede the waiters, in arrival order */
     public record Queue(Bytes name, Kind kind, List<Entry> holders, List<Entry> waiters) {
         public Queue {
             holders = List.copyOf(holders);
@@ -54,25 +54,25 @@ public final class QueueOverview {
     }
 
     /**
-     * Looks now, which takes a moment for each session, and waits for the answers.
+     * Scans now, with one query per session, and blocks for the responses.
      *
-     * @param store as whoever looks may use it: what they may not read is left out
+     * @param store bound to the caller: unreadable keys are omitted
      */
     public static QueueOverview read(Store store) {
         QueueOverview overview = new QueueOverview(store);
         if (store.leases().join() instanceof Reply.Done<List<Long>>(List<Long> all, Reply.Header _)) {
-            List<Long> asked = all.subList(0, Math.min(all.size(), LEASES_MAX));
-            for (int i = 0; i < asked.size(); i += ASKED_AT_ONCE) {
-                overview.collect(asked.subList(i, Math.min(asked.size(), i + ASKED_AT_ONCE)));
+            List<Long> requested = all.subList(0, Math.min(all.size(), LEASES_MAX));
+            for (int i = 0; i < requested.size(); i += CONCURRENT_REQUESTS) {
+                overview.collect(requested.subList(i, Math.min(requested.size(), i + CONCURRENT_REQUESTS)));
             }
         }
         return overview;
     }
 
     private void collect(List<Long> ids) {
-        List<CompletableFuture<Reply<Store.LeaseStatus>>> asked =
+        List<CompletableFuture<Reply<Store.LeaseStatus>>> requested =
                 ids.stream().map(id -> store.leaseStatus(id, true)).toList();
-        for (CompletableFuture<Reply<Store.LeaseStatus>> each : asked) {
+        for (CompletableFuture<Reply<Store.LeaseStatus>> each : requested) {
             if (each.join() instanceof Reply.Done<Store.LeaseStatus>(Store.LeaseStatus lease, Reply.Header _)) {
                 leases.put(lease.id(), lease);
                 lease.keys().forEach(key -> Keys.nameOf(key, lease.id()).ifPresent(names::add));
@@ -85,7 +85,7 @@ public final class QueueOverview {
         return names;
     }
 
-    /** Nothing if nobody stands there any more, or whoever looks may not know. */
+    /** Empty if the queue is now empty, or the caller may not read it. */
     public Optional<Queue> queue(Bytes name) {
         return QueueSnapshot.read(store, Keys.of(name)).join()
                                 instanceof Reply.Done<QueueSnapshot>(QueueSnapshot snapshot, Reply.Header _)

@@ -2,12 +2,12 @@ package meridian.coordination;
 
 import meridian.store.Transaction;
 
-/** How far somebody in a queue has come. */
+/** A waiter's progress in a queue. */
 sealed interface QueueProgress {
-    /** @param order how many of those whose turn came together with it stand before it */
+    /** @param order its index among those whose turn came together */
     record Now(int order) implements QueueProgress {}
 
-    /** As soon as this is done. Whoever sees that may do it, and to do it twice changes nothing. */
+    /** Its turn comes once this transaction is applied. Any node may apply it; it is idempotent. */
     record Soon(Transaction opening) implements QueueProgress {}
 
     record Later() implements QueueProgress {}

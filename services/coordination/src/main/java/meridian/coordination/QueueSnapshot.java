@@ -15,7 +15,7 @@ import meridian.store.Reply;
 import meridian.store.Store;
 import meridian.store.WatchEvent;
 
-/** The keys under one name in the order in which they came: the first ones hold, the others wait. */
+/** The keys under one name in arrival order: the first ones hold, the others wait. */
 final class QueueSnapshot {
     private static final long ENTRY_OVERHEAD_BYTES = 300;
 
@@ -25,28 +25,28 @@ final class QueueSnapshot {
     private final NavigableSet<Ticket> exclusive = new TreeSet<>();
     private final PermitQuota quota = new PermitQuota(inOrder);
     private final BarrierGenerations rounds;
-    private long saidAt;
+    private long reportedAt;
     private long bytes;
 
     QueueSnapshot(Keys keys, List<KeyValue> keyValues) {
         this.keys = keys;
         this.rounds = new BarrierGenerations(keys.round(), inOrder);
         keyValues.stream().filter(it -> !isSaid(it.key())).forEach(this::put);
-        keyValues.stream().filter(it -> isSaid(it.key())).forEach(it -> say(it.key(), Optional.of(it)));
+        keyValues.stream().filter(it -> isSaid(it.key())).forEach(it -> send(it.key(), Optional.of(it)));
     }
 
-    /** Who holds and who waits, linearizably. */
+    /** Reads holders and waiters linearizably. */
     static CompletableFuture<Reply<QueueSnapshot>> read(Store store, Keys keys) {
         return TxnOps.read(store, keys.all())
                 .thenApply(outcome -> outcome.map(read -> new QueueSnapshot(keys, read.keyValues())));
     }
 
-    /** Returns the place that is given up by the change, if one is. */
+    /** Returns the ticket that the change removes, if any. */
     Optional<Ticket> apply(WatchEvent event) {
         KeyValue keyValue = event.keyValue();
         if (isSaid(keyValue.key())) {
-            saidAt = event.revision();
-            say(
+            reportedAt = event.revision();
+            send(
                     keyValue.key(),
                     switch (event.kind()) {
                         case DELETE -> Optional.empty();
@@ -66,16 +66,16 @@ final class QueueSnapshot {
         };
     }
 
-    /** Is it no place in the queue, but says what rules there? */
+    /** Whether it is a metadata key rather than a queue entry. */
     private boolean isSaid(Bytes key) {
         return key.equals(keys.permits()) || key.equals(keys.round());
     }
 
-    private void say(Bytes key, Optional<KeyValue> what) {
+    private void send(Bytes key, Optional<KeyValue> what) {
         if (key.equals(keys.permits())) {
-            quota.say(what);
+            quota.send(what);
         } else {
-            rounds.say(what);
+            rounds.send(what);
         }
     }
 
@@ -127,7 +127,7 @@ final class QueueSnapshot {
         return inOrder.isEmpty();
     }
 
-    /** Who stands there, in the order in which they came. */
+    /** The entries in arrival order. */
     List<KeyValue> entries() {
         return List.copyOf(inOrder.values());
     }
@@ -140,17 +140,17 @@ final class QueueSnapshot {
         return !inOrder.isEmpty() && inOrder.firstKey().equals(ticket);
     }
 
-    /** Does anybody hold or wait who shares with nobody? */
+    /** Whether there is an exclusive holder or waiter. */
     boolean isAnyExclusive() {
         return !exclusive.isEmpty();
     }
 
-    /** Does anybody wait who shares with nobody? */
+    /** Whether there is an exclusive waiter. */
     boolean isAnyExclusiveWaiting() {
         return !exclusive.isEmpty() && !isFirst(exclusive.last());
     }
 
-    /** Does anybody hold or wait who shares with nobody, before the place? */
+    /** Whether there is an exclusive holder or waiter ahead of the ticket. */
     boolean isAnyExclusiveBefore(Ticket ticket) {
         return exclusive.lower(ticket) != null;
     }
@@ -163,12 +163,12 @@ final class QueueSnapshot {
         return rounds;
     }
 
-    /** The last revision seen that changed what rules here. */
-    long saidAt() {
-        return saidAt;
+    /** The last seen revision that changed the metadata. */
+    long reportedAt() {
+        return reportedAt;
     }
 
-    /** About what this takes in memory. */
+    /** Approximate memory size. */
     long bytes() {
         return bytes;
     }

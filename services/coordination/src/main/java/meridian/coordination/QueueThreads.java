@@ -9,7 +9,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Real threads. Of the platform's kind, because the store reads its disk in native code. */
+/** Real threads. Platform threads, because the store reads its disk in native code. */
 final class QueueThreads implements Threads {
     private final ThreadPoolExecutor queues;
     private final ScheduledThreadPoolExecutor timer;
@@ -28,7 +28,7 @@ final class QueueThreads implements Threads {
             try {
                 queues.execute(task);
             } catch (RejectedExecutionException _) {
-                // The node stops: whoever waits is told by that.
+                // The node is stopping, which notifies the waiters.
             }
         };
     }

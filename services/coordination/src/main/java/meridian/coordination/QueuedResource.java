@@ -20,11 +20,10 @@ import meridian.store.StoreError;
 import meridian.store.Transaction;
 
 /**
- * What locks, elections, semaphores and barriers have in common: keys under one name, each with a lease, in the order in
- * which they came, and for each a {@link AcquireMode} that says when its turn has come.
+ * The common base of locks, elections, semaphores and barriers: keys under one name in arrival order, each with a lease
+ * and an {@link AcquireMode} that determines its turn.
  *
- * <p>Getting what nobody has costs one transaction and nothing else. Only where others are, the node looks at the
- * {@link WaitQueue}.
+ * <p>An uncontended acquire costs only one transaction. The node uses the {@link WaitQueue} only under contention.
  */
 final class QueuedResource {
     private final Store store;
@@ -33,7 +32,7 @@ final class QueuedResource {
     private final CoordinationConfig config;
     private final Randomness randomness;
 
-    /** The attempts that have not ended. */
+    /** The open attempts. */
     private final Set<Claim<?>> open = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
@@ -76,7 +75,7 @@ final class QueuedResource {
         return new AcquireRequest(mode, lease, keys.of(lease), isPatient);
     }
 
-    /** @param attempt tells the attempts of a session apart; 0 for one that is not repeated */
+    /** @param attempt distinguishes the attempts of a session; 0 for one that is not retried */
     AcquireRequest request(Keys keys, long lease, AcquireMode.Permits mode, long attempt, boolean isPatient) {
         long number = attempt == 0 ? randomness.nextLong() : attempt;
         return new AcquireRequest(mode, lease, keys.of(lease, number), isPatient);
@@ -97,7 +96,7 @@ final class QueuedResource {
                 : new KeyAcquireAttempt(claim, this, keys, request);
     }
 
-    /** Has the claim cancelled when it has not ended by then. */
+    /** Cancels the claim if it has not completed by the timeout. */
     <T> Claim<T> within(Duration timeout, Claim<T> claim) {
         if (!claim.outcome().isDone()) {
             Runnable callOff = threads.later(timeout, claim::cancel);
@@ -106,7 +105,7 @@ final class QueuedResource {
         return claim;
     }
 
-    /** Looks first, so that nobody stands in the queue, and in others' way, who cannot have it at once anyway. */
+    /** Reads first, so that a request that cannot be granted immediately does not enter the queue and block others. */
     Claim<Acquisition> enterIfFree(Keys keys, AcquireRequest request) {
         Claim<Acquisition> claim = Claim.queued();
         if (admit(claim)) {
@@ -130,27 +129,28 @@ final class QueuedResource {
             entering(claim, keys, request).begin();
         } else {
             claim.end(request.mode()
-                    .objection(behindAll, snapshot)
+                    .rejection(behindAll, snapshot)
                     .<Reply<Acquisition>>map(why -> Reply.notApplied(Refusal.INVALID, why))
                     .orElseGet(QueuedResource::givenUp));
         }
     }
 
-    /** Does another attempt of the session wait for the same? That is left alone then. */
+    /** Whether another attempt of the session waits for the same; if so, it is left alone. */
     private static boolean waits(KeyValue own, AcquireMode mode, QueueSnapshot snapshot) {
         return mode.isMetBy(own.value()) && mode.progress(Ticket.of(own), snapshot) instanceof QueueProgress.Later;
     }
 
-    /** Goes through a barrier. */
+    /** Arrives at a barrier. */
     Claim<BarrierResult> arrive(Keys keys, long lease, int parties, boolean isPatient) {
         Claim<BarrierResult> claim = Claim.queued();
         if (admit(claim)) {
-            new BarrierAttempt(claim, this, keys, request(keys, lease, new AcquireMode.Party(parties), isPatient)).begin();
+            new BarrierAttempt(claim, this, keys, request(keys, lease, new AcquireMode.Party(parties), isPatient))
+                    .begin();
         }
         return claim;
     }
 
-    /** False if it has ended, as when there are too many already. */
+    /** False if it has completed, as when the limit is exceeded. */
     boolean admit(Claim<?> claim) {
         if (closed) {
             claim.end(Reply.notApplied(Refusal.STOPPED, "the node is stopping"));
@@ -163,7 +163,7 @@ final class QueuedResource {
         return !claim.outcome().isDone();
     }
 
-    /** Puts the key only where nobody is, so that nothing has to be taken back. */
+    /** Puts the key only if the queue is empty, so that nothing has to be withdrawn. */
     CompletableFuture<Reply<Acquisition>> enterIfEmpty(Keys keys, long lease) {
         AcquireMode mode = new AcquireMode.Exclusive();
         Bytes key = keys.of(lease);
@@ -189,8 +189,8 @@ final class QueuedResource {
     }
 
     /**
-     * The session's own key is there already, since an earlier attempt. That may still wait, and goes on to; if the session
-     * holds, this attempt answers for the key from now on.
+     * The session's own key exists from an earlier attempt. If that still waits, it continues to; if the session holds,
+     * this attempt takes over the key.
      */
     private CompletableFuture<Reply<Acquisition>> holdIfFirst(Keys keys, Ticket ticket, long lease, AcquireMode mode) {
         Transaction transaction = new Transaction(
@@ -211,18 +211,18 @@ final class QueuedResource {
         return CompletableFuture.completedFuture(outcome);
     }
 
-    /** Who still holds lets go; whoever does not changes nothing. Says which of both it was. */
+    /** Releases the hold if it is still held, and otherwise changes nothing. Returns which. */
     CompletableFuture<Reply<Boolean>> release(Hold hold, AcquireMode mode) {
         return TxnOps.perform(store, mode.letGo(Ticket.of(hold)));
     }
 
-    /** A holder gives its key another value. Says whether it still held. */
+    /** Changes the value of a holder's key. Returns whether it still held. */
     CompletableFuture<Reply<Boolean>> write(Hold hold, Bytes value) {
         Operation put = TxnOps.put(hold.key(), value, hold.lease());
         return TxnOps.perform(store, new Transaction(List.of(Ticket.of(hold).isThere()), List.of(put), List.of()));
     }
 
-    /** Whoever waits hears that it does not wait here any more; its key stays in the queue as long as its lease. */
+    /** Notifies waiters that they no longer wait here; their keys stay in the queue as long as their leases. */
     void close() {
         closed = true;
         open.forEach(Claim::stop);

@@ -6,31 +6,31 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Things that several use at a time. The first one who enters makes one, the last one who leaves ends it. */
+/** Reference-counted objects by key. The first user creates one, and the last closes it. */
 final class ReferenceCounted<K, V> {
-    private final Function<K, V> make;
+    private final Function<K, V> create;
     private final Consumer<V> end;
     private final Map<K, Open<V>> open = new ConcurrentHashMap<>();
 
-    ReferenceCounted(Function<K, V> make, Consumer<V> end) {
-        this.make = make;
+    ReferenceCounted(Function<K, V> create, Consumer<V> end) {
+        this.create = create;
         this.end = end;
     }
 
-    /** @param users how many have entered it and not left */
+    /** @param users the reference count */
     private record Open<V>(V value, int users) {}
 
-    /** Whoever enters leaves again, once. */
+    /** Each enter needs exactly one leave. */
     V enter(K key) {
         return open.compute(
                         key,
                         (_, before) -> before == null
-                                ? new Open<>(make.apply(key), 1)
+                                ? new Open<>(create.apply(key), 1)
                                 : new Open<>(before.value, before.users + 1))
                 .value;
     }
 
-    /** What is open, without entering it. */
+    /** The open object, without taking a reference. */
     Optional<V> peek(K key) {
         return Optional.ofNullable(open.get(key)).map(Open::value);
     }

@@ -9,11 +9,11 @@ import meridian.store.Reply;
 import meridian.store.Transaction;
 
 /**
- * So many permits, of which a session may hold several, got together or one after the other. First come, first served,
- * however few somebody behind wants; a permit comes back when its session ends.
+ * A counting semaphore. A session may hold several permits, acquired together or separately. Strictly FIFO, however few
+ * permits a later request needs; a permit is released when its session ends.
  *
- * <p>How many there are is written down, and nobody gets one before that. When the number becomes smaller, who holds goes
- * on holding, and who waits for more than there are is refused.
+ * <p>The number of permits is stored, and none is granted before it is set. When it decreases, holders keep their
+ * permits, and waiters that need more than the total are refused.
  */
 public final class Semaphore {
     private final QueuedResource resource;
@@ -25,24 +25,24 @@ public final class Semaphore {
     }
 
     /**
-     * How many there are, and how many of them are free.
+     * The total and available permits.
      *
-     * @param permits 0 if nobody has said so yet
-     * @param available less than 0 when more are held than there are now
+     * @param permits 0 if not set yet
+     * @param available negative if more are held than the current total
      */
     public record Permits(int permits, int available) {}
 
     /**
-     * Waits as long as the lease lives. Not applied, and invalid, if there are not so many at all.
+     * Waits as long as the lease lives. Not applied, and invalid, if the count exceeds the total.
      *
-     * @param attempt tells the attempts of a session apart. One that is repeated with its number, because its outcome is
-     *     not known, goes on from where it stood. 0 is a new one, which cannot be repeated
+     * @param attempt distinguishes the attempts of a session. A retry with the same number after an unknown outcome
+     *     keeps its position. 0 is a new attempt, which cannot be retried
      */
     public Claim<Acquisition> acquire(long lease, int count, long attempt) {
         return resource.enter(keys, resource.request(keys, lease, mode(count), attempt, true));
     }
 
-    /** Waits no longer than that. */
+    /** Waits until the timeout. */
     public Claim<Acquisition> acquire(long lease, int count, long attempt, Duration timeout) {
         return resource.within(timeout, acquire(lease, count, attempt));
     }
@@ -54,12 +54,12 @@ public final class Semaphore {
 
     private static AcquireMode.Permits mode(int count) {
         if (count < 1) {
-            throw new IllegalArgumentException(count + " permits cannot be got: ask for at least 1");
+            throw new IllegalArgumentException(count + " permits cannot be acquired: request at least 1");
         }
         return new AcquireMode.Permits(count);
     }
 
-    /** Takes all that are free now. It has given up if there are none, or if others took them first again and again. */
+    /** Takes all available permits. Gives up if there are none, or after too many conflicts. */
     public CompletableFuture<Reply<Acquisition>> drain(long lease) {
         return drain(lease, 1);
     }
@@ -82,7 +82,7 @@ public final class Semaphore {
         });
     }
 
-    /** Says whether it was still held. */
+    /** Returns whether it was still held. */
     public CompletableFuture<Reply<Boolean>> release(Hold permits) {
         return resource.release(permits, mode(Math.max(1, permits.permits())));
     }
@@ -93,16 +93,16 @@ public final class Semaphore {
                         new Permits(snapshot.quota().permits(), snapshot.quota().available())));
     }
 
-    /** Says how many there are from now on. Always answers yes, when it is applied. */
+    /** Sets the number of permits. Always returns true when applied. */
     public CompletableFuture<Reply<Boolean>> setPermits(int permits) {
         requirePositive(permits);
         return setPermits(permits, 1);
     }
 
     /**
-     * Written together with the place up to which permits are held by what was just read, if nobody said another number
-     * meanwhile. Whoever got permits in that moment keeps them, too, but is not counted among those who hold more than
-     * there are.
+     * Written together with the position of the last holder as just read, unless the number changed meanwhile. A
+     * session that acquired permits concurrently also keeps them, but is not counted among the holders beyond the
+     * total.
      */
     private CompletableFuture<Reply<Boolean>> setPermits(int permits, int attempt) {
         return QueueSnapshot.read(resource.store(), keys).thenCompose(outcome -> {
@@ -113,36 +113,36 @@ public final class Semaphore {
             if (!resource.attempts().allows(attempt)) {
                 return CompletableFuture.completedFuture(Reply.notApplied(
                         Refusal.OVERLOADED,
-                        "others set the number again and again: "
+                        "too many conflicts setting the number: "
                                 + resource.attempts().exceeded(attempt)));
             }
-            return say(permits, quota.revision(), quota.heldThrough())
-                    .thenCompose(said -> said instanceof Reply.Done<Boolean>(Boolean done, Reply.Header _) && !done
-                            ? setPermits(permits, attempt + 1)
-                            : CompletableFuture.completedFuture(said));
+            return send(permits, quota.revision(), quota.heldThrough())
+                    .thenCompose(reported ->
+                            reported instanceof Reply.Done<Boolean>(Boolean done, Reply.Header _) && !done
+                                    ? setPermits(permits, attempt + 1)
+                                    : CompletableFuture.completedFuture(reported));
         });
     }
 
-    /** Says how many there are unless somebody has said so before; answers whether it was so. */
+    /** Sets the number of permits unless it is already set; returns whether it did. */
     public CompletableFuture<Reply<Boolean>> setPermitsIfAbsent(int permits) {
         requirePositive(permits);
-        return say(permits, 0, 0);
+        return send(permits, 0, 0);
     }
 
-    private CompletableFuture<Reply<Boolean>> say(int permits, long saidAt, long heldThrough) {
+    private CompletableFuture<Reply<Boolean>> send(int permits, long reportedAt, long heldThrough) {
         Bytes key = keys.permits();
         return TxnOps.perform(
                 resource.store(),
                 new Transaction(
-                        List.of(TxnOps.isUnchanged(key, saidAt)),
+                        List.of(TxnOps.isUnchanged(key, reportedAt)),
                         List.of(TxnOps.put(key, PermitQuota.value(permits, heldThrough), 0)),
                         List.of()));
     }
 
     private static void requirePositive(int permits) {
         if (permits < 1) {
-            throw new IllegalArgumentException(
-                    "a semaphore with " + permits + " permits lets nobody in: give at least 1");
+            throw new IllegalArgumentException("a semaphore with " + permits + " permits is invalid: give at least 1");
         }
     }
 }

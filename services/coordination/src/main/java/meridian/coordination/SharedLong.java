@@ -8,7 +8,7 @@ import meridian.base.Outcome;
 import meridian.base.Outcome.Refusal;
 import meridian.store.Reply;
 
-/** A number that all share, as decimal digits under one key. At first it is 0. */
+/** A distributed atomic long, stored as decimal digits under one key. Initially 0. */
 public final class SharedLong {
     private final SharedValues sharedValues;
     private final Bytes key;
@@ -21,7 +21,7 @@ public final class SharedLong {
     /** The number before a change and after it, which are the same if nothing was changed. */
     public record Change(long before, long after) {}
 
-    /** Linearizable. Not applied when nobody leads, or when the key holds no number. */
+    /** Linearizable. Not applied if there is no leader, or the key holds no number. */
     public CompletableFuture<Reply<Long>> get() {
         return sharedValues.get(key).thenApply(reply -> switch (reply) {
             case Reply.Done<Optional<Bytes>>(Optional<Bytes> value, Reply.Header header) ->
@@ -44,14 +44,14 @@ public final class SharedLong {
         return update(before -> before == expected ? update : before);
     }
 
-    /** @param change may be called several times, and must not do anything but compute */
+    /** @param change may be called several times, and must have no side effects */
     public CompletableFuture<Reply<Change>> update(LongUnaryOperator change) {
         return sharedValues
                 .change(
                         key,
                         before -> number(before).map(number -> {
                             long after = change.applyAsLong(number);
-                            // An absent 0 stays absent: what changes nothing writes nothing.
+                            // An absent 0 stays absent: a no-op writes nothing.
                             return after == number ? before : Optional.of(Bytes.utf8(Long.toString(after)));
                         }))
                 .thenApply(
@@ -67,7 +67,7 @@ public final class SharedLong {
         }
     }
 
-    /** Of what was changed it is known that it is a number. */
+    /** A changed value is known to be a number. */
     private static long known(Optional<Bytes> value) {
         return value.map(it -> TxnOps.number(it, 0)).orElse(0L);
     }

@@ -6,7 +6,7 @@ import meridian.base.Bytes;
 import meridian.base.Outcome;
 import meridian.store.Reply;
 
-/** A value that all share, under one key, or none, which is a value like any other here. At first there is none. */
+/** A distributed atomic reference under one key. Absence is an ordinary value, and the initial one. */
 public final class SharedReference {
     private final SharedValues sharedValues;
     private final Bytes key;

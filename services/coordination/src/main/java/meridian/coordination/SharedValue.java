@@ -23,26 +23,24 @@ import meridian.store.Transaction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One key that all share, whose value is changed by what follows from it. Whatever this node's clients ask for while a
- * change is on its way is done together by the next one: so many changes cost one entry of the log, and none of this
- * node gets in the way of another.
+ * Read-modify-write on one shared key. Changes that this node's clients request while one is in flight are combined
+ * into the next: many changes cost one log entry, and local changes never conflict.
  *
- * <p>A change is written on the condition that nobody wrote since the value was read. When somebody of another node did,
- * nothing was done, so it is tried again, with what was found; an unknown outcome ends it, because the change may have
- * been done.
+ * <p>A change is written by compare-and-swap. After a conflict with another node nothing was applied, so it is retried
+ * with the current value; an unknown outcome is final, because the change may have been applied.
  */
 final class SharedValue {
     private final Bytes key;
     private final Store store;
     private final Limit attempts;
 
-    /** Guards the fields below. Whoever makes it busy owns the others until it is idle. */
+    /** Guards the fields below. The thread that sets it busy owns the others until it is idle. */
     private final Object lock = new Object();
 
-    private final Queue<Asked> waiting = new ArrayDeque<>();
+    private final Queue<PendingRequest> waiting = new ArrayDeque<>();
     private boolean busy;
 
-    /** Those who are next are done one by one, because the store refused them together, for what one of them asked. */
+    /** The next changes run one by one, because the store refused their batch on account of one of them. */
     private int oneByOne;
 
     private @Nullable Found known;
@@ -53,7 +51,7 @@ final class SharedValue {
         this.attempts = attempts;
     }
 
-    /** What follows from a value; not applied if the value is none that something could follow from. */
+    /** Computes the new value; not applied if the current value is invalid for it. */
     interface Change {
         Outcome<Optional<Bytes>> after(Optional<Bytes> before);
     }
@@ -61,7 +59,7 @@ final class SharedValue {
     /** The value before a change and after it. */
     record Changed(Optional<Bytes> before, Optional<Bytes> after) {}
 
-    private record Asked(Change change, CompletableFuture<Reply<Changed>> answer) {}
+    private record PendingRequest(Change change, CompletableFuture<Reply<Changed>> response) {}
 
     /** @param revision the one that wrote the value, or 0 if there is none */
     private record Found(Optional<Bytes> value, long revision) {
@@ -74,20 +72,20 @@ final class SharedValue {
     }
 
     CompletableFuture<Reply<Changed>> change(Change change) {
-        Asked asked = new Asked(change, new CompletableFuture<>());
+        PendingRequest requested = new PendingRequest(change, new CompletableFuture<>());
         synchronized (lock) {
-            waiting.add(asked);
+            waiting.add(requested);
             if (busy) {
-                return asked.answer;
+                return requested.response;
             }
             busy = true;
         }
         next();
-        return asked.answer;
+        return requested.response;
     }
 
     private void next() {
-        List<Asked> together = new ArrayList<>();
+        List<PendingRequest> together = new ArrayList<>();
         synchronized (lock) {
             int most = oneByOne > 0 ? 1 : waiting.size();
             while (together.size() < most && !waiting.isEmpty()) {
@@ -107,12 +105,12 @@ final class SharedValue {
         }
     }
 
-    /** A few changes, done together. */
+    /** A batch of changes. */
     private final class Attempt {
-        private final List<Asked> together;
+        private final List<PendingRequest> together;
         private int number;
 
-        Attempt(List<Asked> together) {
+        Attempt(List<PendingRequest> together) {
             this.together = together;
         }
 
@@ -126,7 +124,7 @@ final class SharedValue {
             });
         }
 
-        /** @param isNew whether it was read after all of these were asked for */
+        /** @param isNew whether it was read after all these changes were requested */
         void apply(Found found, boolean isNew) {
             apply(found, isNew, new Reply.Header(0, 0));
         }
@@ -134,9 +132,9 @@ final class SharedValue {
         private void apply(Found found, boolean isNew, Reply.Header header) {
             List<Outcome<Changed>> ends = new ArrayList<>(together.size());
             Optional<Bytes> value = found.value;
-            for (Asked asked : together) {
+            for (PendingRequest requested : together) {
                 Optional<Bytes> before = value;
-                Outcome<Optional<Bytes>> after = asked.change.after(before);
+                Outcome<Optional<Bytes>> after = requested.change.after(before);
                 ends.add(after.map(it -> new Changed(before, it)));
                 value = after instanceof Outcome.Applied<Optional<Bytes>>(Optional<Bytes> next) ? next : before;
             }
@@ -154,13 +152,14 @@ final class SharedValue {
             if (!attempts.allows(++number)) {
                 known = null;
                 endAll(Reply.notApplied(
-                        Refusal.OVERLOADED,
-                        key + " was changed by others again and again: " + attempts.exceeded(number)));
+                        Refusal.OVERLOADED, key + " had too many conflicting changes: " + attempts.exceeded(number)));
                 return;
             }
             Operation write = value.map(it -> TxnOps.put(key, it, 0)).orElseGet(() -> TxnOps.delete(key));
             store.transact(new Transaction(
-                            List.of(TxnOps.isUnchanged(key, found.revision)), List.of(write), List.of(TxnOps.read(key))))
+                            List.of(TxnOps.isUnchanged(key, found.revision)),
+                            List.of(write),
+                            List.of(TxnOps.read(key))))
                     .thenAccept(outcome -> written(outcome, value, ends));
         }
 
@@ -183,10 +182,10 @@ final class SharedValue {
             }
         }
 
-        /** What the store refuses, it has not done, so it may be asked for again in another way. */
+        /** A refused batch was not applied, so its changes can be retried individually. */
         private void apart() {
             synchronized (lock) {
-                List<Asked> later = List.copyOf(waiting);
+                List<PendingRequest> later = List.copyOf(waiting);
                 waiting.clear();
                 waiting.addAll(together);
                 waiting.addAll(later);
@@ -196,16 +195,16 @@ final class SharedValue {
         }
 
         private void end(List<Outcome<Changed>> ends, Reply.Header header) {
-            answer(i -> Reply.of(ends.get(i), header));
+            respond(i -> Reply.of(ends.get(i), header));
         }
 
         private void endAll(Reply<?> outcome) {
-            answer(_ -> outcome.failure());
+            respond(_ -> outcome.failure());
         }
 
-        private void answer(IntFunction<Reply<Changed>> how) {
+        private void respond(IntFunction<Reply<Changed>> how) {
             for (int i = 0; i < together.size(); i++) {
-                together.get(i).answer.complete(how.apply(i));
+                together.get(i).response.complete(how.apply(i));
             }
             next();
         }

@@ -11,7 +11,7 @@ import meridian.store.Reply;
 import meridian.store.Store;
 import meridian.store.StoreError;
 
-/** The keys with shared values that somebody of this node is changing. */
+/** The shared values that this node's clients are changing. */
 final class SharedValues {
     private final Store store;
     private final Limit changes;
@@ -30,15 +30,15 @@ final class SharedValues {
             underWay.decrementAndGet();
             return CompletableFuture.completedFuture(new Reply.Refused<>(new StoreError.TooManyRequests(changes)));
         }
-        CompletableFuture<Reply<SharedValue.Changed>> answer = open.enter(key).change(change);
-        answer.whenComplete((_, _) -> {
+        CompletableFuture<Reply<SharedValue.Changed>> response = open.enter(key).change(change);
+        response.whenComplete((_, _) -> {
             open.leave(key);
             underWay.decrementAndGet();
         });
-        return answer;
+        return response;
     }
 
-    /** Linearizable. Not applied when nobody leads. */
+    /** Linearizable. Not applied if there is no leader. */
     CompletableFuture<Reply<Optional<Bytes>>> get(Bytes key) {
         return TxnOps.read(store, KeyRange.single(key))
                 .thenApply(outcome -> outcome.map(

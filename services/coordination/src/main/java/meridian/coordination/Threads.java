@@ -3,15 +3,15 @@ package meridian.coordination;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 
-/** Where the recipes' work runs. */
+/** The threads for the recipes' work. */
 interface Threads extends AutoCloseable {
     /** For following queues: reads the disk at times. A queue has at most one task there. */
     Executor queues();
 
-    /** Returns what calls it off. */
+    /** Returns the cancel action. */
     Runnable later(Duration pause, Runnable action);
 
-    /** What has not begun does not begin any more. */
+    /** Tasks that have not started are dropped. */
     @Override
     void close();
 }

@@ -6,8 +6,8 @@ import meridian.store.Comparison;
 import meridian.store.KeyValue;
 
 /**
- * A place in a queue: a key and the revision that made it. Who came earlier stands before. Two keys of one revision come
- * from no recipe; they still have an order.
+ * A position in a queue: a key and its create revision, ordered by arrival. Recipes never create two keys at one
+ * revision, but such keys are still ordered.
  */
 public record Ticket(long revision, Bytes key) implements Comparable<Ticket> {
     private static final Comparator<Ticket> ORDER =
@@ -22,7 +22,7 @@ public record Ticket(long revision, Bytes key) implements Comparable<Ticket> {
     }
 
     Comparison isThere() {
-        return TxnOps.wasMadeAt(key, revision);
+        return TxnOps.wasCreatedAt(key, revision);
     }
 
     @Override

@@ -16,7 +16,7 @@ import meridian.store.Store;
 import meridian.store.Store.TransactionResult;
 import meridian.store.Transaction;
 
-/** What the recipes' transactions are made of. */
+/** Building blocks of the recipes' transactions. */
 final class TxnOps {
     private TxnOps() {}
 
@@ -28,18 +28,18 @@ final class TxnOps {
         return compare(KeyRange.single(key), Comparison.Target.CREATE_REVISION, Comparison.Relation.GREATER, 0);
     }
 
-    /** @param createRevision 0 for a key that is not there */
-    static Comparison wasMadeAt(Bytes key, long createRevision) {
+    /** @param createRevision 0 for a key that does not exist */
+    static Comparison wasCreatedAt(Bytes key, long createRevision) {
         return compare(
                 KeyRange.single(key), Comparison.Target.CREATE_REVISION, Comparison.Relation.EQUAL, createRevision);
     }
 
-    /** Does nobody in this range stand before that place? */
+    /** True if no key in this range is ahead of the ticket. */
     static Comparison isFirst(KeyRange range, Ticket ticket) {
         return compare(range, Comparison.Target.CREATE_REVISION, Comparison.Relation.GREATER, ticket.revision() - 1);
     }
 
-    /** @param modRevision 0 for a key that is not there */
+    /** @param modRevision 0 for a key that does not exist */
     static Comparison isUnchanged(Bytes key, long modRevision) {
         return compare(KeyRange.single(key), Comparison.Target.MOD_REVISION, Comparison.Relation.EQUAL, modRevision);
     }
@@ -57,12 +57,12 @@ final class TxnOps {
         return new Operation.Put(key, value, lease, false, false, false);
     }
 
-    /** Another value for a key that stays with the lease it has. */
+    /** Changes a key's value and keeps its lease. */
     static Operation rewrite(Bytes key, Bytes value) {
         return new Operation.Put(key, value, 0, false, false, true);
     }
 
-    /** The same value and the same lease once more. */
+    /** Rewrites the same value and lease. */
     static Operation rewrite(Bytes key) {
         return new Operation.Put(key, Bytes.EMPTY, 0, false, true, true);
     }
@@ -79,18 +79,18 @@ final class TxnOps {
         return new Operation.Nested(new Transaction(comparisons, then, otherwise));
     }
 
-    /** Puts a key that is not there, or else says what it says. */
+    /** Puts a key if it does not exist, and otherwise reads it. */
     static Operation putOrRead(Bytes key, Operation put) {
-        return nested(List.of(wasMadeAt(key, 0)), List.of(put), List.of(read(key)));
+        return nested(List.of(wasCreatedAt(key, 0)), List.of(put), List.of(read(key)));
     }
 
     /** What a read within a transaction found. */
     static List<KeyValue> found(Result result) {
-        Invariant.check(result instanceof Result.Read, "a read was answered with something else");
+        Invariant.check(result instanceof Result.Read, "a read returned an unexpected result");
         return ((Result.Read) result).keyValues();
     }
 
-    /** Did it take a branch that changes something, itself or in what it holds? */
+    /** Whether it took a branch that writes, directly or nested. */
     static boolean changed(TransactionResult result) {
         return result.succeeded()
                 || result.results().stream()
@@ -100,20 +100,20 @@ final class TxnOps {
 
     /** Linearizable. */
     static CompletableFuture<Reply<Result.Read>> read(Store store, KeyRange range) {
-        return answered(store.read(RangeQuery.of(range)));
+        return responded(store.read(RangeQuery.of(range)));
     }
 
-    /** Whatever kept it from being answered, a read did nothing. */
-    static <T> CompletableFuture<Reply<T>> answered(CompletableFuture<Reply<T>> reading) {
+    /** A failed read is never "unknown": it changed nothing. */
+    static <T> CompletableFuture<Reply<T>> responded(CompletableFuture<Reply<T>> reading) {
         return reading.exceptionally(problem -> Reply.notApplied(Refusal.NO_LEADER, String.valueOf(problem)));
     }
 
-    /** Does the transaction; says whether it changed something. */
+    /** Runs the transaction; returns whether it changed something. */
     static CompletableFuture<Reply<Boolean>> perform(Store store, Transaction transaction) {
         return store.transact(transaction).thenApply(outcome -> outcome.map(TxnOps::changed));
     }
 
-    /** A decimal number, or something else if that is not what the key says. */
+    /** Parses a decimal number, or returns the fallback. */
     static long number(Bytes value, long otherwise) {
         try {
             return Long.parseLong(value.toUtf8());

@@ -31,21 +31,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The queue in front of one name, as far as this node's waiters need it: one copy of the queue's order for all of them,
- * kept up to date by one watch. A change costs one step in that copy, and wakes nobody but whose turn it is, which is for
- * the {@link AcquireMode} of each to say.
+ * The wait queue of one name on this node: one cached copy of the queue's order for all local waiters, kept up to date
+ * by one watch. A change costs one step in that copy, and wakes only the waiters whose turn it is, as their {@link
+ * AcquireMode} decides.
  *
- * <p>That a turn has come is known for ever once it was seen, because whoever comes stands behind. That whose turn it is
- * is still there itself is not: its lease may have ended while it waited, unseen so far. So it is read again before it
- * is told, in a state that lacks nothing older than {@link CoordinationConfig#lagMax}.
+ * <p>A turn, once seen, is permanent, because new entries go to the end. The waiter's own existence is not: its lease
+ * may have expired unseen while it waited. So its key is reread before it is notified, in a state no staler than {@link
+ * CoordinationConfig#lagMax}.
  *
- * <p>What happens is noted and signalled; turns, never two at a time, do the work and own the state.
+ * <p>Events are recorded and signalled; serial turns do the work and own the state.
  */
 final class WaitQueue {
     private static final Logger LOG = LoggerFactory.getLogger(WaitQueue.class);
     private static final int BATCH_BYTES = 128 << 10;
 
-    /** So that one busy queue does not keep a thread from the others. */
+    /** So that one busy queue does not monopolize a thread. */
     private static final int BATCHES_PER_TURN_MAX = 64;
 
     private final Keys keys;
@@ -62,23 +62,23 @@ final class WaitQueue {
     // From here on: only for turns.
     private final NavigableMap<Ticket, List<Waiter>> waiters = new TreeMap<>();
 
-    // Called in the order in which they came, so that a simulated run is the same each time.
+    // Called in arrival order, so that a simulated run is deterministic.
     private final Set<Waiter> impatient = new LinkedHashSet<>();
     private final Set<LeaderObserver> observers = new LinkedHashSet<>();
 
     private QueueSnapshot snapshot;
-    private Optional<KeyValue> told = Optional.empty();
+    private Optional<KeyValue> reported = Optional.empty();
     private @Nullable Watcher watcher;
 
-    // Where those stand who wait. They come as unseen, and go as checked.
+    // The waiters' tickets. They start as unseen, and end as checked.
     private final NavigableSet<Ticket> unseen = new TreeSet<>();
     private final NavigableSet<Ticket> seen = new TreeSet<>();
     private final Set<Ticket> checking = new HashSet<>();
 
-    /** Until what was written to let somebody have its turn is seen here, it is not written again. */
+    /** The transaction that grants a turn is not written again until its effect is seen here. */
     private long openingUntil;
 
-    /** What ruled when those who wait were last asked whether they can still get what they want. */
+    /** The metadata revision at which the waiters' requests were last checked for feasibility. */
     private long objectedAt;
 
     private long upTo;
@@ -98,7 +98,7 @@ final class WaitQueue {
     // From any thread.
 
     void join(Waiter waiter) {
-        tell(() -> {
+        report(() -> {
             waiters.computeIfAbsent(waiter.ticket(), _ -> new ArrayList<>(1)).add(waiter);
             unseen.add(waiter.ticket());
             if (!waiter.isPatient()) {
@@ -107,18 +107,18 @@ final class WaitQueue {
         });
     }
 
-    /** Without effect on somebody whose wait is over. */
+    /** No effect on a waiter whose wait is over. */
     void leave(Waiter waiter) {
-        tell(() -> remove(waiter));
+        report(() -> remove(waiter));
     }
 
-    /** Will somebody else hold when the holder lets go? */
+    /** Whether another entry will hold after the current holder releases. */
     boolean isLong() {
         return isLong;
     }
 
     void join(LeaderObserver observer) {
-        tell(() -> {
+        report(() -> {
             if (watcher != null) {
                 follow(watcher);
                 observer.leads(snapshot.first(), upTo);
@@ -128,18 +128,18 @@ final class WaitQueue {
     }
 
     void leave(LeaderObserver observer) {
-        tell(() -> observers.remove(observer));
+        report(() -> observers.remove(observer));
     }
 
-    /** Nobody is interested any more. */
+    /** The queue has no more users. */
     void close() {
-        tell(() -> {
+        report(() -> {
             closed = true;
             stopFollowing();
         });
     }
 
-    private void tell(Runnable message) {
+    private void report(Runnable message) {
         messages.add(message);
         turns.signal();
     }
@@ -150,7 +150,7 @@ final class WaitQueue {
         try {
             progress();
         } catch (RuntimeException e) {
-            LOG.error("the line at {} could not be followed; beginning anew", range, e);
+            LOG.error("Failed to follow the queue at {}; restarting", range, e);
             stopFollowing();
             reading = false;
             checking.clear();
@@ -179,19 +179,19 @@ final class WaitQueue {
         }
     }
 
-    /** What this node has applied is enough to begin with: the watch tells what comes after it. */
+    /** This node's applied state is enough to start from: the watch delivers later changes. */
     private void beginReading() {
         if (!reading) {
             reading = true;
-            TxnOps.answered(store.read(RangeQuery.of(range).asSerializable()))
-                    .thenAccept(reply -> tell(() -> beginFollowing(reply)));
+            TxnOps.responded(store.read(RangeQuery.of(range).asSerializable()))
+                    .thenAccept(reply -> report(() -> beginFollowing(reply)));
         }
     }
 
     private void beginFollowing(Reply<Result.Read> reply) {
         switch (reply) {
             case Reply.NotApplied<Result.Read> _, Reply.Unknown<Result.Read> _ ->
-                threads.later(config.retryPause(), () -> tell(() -> reading = false));
+                threads.later(config.retryPause(), () -> report(() -> reading = false));
             case Reply.Refused<Result.Read>(StoreError error) -> {
                 reading = false;
                 refuseAll(error);
@@ -207,8 +207,8 @@ final class WaitQueue {
                 seen.clear();
                 unseen.addAll(waiters.keySet());
                 watcher = store.watch(new WatchQuery(range, upTo + 1, true, true, false), _ -> turns.signal());
-                told = snapshot.first();
-                observers.forEach(observer -> observer.leads(told, upTo));
+                reported = snapshot.first();
+                observers.forEach(observer -> observer.leads(reported, upTo));
             }
         }
     }
@@ -228,7 +228,7 @@ final class WaitQueue {
 
     private void restartIfEnded(Watcher current) {
         current.ending().ifPresent(error -> {
-            LOG.debug("the watch of the line at {} ended: {}", range, error);
+            LOG.debug("the watch of the queue at {} ended: {}", range, error);
             stopFollowing();
             signalLater();
         });
@@ -244,13 +244,13 @@ final class WaitQueue {
     private void see(WatchEvent event) {
         snapshot.apply(event).ifPresent(this::lose);
         Optional<KeyValue> first = snapshot.first();
-        if (!first.equals(told)) {
-            told = first;
+        if (!first.equals(reported)) {
+            reported = first;
             observers.forEach(observer -> observer.leads(first, event.revision()));
         }
     }
 
-    /** Whoever came by now and is not there has gone again; whoever is there may have its turn. */
+    /** A waiter whose key should be visible by now but is missing has left; the others may have their turn. */
     private void settle() {
         if (!config.lineBytes().allows(snapshot.bytes())) {
             stopFollowing();
@@ -266,8 +266,8 @@ final class WaitQueue {
                 lose(ticket);
             }
         }
-        if (objectedAt < snapshot.saidAt()) {
-            objectedAt = snapshot.saidAt();
+        if (objectedAt < snapshot.reportedAt()) {
+            objectedAt = snapshot.reportedAt();
             List.copyOf(seen).forEach(this::refuseWhoCannotHave);
         }
         callThoseInTurn();
@@ -276,14 +276,14 @@ final class WaitQueue {
 
     private void refuseWhoCannotHave(Ticket ticket) {
         for (Waiter waiter : List.copyOf(waiters.getOrDefault(ticket, List.of()))) {
-            waiter.mode().objection(ticket, snapshot).ifPresent(why -> {
+            waiter.mode().rejection(ticket, snapshot).ifPresent(why -> {
                 takeOne(waiter);
                 waiter.refused(why);
             });
         }
     }
 
-    /** The first one who has to wait ends it: those behind it have to wait, too. */
+    /** Stops at the first entry that has to wait: those behind it have to wait too. */
     private void callThoseInTurn() {
         while (!seen.isEmpty()) {
             Ticket ticket = seen.first();
@@ -303,7 +303,7 @@ final class WaitQueue {
         }
     }
 
-    /** Whoever waits for two things at one place gets both at once. */
+    /** Two requests on one ticket are granted together. */
     private QueueProgress progress(Ticket ticket) {
         QueueProgress progress = new QueueProgress.Now(0);
         for (Waiter waiter : waiters.getOrDefault(ticket, List.of())) {
@@ -316,7 +316,7 @@ final class WaitQueue {
     }
 
     private boolean hasToWait(Waiter waiter) {
-        return waiter.asked().revision() <= upTo
+        return waiter.requested().revision() <= upTo
                 && seen.contains(waiter.ticket())
                 && progress(waiter.ticket()) instanceof QueueProgress.Later;
     }
@@ -324,11 +324,11 @@ final class WaitQueue {
     private void open(Transaction opening) {
         if (openingUntil <= upTo) {
             openingUntil = Long.MAX_VALUE;
-            store.transact(opening).thenAccept(outcome -> tell(() -> opened(outcome)));
+            store.transact(opening).thenAccept(outcome -> report(() -> opened(outcome)));
         }
     }
 
-    /** What is unknown is asked for again, if it is not seen by then: the condition lets it be done once. */
+    /** After an unknown outcome it is retried unless its effect is seen by then: the condition applies it once. */
     private void opened(Reply<TransactionResult> outcome) {
         if (outcome instanceof Reply.Done<TransactionResult>(TransactionResult result, Reply.Header header)) {
             openingUntil = result.succeeded() ? header.revision() : 0;
@@ -343,8 +343,8 @@ final class WaitQueue {
 
     private void check(Ticket ticket, int order) {
         if (checking.add(ticket)) {
-            TxnOps.answered(store.read(RangeQuery.of(KeyRange.single(ticket.key())), config.lagMax()))
-                    .thenAccept(reply -> tell(() -> checked(ticket, order, reply)));
+            TxnOps.responded(store.read(RangeQuery.of(KeyRange.single(ticket.key())), config.lagMax()))
+                    .thenAccept(reply -> report(() -> checked(ticket, order, reply)));
         }
     }
 
@@ -362,8 +362,8 @@ final class WaitQueue {
                 }
             }
         } else {
-            // A read may be repeated, and ends with the wait: when nobody leads for long, the lease ends after it.
-            threads.later(config.retryPause(), () -> tell(() -> checkAgain(ticket)));
+            // The read can be retried, and ends with the wait: after a long leaderless period, the lease expires.
+            threads.later(config.retryPause(), () -> report(() -> checkAgain(ticket)));
         }
     }
 
@@ -390,7 +390,7 @@ final class WaitQueue {
             Optional<Waiter> other = waiters.getOrDefault(waiter.ticket(), List.of()).stream()
                     .filter(it -> it.mode().getClass().equals(waiter.mode().getClass()))
                     .findFirst();
-            other.ifPresent(it -> it.answersFor(waiter));
+            other.ifPresent(it -> it.isPrimaryOf(waiter));
             waiter.left(mayHold(waiter), other.isEmpty());
         }
     }
@@ -398,7 +398,7 @@ final class WaitQueue {
     private boolean mayHold(Waiter waiter) {
         Ticket ticket = waiter.ticket();
         return watcher == null
-                || upTo < waiter.asked().revision()
+                || upTo < waiter.requested().revision()
                 || !snapshot.contains(ticket)
                 || !(waiter.mode().progress(ticket, snapshot) instanceof QueueProgress.Later);
     }

@@ -2,7 +2,7 @@ package meridian.coordination;
 
 import meridian.store.Store;
 
-/** The queues that somebody of this node stands in or looks at. */
+/** The queues that this node's clients wait in or observe. */
 final class WaitQueues {
     private final ReferenceCounted<Keys, WaitQueue> open;
 
@@ -10,12 +10,12 @@ final class WaitQueues {
         this.open = new ReferenceCounted<>(keys -> new WaitQueue(keys, store, config, threads), WaitQueue::close);
     }
 
-    /** Whoever enters leaves again, once. */
+    /** Each enter needs exactly one leave. */
     WaitQueue enter(Keys keys) {
         return open.enter(keys);
     }
 
-    /** Surely has to wait who comes now, as far as this node knows. */
+    /** Whether a new request certainly has to wait, as far as this node knows. */
     boolean isLong(Keys keys) {
         return open.peek(keys).filter(WaitQueue::isLong).isPresent();
     }

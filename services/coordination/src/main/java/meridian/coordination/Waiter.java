@@ -4,49 +4,49 @@ import meridian.store.KeyValue;
 import meridian.store.Reply;
 import meridian.store.StoreError;
 
-/** Somebody of this node who waits at a place in a queue. Exactly one of its last five methods is called, once, by the queue. */
+/** A local waiter at a position in a queue. The queue calls exactly one of its last five methods, once. */
 interface Waiter {
     Ticket ticket();
 
     AcquireMode mode();
 
-    /** How it asked last, or somebody who waited with it. */
-    Asked asked();
+    /** The latest request of this waiter, or of one that waited with it. */
+    Position requested();
 
-    /** Somebody leaves who waited with it, and may have asked later. */
-    void answersFor(Waiter other);
+    /** Takes over from a leaving waiter on the same ticket, whose request may be newer. */
+    void isPrimaryOf(Waiter other);
 
     /**
      * An attempt has written its key.
      *
-     * @param isNew whether its session cannot have had before what is asked for, so that it may be taken back
+     * @param isNew whether its session cannot have held the resource before, so that the key may be withdrawn
      */
-    record Asked(long revision, boolean isNew) {}
+    record Position(long revision, boolean isNew) {}
 
     /** False: it leaves unless it is its turn when its place is first seen. */
     boolean isPatient();
 
     /**
-     * It is its turn, and its key was seen to be there, with its lease, after that.
+     * It is its turn, and its key and lease were seen to exist after that.
      *
-     * @param order how many of those whose turn came together with it stand before it
+     * @param order its index among those whose turn came together
      */
     void granted(KeyValue own, Reply.Header header, int order);
 
-    /** Its key is gone, or stands for something else by now. */
+    /** Its key is gone, or now represents another request. */
     void lost();
 
     /** The queue cannot be followed. */
     void refused(StoreError error);
 
-    /** What it wants cannot be had. */
+    /** Its request cannot be granted. */
     void refused(String why);
 
     /**
-     * It left, as it had asked to.
+     * It left at its own request.
      *
      * @param mayHold whether it may hold, as far as is known
-     * @param last whether nobody else of this node waits at the same place for the same
+     * @param last whether no other local waiter has the same ticket and request
      */
     void left(boolean mayHold, boolean last);
 }

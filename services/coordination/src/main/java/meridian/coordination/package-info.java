@@ -1,9 +1,9 @@
 /**
- * Locks and elections as recipes over the store's transactions, leases and watches. {@link
- * meridian.coordination.Coordination} is the way in.
+ * Locks and elections as recipes over the store's transactions, leases and watches. Start with {@link
+ * meridian.coordination.Coordination}.
  *
- * <p>Nothing of it is state of its own: who holds a lock is written in keys that any client of the store can read, laid
- * out as etcd's clients lay them out, so that theirs and ours stand in the same queue.
+ * <p>It has no state of its own: lock holders are recorded in keys that any client of the store can read, in the layout
+ * of etcd's clients, so that theirs and ours share the same queue.
  */
 @NullMarked
 package meridian.coordination;

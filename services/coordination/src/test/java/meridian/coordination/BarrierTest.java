@@ -55,7 +55,7 @@ class BarrierTest {
         return barrier.await(fixture.session(), parties);
     }
 
-    /** Who stands behind the last round. */
+    /** The parties behind the last round. */
     private long waiting() {
         List<KeyValue> keys = fixture.keys("start/");
         Optional<KeyValue> record = keys.stream().filter(BarrierTest::isRecord).findFirst();
@@ -80,7 +80,7 @@ class BarrierTest {
     }
 
     @Test
-    void all_go_on_when_the_last_one_has_come_and_know_their_order() {
+    void all_pass_when_the_last_arrives_and_know_their_order() {
         Claim<BarrierResult> first = arrive(3);
         awaitWaiting(1);
         Claim<BarrierResult> second = arrive(3);
@@ -101,7 +101,7 @@ class BarrierTest {
     }
 
     @Test
-    void who_comes_while_others_go_on_is_of_the_next_rounds() {
+    void a_party_that_arrives_while_others_pass_joins_a_later_round() {
         List<Claim<BarrierResult>> claims = new ArrayList<>();
         for (int i = 0; i < MANY; i++) {
             claims.add(arrive(3));
@@ -114,7 +114,7 @@ class BarrierTest {
     }
 
     @Test
-    void a_party_whose_session_has_ended_is_not_counted() {
+    void a_party_whose_session_has_expired_is_not_counted() {
         long session = fixture.session();
         Claim<BarrierResult> gone = barrier.await(session, 2);
         awaitWaiting(1);
@@ -128,7 +128,7 @@ class BarrierTest {
     }
 
     @Test
-    void who_gives_up_is_not_counted() {
+    void a_canceled_party_is_not_counted() {
         Claim<BarrierResult> gone = barrier.await(fixture.session(), 2, Duration.ofMillis(30));
         assertThat(ended(gone)).isEqualTo(new BarrierResult.GivenUp());
         awaitWaiting(0);
@@ -140,7 +140,7 @@ class BarrierTest {
     }
 
     @Test
-    void without_patience_only_the_last_one_passes() {
+    void without_waiting_only_the_last_party_passes() {
         assertThat(ended(barrier.tryPass(fixture.session(), 2))).isEqualTo(new BarrierResult.GivenUp());
         awaitWaiting(0);
         Claim<BarrierResult> first = arrive(2);
@@ -150,18 +150,18 @@ class BarrierTest {
     }
 
     @Test
-    void alone_one_passes_at_once() {
+    void a_single_party_passes_at_once() {
         assertThat(passed(arrive(1))).isZero();
         assertThat(passed(arrive(1))).isZero();
     }
 
     @Test
-    void who_says_another_number_than_those_who_wait_is_refused() {
+    void a_different_number_of_parties_is_refused() {
         Claim<BarrierResult> first = arrive(2);
         awaitWaiting(1);
         assertThat(await(arrive(3).outcome())).isInstanceOfSatisfying(Reply.NotApplied.class, refused -> {
             assertThat(refused.refusal()).isEqualTo(Refusal.INVALID);
-            assertThat(refused.message()).contains("has 2 parties, not 3");
+            assertThat(refused.message()).contains("specify 2 parties, not 3");
         });
         awaitWaiting(1);
         passed(arrive(2));
@@ -169,7 +169,7 @@ class BarrierTest {
     }
 
     @Test
-    void nodes_that_know_nothing_of_each_other_share_a_barrier() {
+    void independent_nodes_share_a_barrier() {
         try (Coordination elsewhere =
                 Coordination.open(fixture.store(), CoordinationConfig.DEFAULT, Machine.randomness())) {
             for (int round = 0; round < 20; round++) {
@@ -180,9 +180,9 @@ class BarrierTest {
         }
     }
 
-    /** Its connection broke, and the node that it had asked first sees only later that nobody listens there any more. */
+    /** Its connection broke, and the first node notices the disconnect only later. */
     @Test
-    void who_asks_another_node_is_not_given_up_by_the_first_one() {
+    void a_retry_on_another_node_is_not_canceled_by_the_first_node() {
         try (Coordination elsewhere =
                 Coordination.open(fixture.store(), CoordinationConfig.DEFAULT, Machine.randomness())) {
             long session = fixture.session();
@@ -197,9 +197,9 @@ class BarrierTest {
         }
     }
 
-    /** The node of the last one dies when it has completed the round, and before anybody was told. */
+    /** The last party's node dies after completing the round, and before notifying any party. */
     @Test
-    void nobody_is_left_behind_by_the_death_of_the_node_that_completes_the_round() {
+    void all_pass_although_the_node_that_completes_the_round_dies() {
         AtomicBoolean dead = new AtomicBoolean();
         RelayedStore dying = new RelayedStore(fixture.store()) {
             @Override
@@ -233,9 +233,9 @@ class BarrierTest {
         assertThat(passed(barrier.await(lost, 2))).isEqualTo(1);
     }
 
-    /** The answer may be lost after all went well. */
+    /** The response may be lost after a success. */
     @Test
-    void who_asks_again_hears_the_same_and_is_not_counted_for_the_next_round() {
+    void a_retry_gets_the_same_result_and_is_not_counted_for_the_next_round() {
         long session = fixture.session();
         Claim<BarrierResult> first = barrier.await(session, 2);
         awaitWaiting(1);
@@ -248,9 +248,9 @@ class BarrierTest {
         assertThat(passed(barrier.await(session, 2))).isZero();
     }
 
-    /** Its node died, and the others of its round have long gone when it asks again. */
+    /** Its node died, and the others of its round have long left when it retries. */
     @Test
-    void who_hears_of_it_late_knows_how_many_came_before_it() {
+    void a_late_retry_gets_its_arrival_index() {
         List<Long> sessions =
                 IntStream.range(0, 3).mapToObj(_ -> fixture.session()).toList();
         try (Coordination node = Coordination.open(fixture.store(), CoordinationConfig.DEFAULT, Machine.randomness())) {
@@ -293,9 +293,9 @@ class BarrierTest {
         }
     }
 
-    /** The round is full, and before that is written down one of its parties gives up. */
+    /** The round is full, and one of its parties cancels before that is recorded. */
     @Test
-    void who_gives_up_before_the_round_is_written_down_keeps_it_from_being_complete() {
+    void a_cancel_before_the_round_is_recorded_keeps_it_incomplete() {
         CompletableFuture<Void> full = new CompletableFuture<>();
         CompletableFuture<Void> goOn = new CompletableFuture<>();
         RelayedStore slow = new RelayedStore(fixture.store()) {
@@ -325,7 +325,7 @@ class BarrierTest {
     }
 
     @Test
-    void those_who_give_up_together_are_not_in_each_others_way() {
+    void concurrent_cancels_do_not_conflict() {
         int parties = 3;
         AtomicInteger leaving = new AtomicInteger();
         CompletableFuture<Void> allLeave = new CompletableFuture<>();
@@ -354,10 +354,10 @@ class BarrierTest {
         }
     }
 
-    /** It gives up between the end of its round and hearing of it, when the others of the round have gone already. */
+    /** It cancels between the end of its round and the notification, when the others of the round have left. */
     @Test
-    void who_gives_up_too_late_passes_as_the_one_it_was() {
-        CompletableFuture<Void> looked = new CompletableFuture<>();
+    void a_party_that_cancels_too_late_passes_with_its_index() {
+        CompletableFuture<Void> polled = new CompletableFuture<>();
         CompletableFuture<Void> goOn = new CompletableFuture<>();
         RelayedStore slow = new RelayedStore(fixture.store()) {
             @Override
@@ -369,7 +369,7 @@ class BarrierTest {
             public CompletableFuture<Reply<Result.Read>> read(RangeQuery query) {
                 return super.read(query).whenComplete((_, _) -> {
                     if (isOneKey(query, bytes("start/round"))) {
-                        looked.complete(null);
+                        polled.complete(null);
                     }
                 });
             }
@@ -382,15 +382,15 @@ class BarrierTest {
             assertThat(passed(first)).isEqualTo(0);
             fixture.end(session);
             last.cancel();
-            await(looked);
+            await(polled);
             goOn.complete(null);
             assertThat(passed(last)).isEqualTo(1);
         }
     }
 
-    /** While it gives up its round becomes complete, and then its session ends. */
+    /** While it cancels, its round completes, and then its session expires. */
     @Test
-    void who_was_counted_is_not_told_that_it_gave_up() {
+    void a_counted_party_is_not_reported_as_canceled() {
         CompletableFuture<Void> leaving = new CompletableFuture<>();
         CompletableFuture<Void> goOn = new CompletableFuture<>();
         RelayedStore slow = new RelayedStore(fixture.store()) {
@@ -416,9 +416,9 @@ class BarrierTest {
         }
     }
 
-    /** As when those who have passed, and whose sessions live on, are too many to be written down. */
+    /** As when there are too many passed parties with live sessions to record. */
     @Test
-    void when_the_round_cannot_be_written_down_all_hear_why() {
+    void all_parties_get_the_error_when_the_round_cannot_be_recorded() {
         StoreError why = new StoreError.TooLarge(2, 1);
         RelayedStore full = new RelayedStore(fixture.store()) {
             @Override
@@ -440,13 +440,13 @@ class BarrierTest {
     }
 
     @Test
-    void a_lease_that_is_not_there_is_refused() {
+    void a_missing_lease_is_refused() {
         assertThat(await(barrier.await(UNKNOWN_LEASE, 2).outcome()))
                 .isEqualTo(new Reply.Refused<>(new StoreError.LeaseNotFound(UNKNOWN_LEASE)));
     }
 
     @Test
-    void less_than_one_makes_no_sense() {
+    void less_than_one_party_is_refused() {
         assertThatThrownBy(() -> barrier.await(1, 0)).hasMessageContaining("0 parties");
     }
 }

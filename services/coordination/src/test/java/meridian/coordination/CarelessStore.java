@@ -14,38 +14,38 @@ import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.Transaction;
 
-/** Between the recipes and their store: has them do what a careless recipe would. */
+/** Store wrapper that injects the bugs of a careless recipe. */
 final class CarelessStore extends RelayedStore {
     private final UnaryOperator<Transaction> change;
-    private final UnaryOperator<RangeQuery> look;
+    private final UnaryOperator<RangeQuery> sample;
 
-    private CarelessStore(Store store, UnaryOperator<Transaction> change, UnaryOperator<RangeQuery> look) {
+    private CarelessStore(Store store, UnaryOperator<Transaction> change, UnaryOperator<RangeQuery> sample) {
         super(store);
         this.change = change;
-        this.look = look;
+        this.sample = sample;
     }
 
-    /** Whoever changes a number writes what follows from what it read, whoever wrote since. */
+    /** Numbers are written without compare-and-swap. */
     static Store withoutConditionOnNumbers(Store store) {
         return writing(store, transaction -> unconditional(transaction, bytes("count")));
     }
 
-    /** Whoever sees that a round is full says so, whatever was said since. */
+    /** A full round is recorded without compare-and-swap. */
     static Store withoutConditionOnRounds(Store store) {
         return writing(store, transaction -> unconditional(transaction, bytes("meet/round")));
     }
 
-    /** However many permits somebody wants, its key says 1. */
+    /** Every permit key holds 1, whatever was requested. */
     static Store withOnePermitEach(Store store) {
         return writing(store, transaction -> withValues(transaction, bytes("pool/"), bytes("1")));
     }
 
-    /** Whoever wants a lock has it, whoever else is there. */
+    /** Every lock request is granted, regardless of other holders. */
     static Store withoutConditionOnLocks(Store store) {
         return writing(store, transaction -> unconditional(transaction, bytes("doc/")));
     }
 
-    /** Whether a latch is open is read from what the node happens to have. */
+    /** Latches are read from the node's possibly stale state. */
     static Store withSerializableLatches(Store store) {
         return new CarelessStore(
                 store,
@@ -64,10 +64,10 @@ final class CarelessStore extends RelayedStore {
 
     @Override
     public CompletableFuture<Reply<Result.Read>> read(RangeQuery query) {
-        return super.read(look.apply(query));
+        return super.read(sample.apply(query));
     }
 
-    /** Leaves out what is demanded of keys that begin with this. */
+    /** Drops the comparisons on keys with this prefix. */
     private static Transaction unconditional(Transaction transaction, Bytes prefix) {
         return new Transaction(
                 transaction.comparisons().stream()
@@ -77,7 +77,7 @@ final class CarelessStore extends RelayedStore {
                 transaction.otherwise());
     }
 
-    /** Has all keys of sessions that begin with this say something else. */
+    /** Replaces the values of all session keys with this prefix. */
     private static Transaction withValues(Transaction transaction, Bytes prefix, Bytes value) {
         return new Transaction(
                 transaction.comparisons(),

@@ -41,7 +41,7 @@ final class CoordinationFixture implements AutoCloseable {
         this(folder, UnaryOperator.identity(), CoordinationConfig.DEFAULT);
     }
 
-    /** @param between put between the store and the recipes */
+    /** @param between inserted between the store and the recipes */
     CoordinationFixture(Path folder, UnaryOperator<Store> between, CoordinationConfig config) {
         machine = StoreMachine.open(folder, SMALL, Machine.disk());
         replicator = SimulatedGroup.immediate(machine, Machine.clock());
@@ -66,12 +66,12 @@ final class CoordinationFixture implements AutoCloseable {
         return coordination.lock(bytes(name));
     }
 
-    /** So many entries the log has. */
+    /** The number of log entries. */
     long entries() {
         return machine.applied().index();
     }
 
-    /** A session; nobody keeps it alive, and it lasts longer than any test. */
+    /** A session without keep-alive that outlasts any test. */
     long session() {
         return done(await(store.grantLease(0, LEASE))).id();
     }
@@ -118,7 +118,7 @@ final class CoordinationFixture implements AutoCloseable {
         };
     }
 
-    /** The keys that begin with this, oldest first. */
+    /** The keys with this prefix, oldest first. */
     List<KeyValue> keys(String prefix) {
         Result.Read read = done(await(store.read(RangeQuery.of(KeyRange.prefix(bytes(prefix))))));
         return read.keyValues().stream()
@@ -126,7 +126,7 @@ final class CoordinationFixture implements AutoCloseable {
                 .toList();
     }
 
-    /** Until a session has asked again for what its key under this prefix stands for. */
+    /** Waits until a session has repeated the request of its key under this prefix. */
     void awaitAskedAgain(String prefix) {
         Await.until(
                 "it is asked for again",
@@ -134,7 +134,7 @@ final class CoordinationFixture implements AutoCloseable {
                         .anyMatch(key -> key.lease() != 0 && key.modRevision() > key.createRevision()));
     }
 
-    /** A write that is done only while the lock is held. Was it done? */
+    /** A write conditional on the lock being held. Returns whether it was applied. */
     boolean writeAs(Hold hold, String key, String value) {
         Transaction guarded = new Transaction(
                 List.of(hold.stillHeld()), List.of(Operation.Put.of(bytes(key), bytes(value))), List.of());

@@ -6,7 +6,7 @@ import meridian.store.Store;
 import meridian.testkit.Canary;
 import meridian.testkit.Scenario;
 
-/** Recipes on three nodes in a world of trouble, and the mistakes that must be found there. */
+/** Fault scenarios for recipes on three nodes, and the bugs that they must find. */
 public final class CoordinationScenarios {
     /** Users of one lock, and a key that only the holder may write. */
     public static final Scenario LOCK = lock("lock", UnaryOperator.identity(), true);
@@ -26,7 +26,7 @@ public final class CoordinationScenarios {
         return new Scenario(name, (seed, folder) -> new RecipeRun(seed, folder, bug));
     }
 
-    /** The mistakes that users of the lock must find. */
+    /** The bugs that users of the lock must find. */
     public static List<Canary> lockCanaries() {
         return List.of(
                 new Canary(
@@ -39,7 +39,7 @@ public final class CoordinationScenarios {
                         List.of("was told to hold while the holder was")));
     }
 
-    /** The mistakes that users of the other recipes must find. */
+    /** The bugs that users of the other recipes must find. */
     public static List<Canary> recipeCanaries() {
         return List.of(
                 canary(

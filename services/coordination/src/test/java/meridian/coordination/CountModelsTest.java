@@ -7,17 +7,17 @@ import meridian.testkit.History;
 import meridian.testkit.Linearizability;
 import org.junit.jupiter.api.Test;
 
-/** What histories of numbers and latches are taken to be right. */
+/** Which histories of numbers and latches the models accept. */
 class CountModelsTest {
     private final History<NumberModel.Ask, Change> numbers = new History<>();
     private final History<LatchModel.Ask, Integer> latches = new History<>();
 
     private void number(NumberModel.Ask what, long before, long after) {
-        numbers.invoke("ada", what).answered(new Change(before, after));
+        numbers.invoke("ada", what).responded(new Change(before, after));
     }
 
-    private void latch(LatchModel.Ask what, int answer) {
-        latches.invoke("ada", what).answered(answer);
+    private void latch(LatchModel.Ask what, int response) {
+        latches.invoke("ada", what).responded(response);
     }
 
     private void right() {
@@ -47,7 +47,7 @@ class CountModelsTest {
     }
 
     @Test
-    void good_histories_are_right() {
+    void valid_histories_are_accepted() {
         goodNumber();
         goodLatch();
         right();
@@ -62,7 +62,7 @@ class CountModelsTest {
     }
 
     @Test
-    void a_swap_that_went_by_an_old_value_is_found() {
+    void a_swap_based_on_a_stale_value_is_found() {
         goodNumber();
         number(new NumberModel.Ask.CompareAndSet("n", 3, 9), 3, 9);
         wrong();
@@ -77,7 +77,7 @@ class CountModelsTest {
     }
 
     @Test
-    void a_latch_may_open_by_a_count_of_which_nobody_heard() {
+    void a_latch_may_open_through_an_unacknowledged_count_down() {
         latch(new LatchModel.Ask.Set("l", 2), 0);
         latch(new LatchModel.Ask.CountDown("l"), 1);
         latches.invoke("bob", new LatchModel.Ask.CountDown("l"));
@@ -86,7 +86,7 @@ class CountModelsTest {
     }
 
     @Test
-    void a_latch_that_is_set_while_it_stands_is_found() {
+    void a_latch_set_while_above_zero_is_found() {
         latch(new LatchModel.Ask.Set("l", 2), 0);
         latch(new LatchModel.Ask.Set("l", 3), 0);
         wrong();

@@ -47,12 +47,17 @@ final class CountUser extends SimulatedUser {
                     default -> new NumberModel.Ask.CompareAndSet(name, value, value + 1);
                 };
         note("wants " + what);
-        ask(run.notes().numbers, what, node -> ask(world.at(node).number(bytes(name)), what), Kind.NUMBER, mine);
+        request(
+                run.notes().numbers,
+                what,
+                node -> request(world.at(node).number(bytes(name)), what),
+                Kind.NUMBER,
+                mine);
     }
 
-    private static CompletableFuture<Reply<SharedLong.Change>> ask(SharedLong number, NumberModel.Ask what) {
+    private static CompletableFuture<Reply<SharedLong.Change>> request(SharedLong number, NumberModel.Ask what) {
         return switch (what) {
-            case NumberModel.Ask.Get _ -> answer(number.get(), it -> new SharedLong.Change(it, it));
+            case NumberModel.Ask.Get _ -> respond(number.get(), it -> new SharedLong.Change(it, it));
             case NumberModel.Ask.Set(String _, long update) -> number.set(update);
             case NumberModel.Ask.Add(String _, long delta) -> number.add(delta);
             case NumberModel.Ask.CompareAndSet(String _, long expected, long update) ->
@@ -68,12 +73,12 @@ final class CountUser extends SimulatedUser {
                     default -> new LatchModel.Ask.CountDown(name);
                 };
         note("wants " + what);
-        ask(run.notes().latches, what, node -> ask(world.at(node).latch(bytes(name)), what), Kind.LATCH, mine);
+        request(run.notes().latches, what, node -> request(world.at(node).latch(bytes(name)), what), Kind.LATCH, mine);
     }
 
-    private CompletableFuture<Reply<Integer>> ask(Latch latch, LatchModel.Ask what) {
+    private CompletableFuture<Reply<Integer>> request(Latch latch, LatchModel.Ask what) {
         return switch (what) {
-            case LatchModel.Ask.Set(String _, int count) -> answer(latch.set(count), set -> set ? 0 : 1);
+            case LatchModel.Ask.Set(String _, int count) -> respond(latch.set(count), set -> set ? 0 : 1);
             case LatchModel.Ask.CountDown _ -> latch.countDown();
             case LatchModel.Ask.Await _ ->
                 latch.await(randomness().between(Duration.ZERO, TIMEOUT_MAX))
@@ -82,7 +87,7 @@ final class CountUser extends SimulatedUser {
         };
     }
 
-    /** Whose patience ended has seen nothing. */
+    /** A wait that timed out has observed nothing. */
     private static Reply<Integer> seen(Reply<Boolean> outcome) {
         if (outcome instanceof Reply.Done<Boolean>(Boolean open, Reply.Header _) && !open) {
             return Reply.notApplied(Outcome.Refusal.INVALID, "its patience ended");
@@ -90,19 +95,19 @@ final class CountUser extends SimulatedUser {
         return outcome.map(_ -> 0);
     }
 
-    private static <T, R> CompletableFuture<Reply<R>> answer(
-            CompletableFuture<Reply<T>> told, Function<T, R> asModelled) {
-        return told.thenApply(outcome -> outcome.map(asModelled));
+    private static <T, R> CompletableFuture<Reply<R>> respond(
+            CompletableFuture<Reply<T>> reported, Function<T, R> asModelled) {
+        return reported.thenApply(outcome -> outcome.map(asModelled));
     }
 
-    /** What is of unknown outcome stays open in the history. */
-    private <I, O> void ask(
+    /** An operation with an unknown outcome stays open in the history. */
+    private <I, O> void request(
             History<I, O> history,
             I what,
             Function<NodeId, CompletableFuture<Reply<O>>> question,
             Kind kind,
             int mine) {
-        ask(
+        request(
                 node -> {
                     History.Call<I, O> call = history.invoke(toString(), what);
                     return question.apply(node).whenComplete((outcome, _) -> end(call, outcome, kind));
@@ -116,8 +121,8 @@ final class CountUser extends SimulatedUser {
 
     private <I, O> void end(History.Call<I, O> call, Reply<O> outcome, Kind kind) {
         switch (outcome) {
-            case Reply.Done<O>(O answer, Reply.Header _) -> {
-                call.answered(answer);
+            case Reply.Done<O>(O response, Reply.Header _) -> {
+                call.responded(response);
                 run.had(this, kind);
             }
             case Reply.Refused<O> _, Reply.NotApplied<O> _ -> call.neverHappened();

@@ -52,7 +52,7 @@ class ElectionTest {
     }
 
     @Test
-    void only_who_leads_proclaims() {
+    void only_the_leader_proclaims() {
         Hold ada = held(election.campaign(fixture.session(), bytes("ada")));
         assertThat(done(await(election.proclaim(ada, bytes("ada!"))))).isTrue();
         assertThat(leader()).contains("ada!");
@@ -62,7 +62,7 @@ class ElectionTest {
     }
 
     @Test
-    void a_candidate_that_stands_again_says_something_else_from_the_same_place() {
+    void a_repeated_campaign_changes_the_value_and_keeps_the_position() {
         long session = fixture.session();
         Hold first = held(election.campaign(session, bytes("ada")));
         assertThat(held(election.campaign(session, bytes("ada again")))).isEqualTo(first);
@@ -70,7 +70,7 @@ class ElectionTest {
     }
 
     @Test
-    void a_candidate_that_stood_again_meanwhile_leads_all_the_same() {
+    void a_candidate_that_campaigned_again_meanwhile_still_leads() {
         Hold ada = held(election.campaign(fixture.session(), bytes("ada")));
         long session = fixture.session();
         Claim<Acquisition> first = election.campaign(session, bytes("bob"));
@@ -93,25 +93,25 @@ class ElectionTest {
     }
 
     @Test
-    void observers_hear_who_leads_and_what_the_leader_says() {
+    void observers_see_the_leader_and_its_value() {
         Hold ada = held(election.campaign(fixture.session(), bytes("ada")));
-        Heard heard = new Heard();
-        try (Observation _ = election.observe(heard)) {
-            heard.awaitLast("ada");
+        Heard received = new Heard();
+        try (Observation _ = election.observe(received)) {
+            received.awaitLast("ada");
             done(await(election.proclaim(ada, bytes("ada!"))));
-            heard.awaitLast("ada!");
+            received.awaitLast("ada!");
             Claim<Acquisition> bob = election.campaign(fixture.session(), bytes("bob"));
             done(await(election.resign(ada)));
             held(bob);
-            heard.awaitLast("bob");
+            received.awaitLast("bob");
             done(await(election.resign(held(bob))));
-            heard.awaitLast("-");
+            received.awaitLast("-");
         }
-        assertThat(heard.leaders).containsExactly("ada", "ada!", "bob", "-");
+        assertThat(received.leaders).containsExactly("ada", "ada!", "bob", "-");
     }
 
     @Test
-    void an_observer_that_was_closed_hears_nothing_more() {
+    void a_closed_observer_receives_nothing_more() {
         Heard closed = new Heard();
         Heard open = new Heard();
         Observation observation = election.observe(closed);
@@ -125,18 +125,18 @@ class ElectionTest {
     }
 
     @Test
-    void who_needs_not_wait_does_not_end_the_line_of_those_who_look() {
-        Heard heard = new Heard();
-        try (Observation _ = election.observe(heard)) {
-            heard.awaitLast("-");
+    void an_uncontended_campaign_does_not_close_the_queue_of_observers() {
+        Heard received = new Heard();
+        try (Observation _ = election.observe(received)) {
+            received.awaitLast("-");
             Hold ada = held(election.campaign(fixture.session(), bytes("ada")));
-            heard.awaitLast("ada");
+            received.awaitLast("ada");
             done(await(election.resign(ada)));
-            heard.awaitLast("-");
+            received.awaitLast("-");
         }
     }
 
-    /** What an observer heard, with - for nobody. */
+    /** The observed leaders, with - for none. */
     private static final class Heard implements LeaderObserver {
         private final List<String> leaders = new CopyOnWriteArrayList<>();
 

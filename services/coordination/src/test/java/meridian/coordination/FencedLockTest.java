@@ -48,7 +48,7 @@ class FencedLockTest {
     }
 
     @Test
-    void what_nobody_holds_is_got_with_one_entry_of_the_log() {
+    void an_uncontended_acquire_costs_one_log_entry() {
         long session = fixture.session();
         long entries = fixture.entries();
         Hold hold = held(lock.acquire(session));
@@ -61,7 +61,7 @@ class FencedLockTest {
     }
 
     @Test
-    void who_waits_gets_it_in_the_order_of_coming_and_fences_grow() {
+    void waiters_acquire_in_arrival_order_and_fences_grow() {
         List<Claim<Acquisition>> claims = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             long session = fixture.session();
@@ -105,7 +105,7 @@ class FencedLockTest {
     }
 
     @Test
-    void whose_patience_ends_waits_no_more() {
+    void a_timed_out_waiter_leaves_the_queue() {
         Hold holder = held(lock.acquire(fixture.session()));
         assertThat(ended(lock.acquire(fixture.session(), Duration.ofMillis(50))))
                 .isEqualTo(new Acquisition.GivenUp());
@@ -115,7 +115,7 @@ class FencedLockTest {
     }
 
     @Test
-    void who_gives_up_in_the_middle_wakes_nobody() {
+    void a_cancel_in_the_middle_wakes_no_waiter() {
         Hold holder = held(lock.acquire(fixture.session()));
         Claim<Acquisition> second = lock.acquire(fixture.session());
         awaitKeys(2);
@@ -130,7 +130,7 @@ class FencedLockTest {
     }
 
     @Test
-    void giving_up_does_not_take_what_the_session_holds_already() {
+    void a_cancel_keeps_an_existing_hold_of_the_session() {
         long session = fixture.session();
         Hold hold = held(lock.acquire(session));
         Claim<Acquisition> again = lock.acquire(session);
@@ -139,9 +139,9 @@ class FencedLockTest {
         assertThat(fixture.writeAs(hold, "guarded", "1")).isTrue();
     }
 
-    /** Its connection broke, and the node that it had asked first sees only later that nobody listens there any more. */
+    /** Its connection broke, and the first node notices the disconnect only later. */
     @Test
-    void who_asks_another_node_is_not_given_up_by_the_first_one() {
+    void a_retry_on_another_node_is_not_canceled_by_the_first_node() {
         try (Coordination elsewhere =
                 Coordination.open(fixture.store(), CoordinationConfig.DEFAULT, Machine.randomness())) {
             Hold holder = held(lock.acquire(fixture.session()));
@@ -157,9 +157,11 @@ class FencedLockTest {
         }
     }
 
-    /** The first node has the answer of the store when the client has gone, and has got the lock from another one. */
+    /**
+     * The first node gets the store's response after the client has left and acquired the lock through another node.
+     */
     @Test
-    void nor_loses_what_it_got_there() {
+    void a_lock_acquired_on_another_node_is_not_released_by_the_first_node() {
         LateStore late = new LateStore(fixture.store(), 0);
         try (Coordination elsewhere = Coordination.open(late, CoordinationConfig.DEFAULT, Machine.randomness())) {
             long session = fixture.session();
@@ -167,15 +169,15 @@ class FencedLockTest {
             awaitKeys(1);
             Hold hold = held(lock.acquire(session));
             first.cancel();
-            late.answer();
+            late.respond();
             await(first.outcome());
             assertThat(fixture.writeAs(hold, "guarded", "1")).isTrue();
         }
     }
 
-    /** An attempt that is given up writes to the store when another one of the session has got the lock already. */
+    /** A canceled attempt writes to the store after another attempt of the session has acquired the lock. */
     @Test
-    void what_one_attempt_gets_another_one_does_not_take_back() {
+    void one_attempt_does_not_withdraw_the_hold_of_another() {
         CompletableFuture<Void> goOn = new CompletableFuture<>();
         CompletableFuture<Void> takesBack = new CompletableFuture<>();
         RelayedStore slow = new RelayedStore(fixture.store()) {
@@ -203,9 +205,9 @@ class FencedLockTest {
         }
     }
 
-    /** Asks again on a node on which the queue takes more memory than it may. */
+    /** Retries on a node where the queue exceeds its memory limit. */
     @Test
-    void a_session_keeps_what_it_holds_when_it_is_refused_to_ask_again() {
+    void a_session_keeps_its_hold_when_a_retry_is_refused() {
         CoordinationConfig narrow = new CoordinationConfig(10, 1, 1, 1, Duration.ofMillis(10), Duration.ZERO);
         try (Coordination elsewhere = Coordination.open(fixture.store(), narrow, Machine.randomness())) {
             long session = fixture.session();
@@ -215,9 +217,9 @@ class FencedLockTest {
         }
     }
 
-    /** Two attempts of a session wait on a node that hears nothing of the queue, and a third one has got the lock. */
+    /** Two attempts of a session wait on a node that gets no queue updates, and a third has acquired the lock. */
     @Test
-    void who_answers_for_another_attempt_keeps_what_the_session_had_before_that() {
+    void an_attempt_that_takes_over_from_another_keeps_the_earlier_hold() {
         RelayedStore behind = new RelayedStore(fixture.store()) {
             @Override
             public CompletableFuture<Reply<Result.Read>> read(RangeQuery query) {
@@ -243,9 +245,9 @@ class FencedLockTest {
         }
     }
 
-    /** The store answers the second attempt, on another node, only when its client has gone. */
+    /** The store responds to the second attempt, on another node, only after its client has left. */
     @Test
-    void an_attempt_that_was_given_up_before_it_waits_leaves_nothing_behind() {
+    void an_attempt_canceled_before_it_waits_leaves_nothing_behind() {
         LateStore late = new LateStore(fixture.store(), 0);
         try (Coordination elsewhere = Coordination.open(late, CoordinationConfig.DEFAULT, Machine.randomness())) {
             held(lock.acquire(fixture.session()));
@@ -254,7 +256,7 @@ class FencedLockTest {
             awaitKeys(2);
             Claim<Acquisition> second = elsewhere.lock(bytes("job")).acquire(session);
             second.cancel();
-            late.answer();
+            late.respond();
             await(second.outcome());
             first.cancel();
             await(first.outcome());
@@ -263,7 +265,7 @@ class FencedLockTest {
     }
 
     @Test
-    void who_tries_while_it_waits_can_give_up_all_the_same() {
+    void a_waiter_can_still_cancel_after_a_try_acquire() {
         held(lock.acquire(fixture.session()));
         long session = fixture.session();
         Claim<Acquisition> waits = lock.acquire(session);
@@ -275,7 +277,7 @@ class FencedLockTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void when_all_attempts_of_a_session_are_given_up_nothing_stays(boolean lastFirst) {
+    void canceling_all_attempts_of_a_session_leaves_nothing_behind(boolean lastFirst) {
         held(lock.acquire(fixture.session()));
         long session = fixture.session();
         Claim<Acquisition> first = lock.acquire(session);
@@ -290,7 +292,7 @@ class FencedLockTest {
     }
 
     @Test
-    void whose_lease_ends_while_it_waits_gets_nothing() {
+    void a_waiter_whose_lease_expires_gets_nothing() {
         held(lock.acquire(fixture.session()));
         long session = fixture.session();
         Claim<Acquisition> waiting = lock.acquire(session);
@@ -300,7 +302,7 @@ class FencedLockTest {
     }
 
     @Test
-    void a_holder_whose_lease_ended_can_write_nothing_guarded_any_more() {
+    void a_holder_whose_lease_expired_cannot_make_guarded_writes() {
         long session = fixture.session();
         Hold stale = held(lock.acquire(session));
         assertThat(fixture.writeAs(stale, "guarded", "1")).isTrue();
@@ -314,7 +316,7 @@ class FencedLockTest {
     }
 
     @Test
-    void a_session_that_comes_back_gets_a_new_fence_and_the_old_one_is_worth_nothing() {
+    void a_returning_session_gets_a_new_fence_and_the_old_one_is_invalid() {
         long session = fixture.session();
         Hold first = held(lock.acquire(session));
         done(await(lock.release(first)));
@@ -326,19 +328,19 @@ class FencedLockTest {
     }
 
     @Test
-    void keys_that_a_client_put_by_itself_stand_in_the_same_line() {
+    void keys_put_by_a_client_share_the_same_queue() {
         long foreign = fixture.session();
         String foreignKey = "job/" + Long.toHexString(foreign);
         fixture.put(foreignKey, foreign);
-        Claim<Acquisition> ours = lock.acquire(fixture.session());
+        Claim<Acquisition> local = lock.acquire(fixture.session());
         awaitKeys(2);
-        assertThat(ours.outcome()).isNotDone();
+        assertThat(local.outcome()).isNotDone();
         fixture.delete(foreignKey);
-        held(ours);
+        held(local);
     }
 
     @Test
-    void nodes_that_know_nothing_of_each_other_share_a_line() {
+    void independent_nodes_share_a_queue() {
         try (Coordination elsewhere =
                 Coordination.open(fixture.store(), CoordinationConfig.DEFAULT, Machine.randomness())) {
             Hold here = held(lock.acquire(fixture.session()));
@@ -351,7 +353,7 @@ class FencedLockTest {
     }
 
     @Test
-    void a_lease_that_is_not_there_is_refused() {
+    void a_missing_lease_is_refused() {
         assertThat(await(lock.acquire(UNKNOWN_LEASE).outcome()))
                 .isEqualTo(new Reply.Refused<>(new StoreError.LeaseNotFound(UNKNOWN_LEASE)));
     }
@@ -363,7 +365,7 @@ class FencedLockTest {
     }
 
     @Test
-    void who_waits_on_a_node_that_stops_may_still_stand_in_line() {
+    void a_waiter_on_a_stopping_node_may_remain_in_the_queue() {
         held(lock.acquire(fixture.session()));
         Claim<Acquisition> waiting = lock.acquire(fixture.session());
         awaitKeys(2);
@@ -391,7 +393,7 @@ class FencedLockTest {
     }
 
     @Test
-    void a_line_too_long_for_memory_is_refused_by_the_limits_name() {
+    void a_queue_too_long_for_memory_is_refused_by_the_limits_name() {
         CoordinationConfig small = new CoordinationConfig(100, 1_000, 1, 1, Duration.ofMillis(10), Duration.ZERO);
         try (Coordination narrow = Coordination.open(fixture.store(), small, Machine.randomness())) {
             held(lock.acquire(fixture.session()));

@@ -2,19 +2,19 @@ package meridian.coordination;
 
 import meridian.testkit.Model;
 
-/** One latch. What is answered is a number, whose meaning each question says. */
+/** Model of one latch. Each operation returns a number and defines its meaning. */
 final class LatchModel implements Model<Integer, LatchModel.Ask, Integer> {
-    /** What is asked of a latch. */
+    /** A latch operation. */
     sealed interface Ask {
         String name();
 
-        /** Answers 0 when it was set, and 1 when it stood above 0 and was left alone. */
+        /** Returns 0 if it was set, and 1 if it was above 0 and left unchanged. */
         record Set(String name, int count) implements Ask {}
 
-        /** Answers the count after. */
+        /** Returns the new count. */
         record CountDown(String name) implements Ask {}
 
-        /** Answers the count: whoever waited until it is open saw 0 at some moment after it began to wait. */
+        /** Returns the count: a successful wait saw 0 at some moment after it began. */
         record Await(String name) implements Ask {}
     }
 
@@ -24,8 +24,8 @@ final class LatchModel implements Model<Integer, LatchModel.Ask, Integer> {
     }
 
     @Override
-    public Next<Integer, Integer> next(Integer count, Ask ask) {
-        return switch (ask) {
+    public Next<Integer, Integer> next(Integer count, Ask request) {
+        return switch (request) {
             case Ask.Set set -> new Next<>(count == 0 ? set.count() : count, count == 0 ? 0 : 1);
             case Ask.CountDown _ -> new Next<>(Math.max(0, count - 1), Math.max(0, count - 1));
             case Ask.Await _ -> new Next<>(count, count);

@@ -64,7 +64,7 @@ class LatchTest {
     }
 
     @Test
-    void it_is_set_only_while_it_stands_at_0() {
+    void it_is_set_only_while_it_is_0() {
         assertThat(count()).isZero();
         assertThat(done(await(latch.set(2)))).isTrue();
         assertThat(done(await(latch.set(5)))).isFalse();
@@ -78,7 +78,7 @@ class LatchTest {
     }
 
     @Test
-    void whoever_waits_goes_on_when_it_is_0_and_not_before() {
+    void waiters_pass_at_0_and_not_before() {
         done(await(latch.set(2)));
         Claim<Boolean> waiting = latch.await();
         done(await(latch.countDown()));
@@ -88,13 +88,13 @@ class LatchTest {
     }
 
     @Test
-    void at_0_nobody_waits() {
+    void at_0_a_wait_returns_at_once() {
         assertThat(opened(latch.await())).isTrue();
         assertThat(opened(latch.await(Duration.ZERO))).isTrue();
     }
 
     @Test
-    void patience_ends() {
+    void a_wait_times_out() {
         done(await(latch.set(1)));
         assertThat(opened(latch.await(Duration.ofMillis(30)))).isFalse();
         Claim<Boolean> cancelled = latch.await();
@@ -117,7 +117,7 @@ class LatchTest {
     }
 
     @Test
-    void all_who_wait_on_a_node_share_one_watch() {
+    void all_waiters_on_a_node_share_one_watch() {
         done(await(latch.set(1)));
         List<Claim<Boolean>> waiting = Stream.generate(latch::await).limit(MANY).toList();
         Await.until("the count is followed", () -> watches.get() > 0);
@@ -127,7 +127,7 @@ class LatchTest {
     }
 
     @Test
-    void whoever_waits_for_the_next_count_is_not_let_through_by_the_last_one() {
+    void a_waiter_for_the_next_count_is_not_released_by_the_previous_one() {
         done(await(latch.set(1)));
         Claim<Boolean> first = latch.await();
         Claim<Boolean> stays = latch.await(Duration.ofHours(1));
@@ -145,7 +145,7 @@ class LatchTest {
     }
 
     @Test
-    void more_who_wait_than_the_limit_are_refused_by_its_name() {
+    void waiters_over_the_limit_are_refused_by_its_name() {
         CoordinationConfig one = new CoordinationConfig(1, 1 << 20, 1, 1, Duration.ofMillis(10), Duration.ZERO);
         done(await(latch.set(1)));
         try (Coordination narrow = Coordination.open(fixture.store(), one, Machine.randomness())) {
@@ -158,7 +158,7 @@ class LatchTest {
     }
 
     @Test
-    void who_waits_on_a_node_that_stops_hears_so() {
+    void a_waiter_on_a_stopping_node_is_notified() {
         done(await(latch.set(1)));
         Claim<Boolean> waiting = latch.await();
         fixture.coordination().close();
@@ -166,7 +166,7 @@ class LatchTest {
     }
 
     @Test
-    void less_than_one_makes_no_sense() {
+    void a_count_below_one_is_refused() {
         assertThatThrownBy(() -> latch.set(0)).hasMessageContaining("count 0");
     }
 }

@@ -7,12 +7,12 @@ import meridian.store.Reply;
 import meridian.store.Store;
 import meridian.store.Transaction;
 
-/** A store that does what it is asked for at once, and after the first answers says so only when it is told to. */
+/** A store that applies requests immediately, but after the first few holds its responses until released. */
 final class LateStore extends RelayedStore {
     private final AtomicInteger prompt;
-    private final CompletableFuture<Void> answers = new CompletableFuture<>();
+    private final CompletableFuture<Void> responses = new CompletableFuture<>();
 
-    /** @param prompt how many transactions it answers before that */
+    /** @param prompt how many transactions get an immediate response */
     LateStore(Store store, int prompt) {
         super(store);
         this.prompt = new AtomicInteger(prompt);
@@ -21,10 +21,10 @@ final class LateStore extends RelayedStore {
     @Override
     public CompletableFuture<Reply<TransactionResult>> transact(Transaction transaction, Urgency urgency) {
         CompletableFuture<Reply<TransactionResult>> done = super.transact(transaction, urgency);
-        return prompt.getAndDecrement() > 0 ? done : done.thenCombine(answers, (outcome, _) -> outcome);
+        return prompt.getAndDecrement() > 0 ? done : done.thenCombine(responses, (outcome, _) -> outcome);
     }
 
-    void answer() {
-        answers.complete(null);
+    void respond() {
+        responses.complete(null);
     }
 }

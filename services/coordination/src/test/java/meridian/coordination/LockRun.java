@@ -13,12 +13,12 @@ import meridian.base.NodeId;
 import meridian.store.KeyValue;
 import meridian.store.Store;
 import meridian.store.WatchEvent;
-import meridian.testkit.LockChecker;
 import meridian.testkit.Scenario;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Simulation;
+import meridian.testkit.check.LockChecker;
 
-/** Users of one lock on three simulated nodes, from the first trouble to the last check. */
+/** Users of one lock on three simulated nodes, from the first fault to the last check. */
 final class LockRun implements Scenario.Run {
     static final Bytes LOCK = bytes("job");
     static final Bytes LINE = bytes("job/");
@@ -35,7 +35,7 @@ final class LockRun implements Scenario.Run {
     private final List<Held> holds = new ArrayList<>();
     private final List<LockChecker.Write> writes = new ArrayList<>();
 
-    /** @param bug put between the stores and the recipes; for tests of this test */
+    /** @param bug inserted between the stores and the recipes, to test this test */
     LockRun(long seed, Path folder, UnaryOperator<Store> bug, boolean guarded) {
         world = new SimulatedCoordination(seed, folder, bug);
         randomness = simulation().fork();
@@ -45,10 +45,15 @@ final class LockRun implements Scenario.Run {
     }
 
     /** @param header the revision at which it was seen to hold */
-    record Held(LockUser user, Hold hold, long header, Duration asked, Duration answered) {
+    record Held(LockUser user, Hold hold, long header, Duration requested, Duration responded) {
         LockChecker.Held plain() {
             return new LockChecker.Held(
-                    user.toString(), hold.key(), hold.fence().revision(), header, asked.toNanos(), answered.toNanos());
+                    user.toString(),
+                    hold.key(),
+                    hold.fence().revision(),
+                    header,
+                    requested.toNanos(),
+                    responded.toNanos());
         }
     }
 
@@ -71,7 +76,7 @@ final class LockRun implements Scenario.Run {
         check();
     }
 
-    /** With a majority that is well the lock goes round again, and everybody has its turn once all are. */
+    /** With a healthy majority the lock circulates again, and every user gets its turn once all nodes are healthy. */
     private void run() {
         users.forEach(LockUser::begin);
         simulation().runFor(FAULT);

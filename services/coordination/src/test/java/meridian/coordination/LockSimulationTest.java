@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A lock on three nodes in a simulated world of trouble, seed by seed. */
+/** Seeded fault simulation of a lock on three nodes. */
 @Execution(ExecutionMode.CONCURRENT)
 class LockSimulationTest {
     /** About eight runs. */

@@ -10,12 +10,12 @@ import meridian.base.NodeId;
 import meridian.store.Operation;
 import meridian.store.Reply;
 import meridian.store.Transaction;
-import meridian.testkit.LockChecker;
+import meridian.testkit.check.LockChecker;
 
 /**
- * A simulated client that wants a lock again and again, each time with a session of its own, through any node. Now and
- * then it sleeps longer than its lease while it holds the lock, and writes when it wakes; and when it lets go, the session of
- * somebody who waits may end shortly after, whose turn it may be then.
+ * A simulated client that repeatedly acquires a lock through any node, each time with a new session. Sometimes it
+ * sleeps past its lease while holding the lock, and writes when it wakes; and when it releases, the session of the next
+ * waiter may end shortly after.
  */
 final class LockUser extends SimulatedUser {
     private static final Duration ASLEEP = Duration.ofSeconds(7);
@@ -45,7 +45,7 @@ final class LockUser extends SimulatedUser {
     }
 
     private void lock(long lease, int mine) {
-        Duration asked = simulation().now();
+        Duration requested = simulation().now();
         Optional<NodeId> node = anyNode();
         if (node.isEmpty()) {
             beginSoon(mine);
@@ -58,7 +58,7 @@ final class LockUser extends SimulatedUser {
         claim.outcome().thenAccept(outcome -> {
             if (outcome instanceof Reply.Done<Acquisition>(Acquisition.Held(Hold hold), Reply.Header header)) {
                 run.note(new LockRun.Held(
-                        this, hold, header.revision(), asked, simulation().now()));
+                        this, hold, header.revision(), requested, simulation().now()));
                 if (isCurrent(mine)) {
                     hold(hold, mine);
                 }
@@ -84,7 +84,8 @@ final class LockUser extends SimulatedUser {
         Transaction transaction =
                 new Transaction(guarded ? List.of(hold.stillHeld()) : List.of(), List.of(put), List.of());
         askStore(node -> world.store(node).transact(transaction), mine, result -> {
-            LockChecker.Ending ending = result.succeeded() ? LockChecker.Ending.DONE : LockChecker.Ending.REFUSED;
+            LockChecker.Completion ending =
+                    result.succeeded() ? LockChecker.Completion.DONE : LockChecker.Completion.REFUSED;
             run.note(new LockChecker.Write(hold.fence().revision(), value, ending));
             release(hold, mine);
         });

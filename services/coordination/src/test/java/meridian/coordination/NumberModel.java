@@ -4,7 +4,7 @@ import meridian.testkit.Model;
 
 /** One shared number. */
 final class NumberModel implements Model<Long, NumberModel.Ask, SharedLong.Change> {
-    /** What is asked of a number. */
+    /** An operation on a number. */
     sealed interface Ask {
         String name();
 
@@ -23,9 +23,9 @@ final class NumberModel implements Model<Long, NumberModel.Ask, SharedLong.Chang
     }
 
     @Override
-    public Next<Long, SharedLong.Change> next(Long state, Ask ask) {
+    public Next<Long, SharedLong.Change> next(Long state, Ask request) {
         long after =
-                switch (ask) {
+                switch (request) {
                     case Ask.Get _ -> state;
                     case Ask.Set set -> set.update();
                     case Ask.Add add -> state + add.delta();

@@ -11,7 +11,7 @@ import meridian.base.Bytes;
 import meridian.store.KeyValue;
 import meridian.store.WatchEvent;
 
-/** All that happened to the keys, to be asked what was there at which revision. Knows nothing of the recipes. */
+/** The full key history, queryable by revision. Independent of the recipes. */
 final class Past {
     private final Map<Bytes, NavigableMap<Long, Optional<KeyValue>>> states = new HashMap<>();
     private final List<Life> lives = new ArrayList<>();
@@ -40,8 +40,8 @@ final class Past {
     /**
      * A key from its creation to its deletion.
      *
-     * @param end the revision from which on it was not there any more
-     * @param value what it said at first
+     * @param end the revision that deleted it
+     * @param value its initial value
      */
     record Life(Bytes key, long begin, long end, Bytes value) {
         boolean isAliveAt(long revision) {
@@ -54,19 +54,19 @@ final class Past {
                 .flatMap(Map.Entry::getValue);
     }
 
-    /** What somebody's key said in the state in which it was seen to hold; nothing if that key was not there. */
-    Optional<Bytes> said(RecipeNotes.Told told) {
-        return at(told.key(), told.header())
-                .filter(keyValue -> keyValue.createRevision() == told.fence())
+    /** The value of a holder's key in the state in which it was seen to hold; empty if the key did not exist. */
+    Optional<Bytes> reported(RecipeNotes.Reported notified) {
+        return at(notified.key(), notified.header())
+                .filter(keyValue -> keyValue.createRevision() == notified.fence())
                 .map(KeyValue::value);
     }
 
-    /** What became of the key from one revision on. */
+    /** The key's history from one revision on. */
     NavigableMap<Long, Optional<KeyValue>> from(Bytes key, long revision) {
         return states.getOrDefault(key, new TreeMap<>()).tailMap(revision, true);
     }
 
-    /** The lives of all keys that begin with this, but for one key. */
+    /** The lifetimes of all keys with this prefix, except one key. */
     List<Life> lives(Bytes prefix, Bytes except) {
         return lives.stream()
                 .filter(life -> life.key().startsWith(prefix) && !life.key().equals(except))

@@ -9,47 +9,49 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.coordination.Past.Life;
-import meridian.coordination.RecipeNotes.Told;
+import meridian.coordination.RecipeNotes.Reported;
 
 /**
- * Checks what users of one semaphore were told, given all that happened to its queue: whoever got permits stood, at some
- * moment until it was told, in a queue of which all up to it had no more than there were.
+ * Checks the results of one semaphore's users against its queue's history: for every grant, at some moment before the
+ * response the entries up to and including it needed no more than the total.
  */
 final class PermitChecker {
     private final Past past;
     private final Bytes permits;
     private final List<Life> queue;
-    private final List<Told> told;
+    private final List<Reported> notified;
     private final Map<Bytes, Long> counts = new HashMap<>();
 
     /** @param name of the semaphore */
-    PermitChecker(Past past, String name, List<Told> told) {
+    PermitChecker(Past past, String name, List<Reported> notified) {
         this.past = past;
         this.permits = bytes(name + "/permits");
         this.queue = past.lives(bytes(name + "/"), permits);
-        this.told = List.copyOf(told);
+        this.notified = List.copyOf(notified);
         queue.forEach(life -> counts.put(life.key(), Long.parseLong(life.value().toUtf8())));
-        told.forEach(hold -> counts.put(hold.key(), (long) hold.permits()));
+        notified.forEach(hold -> counts.put(hold.key(), (long) hold.permits()));
     }
 
-    /** Throws unless all is well. */
+    /** Throws on a violation. */
     void require() {
-        told.forEach(hold -> {
-            Past.require(past.said(hold).isPresent(), "was told to hold what was not there: %s", hold);
+        notified.forEach(hold -> {
+            Past.require(past.reported(hold).isPresent(), "was told to hold what was not there: %s", hold);
             requireFitted(hold);
         });
     }
 
-    /** What somebody has is what it was told, whatever its key says; of who was told nothing, the key has to say it. */
-    private void requireFitted(Told hold) {
+    /**
+     * A holder's count is the one it was granted, whatever its key holds; without a response, the key's value counts.
+     */
+    private void requireFitted(Reported hold) {
         List<Life> upToIt =
                 queue.stream().filter(life -> life.begin() <= hold.fence()).toList();
         boolean fitted = moments(hold, upToIt).anyMatch(revision -> held(upToIt, revision) <= permits(revision));
         Past.require(fitted, "more permits were held than there are: %s", hold);
     }
 
-    /** Only then something changes that could make room. */
-    private LongStream moments(Told hold, List<Life> upToIt) {
+    /** Only at these moments can permits become available. */
+    private LongStream moments(Reported hold, List<Life> upToIt) {
         Stream<Long> ends = upToIt.stream().map(Life::end);
         Stream<Long> numbers = past.from(permits, hold.fence()).keySet().stream();
         return Stream.of(Stream.of(hold.fence()), ends, numbers)

@@ -41,7 +41,7 @@ class QueueOverviewTest {
     }
 
     @Test
-    void each_kind_is_known_with_who_holds_and_who_waits() {
+    void each_kind_is_listed_with_holders_and_waiters() {
         held(fixture.lock("jobs/nightly").acquire(fixture.session()));
         fixture.lock("jobs/nightly").acquire(fixture.session());
         awaitQueued("jobs/nightly", 2);

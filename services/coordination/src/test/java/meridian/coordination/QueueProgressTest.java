@@ -25,7 +25,7 @@ import meridian.store.Transaction;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What it takes until it is somebody's turn. */
+/** The steps and cost of granting a waiter its turn. */
 class QueueProgressTest {
     private static final int MANY = 10_000;
     private static final int RELEASES = 200;
@@ -37,10 +37,10 @@ class QueueProgressTest {
         return new CoordinationFixture(folder, between, CoordinationConfig.DEFAULT);
     }
 
-    /** The lease ends after its turn has come and before it is told: the moment that matters. */
+    /** The critical case: the lease expires after its turn has come and before it is notified. */
     @Test
-    void whose_lease_ends_between_its_turn_and_the_answer_gets_nothing() {
-        CompletableFuture<Void> asked = new CompletableFuture<>();
+    void a_waiter_whose_lease_expires_before_the_response_gets_nothing() {
+        CompletableFuture<Void> requested = new CompletableFuture<>();
         CompletableFuture<Void> goOn = new CompletableFuture<>();
         try (CoordinationFixture fixture = with(store -> new RelayedStore(store) {
             @Override
@@ -48,7 +48,7 @@ class QueueProgressTest {
                 if (!isOneKey(query, bytes("job/"))) {
                     return super.read(query, lag);
                 }
-                asked.complete(null);
+                requested.complete(null);
                 return goOn.thenCompose(_ -> super.read(query, lag));
             }
         })) {
@@ -57,7 +57,7 @@ class QueueProgressTest {
             long session = fixture.session();
             Claim<Acquisition> waiting = lock.acquire(session);
             done(await(lock.release(holder)));
-            await(asked);
+            await(requested);
             fixture.end(session);
             goOn.complete(null);
             assertThat(ended(waiting)).isEqualTo(new Acquisition.SessionEnded());
@@ -65,7 +65,7 @@ class QueueProgressTest {
     }
 
     @Test
-    void a_turn_that_cannot_be_confirmed_for_want_of_a_leader_is_asked_for_again() {
+    void a_turn_that_cannot_be_confirmed_without_a_leader_is_rechecked() {
         AtomicInteger failures = new AtomicInteger();
         try (CoordinationFixture fixture = with(store -> new RelayedStore(store) {
             @Override
@@ -85,7 +85,7 @@ class QueueProgressTest {
     }
 
     @Test
-    void an_entry_of_unknown_outcome_is_told_as_unknown_and_may_be_repeated() {
+    void an_enqueue_with_unknown_outcome_is_reported_as_unknown_and_may_be_retried() {
         AtomicInteger attempts = new AtomicInteger();
         try (CoordinationFixture fixture = with(store -> new RelayedStore(store) {
             @Override
@@ -107,7 +107,7 @@ class QueueProgressTest {
     }
 
     @Test
-    void only_a_place_in_a_long_line_waits_for_other_writes() {
+    void only_an_entry_in_a_long_queue_waits_for_other_writes() {
         List<Urgency> urgencies = new CopyOnWriteArrayList<>();
         try (CoordinationFixture fixture = with(store -> new RelayedStore(store) {
             @Override

@@ -7,12 +7,12 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.coordination.Past.Life;
-import meridian.coordination.RecipeNotes.Told;
+import meridian.coordination.RecipeNotes.Reported;
 import meridian.store.KeyValue;
 
 /**
- * Checks what users of one read-write lock were told, given all that happened to its queue: nobody has it beside who has it
- * alone, and nobody is let in before somebody who came earlier and has to be waited for.
+ * Checks the results of one read-write lock's users against its queue's history: an exclusive holder is alone, and no
+ * request overtakes an earlier conflicting one.
  */
 final class ReadWriteChecker {
     private static final Bytes SHARED = bytes("meridian:shared");
@@ -20,25 +20,25 @@ final class ReadWriteChecker {
 
     private final Past past;
     private final List<Life> queue;
-    private final List<Told> told;
+    private final List<Reported> notified;
 
-    /** @param prefix what the keys of the queue begin with */
-    ReadWriteChecker(Past past, Bytes prefix, List<Told> told) {
+    /** @param prefix the prefix of the queue's keys */
+    ReadWriteChecker(Past past, Bytes prefix, List<Reported> notified) {
         this.past = past;
         this.queue = past.lives(prefix, Bytes.EMPTY);
-        this.told = List.copyOf(told);
+        this.notified = List.copyOf(notified);
     }
 
-    /** Throws unless all is well. */
+    /** Throws on a violation. */
     void require() {
         requireNobodyBesideWhoHasItAlone();
-        told.forEach(this::requireHadIt);
-        told.forEach(this::requireItsTurn);
+        notified.forEach(this::requireHadIt);
+        notified.forEach(this::requireItsTurn);
     }
 
     private void requireNobodyBesideWhoHasItAlone() {
-        for (Told alone : told.stream().filter(it -> !it.shared()).toList()) {
-            for (Told other : told) {
+        for (Reported alone : notified.stream().filter(it -> !it.shared()).toList()) {
+            for (Reported other : notified) {
                 boolean isSame = alone.key().equals(other.key()) && alone.fence() == other.fence();
                 Past.require(
                         isSame || end(alone) <= other.header() || end(other) <= alone.header(),
@@ -49,8 +49,8 @@ final class ReadWriteChecker {
         }
     }
 
-    /** The first revision after it was told at which its key did not have that side any more. */
-    private long end(Told hold) {
+    /** The first revision after the grant at which its key no longer had that side. */
+    private long end(Reported hold) {
         for (Map.Entry<Long, Optional<KeyValue>> change :
                 past.from(hold.key(), hold.header() + 1).entrySet()) {
             if (!has(hold, change.getValue().map(KeyValue::value))) {
@@ -60,17 +60,17 @@ final class ReadWriteChecker {
         return Long.MAX_VALUE;
     }
 
-    private static boolean has(Told hold, Optional<Bytes> said) {
+    private static boolean has(Reported hold, Optional<Bytes> reported) {
         return hold.shared()
-                ? said.filter(it -> it.equals(SHARED) || it.equals(BOTH)).isPresent()
-                : said.filter(it -> !it.equals(SHARED)).isPresent();
+                ? reported.filter(it -> it.equals(SHARED) || it.equals(BOTH)).isPresent()
+                : reported.filter(it -> !it.equals(SHARED)).isPresent();
     }
 
-    private void requireHadIt(Told hold) {
-        Past.require(has(hold, past.said(hold)), "was told to hold what it had not: %s", hold);
+    private void requireHadIt(Reported hold) {
+        Past.require(has(hold, past.reported(hold)), "was told to hold what it had not: %s", hold);
     }
 
-    private void requireItsTurn(Told hold) {
+    private void requireItsTurn(Reported hold) {
         for (Life earlier : queue) {
             Past.require(
                     earlier.begin() >= hold.fence() || !isInTheWay(earlier, hold),
@@ -80,7 +80,7 @@ final class ReadWriteChecker {
         }
     }
 
-    private boolean isInTheWay(Life earlier, Told hold) {
+    private boolean isInTheWay(Life earlier, Reported hold) {
         boolean shares = past.at(earlier.key(), hold.header())
                 .filter(it -> it.value().equals(SHARED))
                 .isPresent();

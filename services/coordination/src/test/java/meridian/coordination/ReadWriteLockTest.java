@@ -49,7 +49,7 @@ class ReadWriteLockTest {
     }
 
     @Test
-    void many_share_and_their_keys_say_so() {
+    void readers_share_and_their_keys_are_marked_shared() {
         Hold first = held(lock.acquireShared(fixture.session()));
         Hold second = held(lock.acquireShared(fixture.session()));
         assertThat(first.shared()).isTrue();
@@ -60,7 +60,7 @@ class ReadWriteLockTest {
     }
 
     @Test
-    void who_wants_it_alone_waits_for_all_who_share() {
+    void a_writer_waits_for_all_readers() {
         Hold first = held(lock.acquireShared(fixture.session()));
         Hold second = held(lock.acquireShared(fixture.session()));
         Claim<Acquisition> writer = lock.acquire(fixture.session());
@@ -73,7 +73,7 @@ class ReadWriteLockTest {
     }
 
     @Test
-    void who_comes_to_share_does_not_overtake_who_waits_to_have_it_alone() {
+    void a_reader_does_not_overtake_a_waiting_writer() {
         Hold reader = held(lock.acquireShared(fixture.session()));
         Claim<Acquisition> writer = lock.acquire(fixture.session());
         awaitKeys(2);
@@ -89,7 +89,7 @@ class ReadWriteLockTest {
     }
 
     @Test
-    void all_who_wait_to_share_get_it_together() {
+    void all_waiting_readers_acquire_together() {
         Hold writer = held(lock.acquire(fixture.session()));
         List<Claim<Acquisition>> readers = new ArrayList<>();
         for (int i = 0; i < READERS; i++) {
@@ -106,7 +106,7 @@ class ReadWriteLockTest {
     }
 
     @Test
-    void who_gives_up_waiting_to_have_it_alone_lets_those_behind_share() {
+    void a_canceled_writer_unblocks_the_readers_behind_it() {
         held(lock.acquireShared(fixture.session()));
         Claim<Acquisition> writer = lock.acquire(fixture.session());
         awaitKeys(2);
@@ -132,7 +132,7 @@ class ReadWriteLockTest {
     }
 
     @Test
-    void the_holder_gets_the_shared_side_too_and_nobody_comes_in_between() {
+    void the_holder_can_downgrade_atomically() {
         long session = fixture.session();
         Hold alone = held(lock.acquire(session));
         Claim<Acquisition> otherReader = lock.acquireShared(fixture.session());
@@ -153,7 +153,7 @@ class ReadWriteLockTest {
     }
 
     @Test
-    void whichever_side_is_let_go_of_first_the_other_stays() {
+    void releasing_either_side_keeps_the_other() {
         long session = fixture.session();
         Hold alone = held(lock.acquire(session));
         Hold shared = held(lock.acquireShared(session));
@@ -167,7 +167,7 @@ class ReadWriteLockTest {
     }
 
     @Test
-    void letting_go_of_one_side_twice_leaves_the_other_alone() {
+    void releasing_one_side_twice_keeps_the_other() {
         long session = fixture.session();
         Hold alone = held(lock.acquire(session));
         Hold shared = held(lock.acquireShared(session));
@@ -179,21 +179,21 @@ class ReadWriteLockTest {
     }
 
     @Test
-    void who_shares_cannot_have_it_alone_as_well() {
+    void a_reader_cannot_upgrade() {
         long session = fixture.session();
         Hold shared = held(lock.acquireShared(session));
         for (CompletableFuture<Reply<Acquisition>> attempt :
                 List.of(lock.acquire(session).outcome(), lock.tryAcquire(session))) {
             assertThat(await(attempt)).isInstanceOfSatisfying(Reply.NotApplied.class, refused -> {
                 assertThat(refused.refusal()).isEqualTo(Refusal.INVALID);
-                assertThat(refused.message()).contains("shares the lock already");
+                assertThat(refused.message()).contains("already holds or waits for the shared side");
             });
         }
         assertThat(held(lock.acquireShared(session))).isEqualTo(shared);
     }
 
     @Test
-    void who_waits_for_the_exclusive_side_gets_the_other_one_only_after_it() {
+    void a_waiting_writer_gets_the_shared_side_only_afterwards() {
         Hold holder = held(lock.acquireShared(fixture.session()));
         long session = fixture.session();
         Claim<Acquisition> alone = lock.acquire(session);
@@ -201,7 +201,7 @@ class ReadWriteLockTest {
         assertThat(await(lock.acquireShared(session).outcome()))
                 .isInstanceOfSatisfying(Reply.NotApplied.class, refused -> {
                     assertThat(refused.refusal()).isEqualTo(Refusal.INVALID);
-                    assertThat(refused.message()).contains("waits for the exclusive side");
+                    assertThat(refused.message()).contains("is waiting for the exclusive side");
                 });
         release(holder);
         held(alone);
@@ -209,7 +209,7 @@ class ReadWriteLockTest {
     }
 
     @Test
-    void who_was_refused_the_other_side_can_give_up_all_the_same() {
+    void a_waiter_refused_the_other_side_can_still_cancel() {
         held(lock.acquireShared(fixture.session()));
         long session = fixture.session();
         Claim<Acquisition> alone = lock.acquire(session);
@@ -219,9 +219,9 @@ class ReadWriteLockTest {
         awaitKeys(1);
     }
 
-    /** As when its connection broke, and the node that it had asked first has the answer of the store only later. */
+    /** As when its connection broke, and the first node gets the store's response only later. */
     @Test
-    void who_asks_another_node_for_the_other_side_does_not_lose_it() {
+    void the_other_side_acquired_on_another_node_is_not_lost() {
         LateStore late = new LateStore(fixture.store(), 1);
         try (Coordination elsewhere = Coordination.open(late, CoordinationConfig.DEFAULT, Machine.randomness())) {
             long session = fixture.session();
@@ -230,7 +230,7 @@ class ReadWriteLockTest {
             fixture.awaitAskedAgain("job/");
             Hold shared = held(lock.acquireShared(session));
             first.cancel();
-            late.answer();
+            late.respond();
             await(first.outcome());
             release(alone);
             release(shared);
@@ -253,7 +253,7 @@ class ReadWriteLockTest {
     }
 
     @Test
-    void a_session_that_ends_lets_go_of_both_sides() {
+    void an_expired_session_releases_both_sides() {
         long session = fixture.session();
         held(lock.acquire(session));
         held(lock.acquireShared(session));

@@ -8,12 +8,12 @@ import meridian.base.Bytes;
 import meridian.store.Reply;
 import meridian.testkit.History;
 
-/** What the users of a simulated world were told. */
+/** The results that the users of a simulation received. */
 final class RecipeNotes {
-    final List<Told> locks = new ArrayList<>();
-    final List<Told> permits = new ArrayList<>();
+    final List<Reported> locks = new ArrayList<>();
+    final List<Reported> permits = new ArrayList<>();
     final List<Pass> passes = new ArrayList<>();
-    /** Who was told that its session had ended, and could write with it after that. */
+    /** Users whose session was reported as ended, but who could still write with it. */
     final List<String> wronged = new ArrayList<>();
 
     final Set<Bytes> leavers = new HashSet<>();
@@ -21,7 +21,7 @@ final class RecipeNotes {
     final History<LatchModel.Ask, Integer> latches = new History<>();
     final List<Had> had = new ArrayList<>();
 
-    /** What somebody succeeds in. */
+    /** A kind of success. */
     enum Kind {
         ALONE,
         SHARED,
@@ -32,22 +32,22 @@ final class RecipeNotes {
         NUMBER
     }
 
-    /** That somebody succeeded in something. */
+    /** A user's success. */
     record Had(SimulatedUser who, Kind kind) {}
 
     /**
-     * Somebody was told that it holds something.
+     * A reported grant.
      *
-     * @param fence the revision that made its key
+     * @param fence the create revision of its key
      * @param permits how many it has; 0 for a lock
      * @param header the revision of the state in which it was seen to hold
      */
-    record Told(Bytes key, long fence, boolean shared, int permits, long header) {
-        static Told of(Hold hold, Reply.Header header) {
-            return new Told(hold.key(), hold.fence().revision(), hold.shared(), hold.permits(), header.revision());
+    record Reported(Bytes key, long fence, boolean shared, int permits, long header) {
+        static Reported of(Hold hold, Reply.Header header) {
+            return new Reported(hold.key(), hold.fence().revision(), hold.shared(), hold.permits(), header.revision());
         }
     }
 
-    /** A party was told that it passed, and how many came before it. */
+    /** A party's reported pass, with its arrival index. */
     record Pass(Bytes key, int arrival) {}
 }

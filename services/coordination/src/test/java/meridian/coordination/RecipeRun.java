@@ -14,14 +14,14 @@ import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.coordination.RecipeNotes.Had;
 import meridian.coordination.RecipeNotes.Kind;
-import meridian.coordination.RecipeNotes.Told;
+import meridian.coordination.RecipeNotes.Reported;
 import meridian.store.Store;
 import meridian.testkit.Linearizability;
 import meridian.testkit.Scenario;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Simulation;
 
-/** Users of all recipes on three simulated nodes, from the first trouble to the last check. */
+/** Users of all recipes on three simulated nodes, from the first fault to the last check. */
 final class RecipeRun implements Scenario.Run {
     static final Bytes LOCK = bytes("doc");
     static final Bytes POOL = bytes("pool");
@@ -42,7 +42,7 @@ final class RecipeRun implements Scenario.Run {
     private final List<CountUser> counters = new ArrayList<>();
     private final RecipeNotes notes = new RecipeNotes();
 
-    /** @param bug put between the stores and the recipes; for tests of this test */
+    /** @param bug inserted between the stores and the recipes, to test this test */
     RecipeRun(long seed, Path folder, UnaryOperator<Store> bug) {
         world = new SimulatedCoordination(seed, folder, bug);
         randomness = simulation().fork();
@@ -62,8 +62,8 @@ final class RecipeRun implements Scenario.Run {
         return notes;
     }
 
-    void note(Told told) {
-        (told.permits() > 0 ? notes.permits : notes.locks).add(told);
+    void note(Reported reported) {
+        (reported.permits() > 0 ? notes.permits : notes.locks).add(reported);
     }
 
     void note(RecipeNotes.Pass pass) {
@@ -88,7 +88,7 @@ final class RecipeRun implements Scenario.Run {
         check();
     }
 
-    /** With a majority that is well all there is can be had again, and by everybody once all nodes are. */
+    /** With a healthy majority every resource can be acquired again, and by every user once all nodes are healthy. */
     private void run() {
         resize();
         users().forEach(SimulatedUser::begin);
@@ -114,7 +114,7 @@ final class RecipeRun implements Scenario.Run {
     /** Now and then there are more permits, or fewer. */
     private void resize() {
         world.stores().anyNode(randomness).ifPresent(node -> {
-            world.asked();
+            world.requested();
             int permits = (int) randomness.between(PERMITS_MIN, PERMITS_MAX);
             simulation().note("asks " + node + " to set " + permits + " permits");
             world.at(node).semaphore(POOL).setPermits(permits);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** All recipes but the lock alone, on three nodes in a simulated world of trouble, seed by seed. */
+/** Seeded fault simulation of all recipes except the plain lock, on three nodes. */
 @Execution(ExecutionMode.CONCURRENT)
 class RecipeSimulationTest {
     private static final long FRESH_EVENTS = 80_000;
@@ -21,7 +21,7 @@ class RecipeSimulationTest {
 
     @Test
     @Tag("long")
-    void nobody_is_told_what_is_not_so_and_all_can_be_had_when_the_trouble_is_over() {
+    void all_results_are_correct_and_all_resources_are_available_after_the_faults() {
         trial(CoordinationScenarios.RECIPES).smoke(Seeds.known(CoordinationScenarios.class, "recipes"), FRESH_EVENTS);
     }
 

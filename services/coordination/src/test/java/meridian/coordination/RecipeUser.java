@@ -8,17 +8,16 @@ import java.util.function.ObjIntConsumer;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.coordination.RecipeNotes.Kind;
-import meridian.coordination.RecipeNotes.Told;
+import meridian.coordination.RecipeNotes.Reported;
 import meridian.store.Reply;
 import meridian.store.Store.LeaseStatus;
 import meridian.store.Store.TransactionResult;
 import meridian.store.Transaction;
 
 /**
- * A simulated client that wants something to hold, or to go through a barrier, again and again, each time with a session
- * of its own. Now and then it sleeps longer than its lease while it holds something, or forgets to let go; its connection
- * breaks while it waits, so that it asks another node; and when it lets go, the session of somebody who waits may end
- * shortly after, whose turn it may be then.
+ * A simulated client that repeatedly acquires a resource or passes a barrier, each time with a new session. Sometimes
+ * it sleeps past its lease while holding, or forgets to release; its connection breaks while it waits, so that it
+ * retries on another node; and when it releases, the session of the next waiter may end shortly after.
  */
 final class RecipeUser extends SimulatedUser {
     private static final Duration ASLEEP = Duration.ofSeconds(6);
@@ -84,12 +83,12 @@ final class RecipeUser extends SimulatedUser {
         });
     }
 
-    /** From the exclusive side to the shared one, without letting anybody come in between. */
+    /** Downgrades atomically from the exclusive side to the shared one. */
     private void down(Hold alone, int mine) {
         note("goes down");
         get(Kind.DOWNGRADED, node -> lock(node).acquireShared(alone.lease()), mine, (shared, own) -> {
             note("lets go of the exclusive side");
-            ask(node -> lock(node).release(alone), own, _ -> letGo(shared, own));
+            request(node -> lock(node).release(alone), own, _ -> letGo(shared, own));
         });
     }
 
@@ -116,7 +115,7 @@ final class RecipeUser extends SimulatedUser {
                 this::letGo);
     }
 
-    /** What became of the attempts of one session, whether it still listened or not. */
+    /** The outcomes of one session's attempts, whether or not it was still listening. */
     private static final class Attempts {
         private int open;
         private boolean leaveNothing = true;
@@ -135,19 +134,21 @@ final class RecipeUser extends SimulatedUser {
         }
     }
 
-    /** The node that it leaves notices so only later, and may give up then what it asks another one for now. */
+    /**
+     * The node that it leaves notices only later, and may then cancel the request that it is retrying on another node.
+     */
     private <T> CompletableFuture<Reply<T>> listen(Claim<T> claim, int mine, Runnable askAgain) {
         attempts.begin(claim);
-        CompletableFuture<Reply<T>> heard = new CompletableFuture<>();
+        CompletableFuture<Reply<T>> received = new CompletableFuture<>();
         AtomicBoolean isCutOff = new AtomicBoolean();
         claim.outcome().thenAccept(outcome -> {
             if (!isCutOff.get()) {
-                heard.complete(outcome);
+                received.complete(outcome);
             }
         });
         if (randomness().chance(IS_CUT_OFF)) {
             simulation().after(randomness().between(Duration.ZERO, WORK_MAX), () -> {
-                if (isCurrent(mine) && !heard.isDone()) {
+                if (isCurrent(mine) && !received.isDone()) {
                     note("is cut off, and asks another node");
                     isCutOff.set(true);
                     simulation().after(randomness().between(Duration.ZERO, UNNOTICED_MAX), claim::cancel);
@@ -155,10 +156,10 @@ final class RecipeUser extends SimulatedUser {
                 }
             });
         }
-        return heard;
+        return received;
     }
 
-    /** Whoever is told that its session has ended, or that it lost what it had, can write nothing with it any more. */
+    /** A user whose session was reported as ended, or whose hold as lost, can no longer write with it. */
     private void checkEnded(long lease) {
         anyNode()
                 .ifPresent(node -> world.store(node)
@@ -171,7 +172,7 @@ final class RecipeUser extends SimulatedUser {
                         }));
     }
 
-    /** Whoever gives up leaves nothing in a queue, also when its session lives on, or others would wait for nobody. */
+    /** A canceled attempt leaves nothing in a queue, even if its session lives on, or others would wait for it. */
     private void checkLeft(long lease, int mine) {
         if (!randomness().chance(LIVES_ON)) {
             beginSoon(mine);
@@ -195,11 +196,11 @@ final class RecipeUser extends SimulatedUser {
         });
     }
 
-    /** Whoever is told that it holds is noted, whether it still listens or not. */
+    /** Every grant is recorded, whether or not the user is still listening. */
     private void get(Kind kind, Function<NodeId, Claim<Acquisition>> question, int mine, ObjIntConsumer<Hold> then) {
         long lease = session();
         Runnable again = () -> get(kind, question, mine, then);
-        ask(node -> listen(question.apply(node), mine, again), mine, outcome -> {
+        request(node -> listen(question.apply(node), mine, again), mine, outcome -> {
             if (!(outcome instanceof Reply.Done<Acquisition>(Acquisition.Held(Hold hold), Reply.Header header))) {
                 note("does not get it: " + outcome);
                 if (outcome.equals(new Reply.Done<>(new Acquisition.SessionEnded(), Reply.Header.NONE))) {
@@ -214,7 +215,7 @@ final class RecipeUser extends SimulatedUser {
                 return;
             }
             note("holds " + hold);
-            run.note(Told.of(hold, header));
+            run.note(Reported.of(hold, header));
             if (isCurrent(mine)) {
                 run.had(this, kind);
                 work(hold, mine, then);
@@ -222,7 +223,7 @@ final class RecipeUser extends SimulatedUser {
         });
     }
 
-    /** Who sleeps does not keep its session alive meanwhile. */
+    /** A sleeping user does not keep its session alive. */
     private void work(Hold hold, int mine, ObjIntConsumer<Hold> then) {
         boolean sleeps = randomness().chance(SLEEPS);
         int own = sleeps ? nextAttempt() : mine;
@@ -248,7 +249,7 @@ final class RecipeUser extends SimulatedUser {
             beginSoon(mine);
         } else {
             note("lets go of " + hold);
-            ask(
+            request(
                     node -> hold.permits() > 0
                             ? pool(node).release(hold)
                             : lock(node).release(hold),
@@ -262,10 +263,10 @@ final class RecipeUser extends SimulatedUser {
         }
     }
 
-    /** Who does not hear what became of it asks again with the same session. */
+    /** After an unknown outcome it retries with the same session. */
     private void pass(long lease, int mine, int asks) {
         note("wants to pass with " + Long.toHexString(lease));
-        ask(
+        request(
                 node -> listen(
                         world.at(node).barrier(RecipeRun.BARRIER).await(lease, RecipeRun.PARTIES, timeout()),
                         mine,
@@ -283,7 +284,7 @@ final class RecipeUser extends SimulatedUser {
                 });
     }
 
-    /** Who asked twice may give up one attempt only, so it says nothing about the key. */
+    /** A user that retried may cancel only one attempt, so that proves nothing about the key. */
     private void passed(BarrierResult how, long lease, boolean again) {
         Bytes key = Keys.of(RecipeRun.BARRIER).of(lease);
         switch (how) {

@@ -20,7 +20,7 @@ import meridian.store.Transaction;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
 
-/** Another store with something in between, which subclasses say. */
+/** A delegating store, for subclasses to intercept. */
 class RelayedStore implements Store {
     private final Store store;
 
@@ -148,7 +148,7 @@ class RelayedStore implements Store {
         store.close();
     }
 
-    /** Is it one key that is asked for, beginning with this? */
+    /** Whether the query is for a single key with this prefix. */
     static boolean isOneKey(RangeQuery query, Bytes prefix) {
         return query.range().isSingle() && query.range().start().startsWith(prefix);
     }

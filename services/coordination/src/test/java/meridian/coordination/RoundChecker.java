@@ -18,8 +18,8 @@ import meridian.coordination.RecipeNotes.Pass;
 import meridian.store.KeyValue;
 
 /**
- * Checks what the parties of one barrier were told, given all that happened to its keys: whoever passed was one of as many
- * as there are parties who stood there together, none of which was told that it had given up.
+ * Checks the results of one barrier's parties against its keys' history: every party that passed was in a full round
+ * whose parties were present together, and none of them was reported as canceled.
  */
 final class RoundChecker {
     private final Past past;
@@ -39,7 +39,7 @@ final class RoundChecker {
         this.leavers = Set.copyOf(notes.leavers);
     }
 
-    /** Throws unless all is well. */
+    /** Throws on a violation. */
     void require() {
         Set<Pass> accounted = new HashSet<>();
         for (Round round : rounds()) {
@@ -54,17 +54,17 @@ final class RoundChecker {
     /**
      * A complete round.
      *
-     * @param members all who ever stood there with a place behind the round before and not behind this one
-     * @param last its last place
-     * @param written when that was written down
+     * @param members all parties that ever had a ticket after the previous round and up to this one's last
+     * @param last its last ticket
+     * @param written when it was recorded
      */
     private record Round(List<Life> members, long last, long written) {
-        /** Whoever passes leaves after its round was complete. */
+        /** A party that passes leaves after its round was complete. */
         boolean lets(Pass pass) {
             return whole().anyMatch(life -> life.key().equals(pass.key()));
         }
 
-        /** Those who were there when it was written down. */
+        /** The parties present when it was recorded. */
         Stream<Life> whole() {
             return members.stream().filter(life -> life.end() > written);
         }
@@ -84,7 +84,7 @@ final class RoundChecker {
         return rounds;
     }
 
-    /** The record names the places of those who have passed in their order, each with a number behind a colon. */
+    /** The record lists the tickets of the passed parties in order, each with a number after a colon. */
     private static long lastIn(String record) {
         String last = record.substring(record.lastIndexOf(' ') + 1);
         return Long.parseLong(last.split(":", 2)[0]);
@@ -96,7 +96,7 @@ final class RoundChecker {
                 .toList();
     }
 
-    /** At some moment before it was written down all its parties stood there, and no others of it. */
+    /** At some moment before it was recorded, all its parties were present, and no other members. */
     private void requireWasFull(Round round, List<Pass> passed) {
         List<Bytes> keys = passed.stream().map(Pass::key).toList();
         boolean full = LongStream.concat(
@@ -116,7 +116,7 @@ final class RoundChecker {
         return keys;
     }
 
-    /** Whoever came earlier has the smaller number, whenever it was told. */
+    /** An earlier party has the smaller index, whenever it was notified. */
     private void requireOrder(Round round, List<Pass> passed) {
         List<Integer> arrivals = round.whole()
                 .sorted(Comparator.comparingLong(Life::begin))

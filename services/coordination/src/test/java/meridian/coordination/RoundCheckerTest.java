@@ -50,13 +50,13 @@ class RoundCheckerTest {
     }
 
     @Test
-    void a_good_run_is_right() {
+    void a_valid_run_is_accepted() {
         goodRun();
         right();
     }
 
     @Test
-    void a_session_that_ends_before_its_full_round_is_written_down_still_counts() {
+    void a_session_that_ends_before_its_full_round_is_recorded_still_counts() {
         story.put(10, "meet/ada", "2");
         story.put(11, "meet/bob", "2");
         story.delete(12, "meet/bob");
@@ -85,21 +85,21 @@ class RoundCheckerTest {
     }
 
     @Test
-    void somebody_who_was_told_that_it_gave_up_is_missed() {
+    void a_party_reported_as_canceled_does_not_count() {
         goodRun();
         notes.leavers.add(bytes("meet/eve"));
         wrong("a round was complete without 2 parties that stay");
     }
 
     @Test
-    void whoever_passed_but_had_gone_before_its_round_was_full_is_found() {
+    void a_party_that_passed_but_left_before_its_round_was_full_is_found() {
         goodRun();
         pass("dora", 0);
         wrong("went through early");
     }
 
     @Test
-    void whoever_goes_before_its_round_is_written_down_is_found() {
+    void a_party_that_passes_before_its_round_is_recorded_is_found() {
         story.put(10, "meet/ada", "2");
         story.put(11, "meet/bob", "2");
         leavesAs("ada", 0, 12);
@@ -109,7 +109,7 @@ class RoundCheckerTest {
     }
 
     @Test
-    void two_who_passed_as_the_same_are_found() {
+    void a_duplicate_arrival_index_is_found() {
         goodRun();
         notes.passes.removeLast();
         pass("eve", 1);

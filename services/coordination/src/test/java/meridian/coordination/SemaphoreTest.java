@@ -90,7 +90,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void what_nobody_uses_is_got_with_one_entry_of_the_log() {
+    void an_uncontended_acquire_costs_one_log_entry() {
         long session = fixture.session();
         long entries = fixture.entries();
         Hold hold = held(semaphore.acquire(session, 2, 0));
@@ -102,7 +102,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void a_session_may_hold_several_and_lets_go_of_each_alone() {
+    void a_session_may_hold_several_and_releases_each_separately() {
         long session = fixture.session();
         Hold two = held(semaphore.acquire(session, 2, 0));
         Hold one = held(semaphore.acquire(session, 1, 0));
@@ -122,7 +122,7 @@ class SemaphoreTest {
         assertThat(held(semaphore.acquire(session, 2, 7))).isEqualTo(hold);
         assertThat(held(semaphore.tryAcquire(session, 2, 7))).isEqualTo(hold);
         assertPermits(PERMITS, 1);
-        assertInvalid(semaphore.acquire(session, 1, 7).outcome(), "asked for another number of permits");
+        assertInvalid(semaphore.acquire(session, 1, 7).outcome(), "requested a different number of permits");
         done(await(semaphore.setPermits(1)));
         assertThat(held(semaphore.acquire(session, 2, 7))).isEqualTo(hold);
         done(await(semaphore.setPermits(PERMITS)));
@@ -137,7 +137,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void a_permit_that_comes_back_goes_to_who_waits_longest() {
+    void a_released_permit_goes_to_the_oldest_waiter() {
         List<Hold> holds = takeAll();
         Claim<Acquisition> fourth = acquire(1);
         awaitAttempts(PERMITS + 1);
@@ -151,7 +151,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void who_needs_little_does_not_overtake_who_needs_much() {
+    void a_small_request_does_not_overtake_a_large_one() {
         Hold first = held(acquire(2));
         Claim<Acquisition> much = acquire(3);
         awaitAttempts(2);
@@ -167,7 +167,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void permits_end_with_their_session() {
+    void permits_are_released_with_their_session() {
         long session = fixture.session();
         held(semaphore.acquire(session, 1, 0));
         held(semaphore.acquire(session, 1, 0));
@@ -179,7 +179,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void who_gives_up_takes_no_permit_with_it() {
+    void a_canceled_waiter_takes_no_permit() {
         List<Hold> holds = takeAll();
         Claim<Acquisition> fourth = acquire(1);
         awaitAttempts(PERMITS + 1);
@@ -192,7 +192,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void trying_costs_nothing_when_there_is_nothing() {
+    void a_failed_try_acquire_costs_nothing() {
         takeAll();
         long session = fixture.session();
         long entries = fixture.entries();
@@ -201,7 +201,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void trying_gets_what_is_free() {
+    void try_acquire_gets_available_permits() {
         held(acquire(1));
         assertThat(held(semaphore.tryAcquire(fixture.session(), 2, 0)).permits())
                 .isEqualTo(2);
@@ -209,7 +209,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void draining_takes_what_is_free_and_leaves_it_to_those_who_wait() {
+    void draining_takes_available_permits_but_not_from_waiters() {
         Hold one = held(acquire(1));
         long session = fixture.session();
         Hold drained = held(semaphore.drain(session));
@@ -224,20 +224,20 @@ class SemaphoreTest {
     }
 
     @Test
-    void more_than_there_are_at_all_is_refused_and_leaves_nothing_behind() {
+    void more_than_the_total_is_refused_and_leaves_nothing_behind() {
         long session = fixture.session();
-        assertInvalid(semaphore.acquire(session, 4, 0).outcome(), "4 permits were asked for, and there are 3 in all");
+        assertInvalid(semaphore.acquire(session, 4, 0).outcome(), "4 permits were requested, but there are 3 in all");
         assertInvalid(
-                semaphore.tryAcquire(session, 4, 0).outcome(), "4 permits were asked for, and there are 3 in all");
+                semaphore.tryAcquire(session, 4, 0).outcome(), "4 permits were requested, but there are 3 in all");
         assertThat(attempts()).isZero();
     }
 
     @Test
-    void without_a_number_nobody_gets_a_permit() {
+    void no_permit_is_granted_before_the_total_is_set() {
         Semaphore none = fixture.coordination().semaphore(bytes("none"));
         long session = fixture.session();
-        assertInvalid(none.acquire(session, 1, 0).outcome(), "nobody has said how many permits there are");
-        assertInvalid(none.tryAcquire(session, 1, 0).outcome(), "nobody has said how many permits there are");
+        assertInvalid(none.acquire(session, 1, 0).outcome(), "the number of permits is not set");
+        assertInvalid(none.tryAcquire(session, 1, 0).outcome(), "the number of permits is not set");
         assertThat(done(await(none.permits()))).isEqualTo(new Semaphore.Permits(0, 0));
     }
 
@@ -262,7 +262,7 @@ class SemaphoreTest {
     }
 
     @Test
-    void fewer_permits_leave_those_who_hold_alone_and_let_nobody_in() {
+    void fewer_permits_keep_holders_and_admit_no_waiter() {
         List<Hold> holds = takeAll();
         Claim<Acquisition> waiting = acquire(1);
         awaitAttempts(PERMITS + 1);
@@ -278,14 +278,14 @@ class SemaphoreTest {
     }
 
     @Test
-    void who_waits_for_more_than_there_are_now_is_refused_and_those_behind_go_on() {
+    void a_waiter_for_more_than_the_new_total_is_refused_and_later_ones_proceed() {
         Hold two = held(acquire(2));
         Claim<Acquisition> much = acquire(3);
         awaitAttempts(2);
         Claim<Acquisition> little = acquire(1);
         awaitAttempts(3);
         done(await(semaphore.setPermits(2)));
-        assertInvalid(much.outcome(), "3 permits were asked for, and there are 2 in all");
+        assertInvalid(much.outcome(), "3 permits were requested, but there are 2 in all");
         awaitAttempts(2);
         assertThat(little.outcome()).isNotDone();
         release(two);
@@ -293,13 +293,13 @@ class SemaphoreTest {
     }
 
     @Test
-    void a_lease_that_is_not_there_is_refused() {
+    void a_missing_lease_is_refused() {
         assertThat(await(semaphore.acquire(UNKNOWN_LEASE, 1, 0).outcome()))
                 .isEqualTo(new Reply.Refused<>(new StoreError.LeaseNotFound(UNKNOWN_LEASE)));
     }
 
     @Test
-    void less_than_one_makes_no_sense() {
+    void less_than_one_permit_is_refused() {
         assertThatThrownBy(() -> semaphore.setPermits(0)).hasMessageContaining("0 permits");
         assertThatThrownBy(() -> semaphore.acquire(1, 0, 0)).hasMessageContaining("0 permits");
     }

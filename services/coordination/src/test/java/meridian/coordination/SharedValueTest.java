@@ -53,13 +53,13 @@ class SharedValueTest {
         return new SharedReference.Change(value(before), value(after));
     }
 
-    /** Nothing for an empty text. */
+    /** Empty for an empty text. */
     private static Optional<Bytes> value(String text) {
         return text.isEmpty() ? Optional.empty() : Optional.of(bytes(text));
     }
 
     @Test
-    void a_reference_changes_only_from_what_was_expected() {
+    void a_reference_changes_only_from_the_expected_value() {
         SharedReference reference = fixture.coordination().reference(bytes("color"));
         assertThat(done(await(reference.get()))).isEmpty();
         assertThat(done(await(reference.compareAndSet(value("red"), value("blue")))))
@@ -80,7 +80,7 @@ class SharedValueTest {
     }
 
     @Test
-    void an_empty_value_is_another_thing_than_none() {
+    void an_empty_value_differs_from_none() {
         SharedReference reference = fixture.coordination().reference(bytes("color"));
         done(await(reference.set(Optional.of(Bytes.EMPTY))));
         assertThat(done(await(reference.compareAndSet(Optional.empty(), value("red")))))
@@ -102,7 +102,7 @@ class SharedValueTest {
     }
 
     @Test
-    void what_changes_nothing_costs_no_entry_of_the_log_and_what_does_costs_one() {
+    void a_no_op_costs_no_log_entry_and_a_change_costs_one() {
         SharedLong number = fixture.coordination().number(bytes("count"));
         done(await(number.set(1)));
         long entries = fixture.entries();
@@ -128,7 +128,7 @@ class SharedValueTest {
     }
 
     @Test
-    void what_is_asked_for_while_a_change_is_on_its_way_is_done_by_one_more() {
+    void changes_requested_while_one_is_in_flight_are_batched() {
         CompletableFuture<Void> goOn = new CompletableFuture<>();
         AtomicInteger transactions = new AtomicInteger();
         SharedLong number = number(new RelayedStore(fixture.store()) {
@@ -180,14 +180,14 @@ class SharedValueTest {
     }
 
     @Test
-    void a_number_that_others_always_change_first_is_given_up_by_the_limits_name() {
+    void endless_conflicts_fail_with_the_limits_name() {
         CoordinationConfig config = CoordinationConfig.DEFAULT;
         SharedLong others = fixture.coordination().number(bytes("count"));
         SharedLong number = number(new RelayedStore(fixture.store()) {
             @Override
             public CompletableFuture<Reply<TransactionResult>> transact(Transaction transaction, Urgency urgency) {
-                // On another thread: a store does not answer on the one that asks, and a hundred attempts would be
-                // deep.
+                // On another thread: a store does not respond on the calling thread, and a hundred attempts would nest
+                // deeply.
                 return others.add(1).thenComposeAsync(_ -> super.transact(transaction, urgency));
             }
         });
@@ -220,7 +220,7 @@ class SharedValueTest {
     }
 
     @Test
-    void what_is_no_number_is_left_as_it_is() {
+    void a_value_that_is_not_a_number_is_left_unchanged() {
         done(await(fixture.coordination().reference(bytes("count")).set(value("many"))));
         SharedLong number = fixture.coordination().number(bytes("count"));
         assertThat(await(number.add(1)))
@@ -231,7 +231,7 @@ class SharedValueTest {
     }
 
     @Test
-    void what_the_store_refuses_is_refused_to_nobody_else() {
+    void a_refused_change_does_not_fail_the_others() {
         CompletableFuture<Void> goOn = new CompletableFuture<>();
         RelayedStore slow = new RelayedStore(fixture.store()) {
             @Override

@@ -11,14 +11,14 @@ import meridian.store.Store;
 import meridian.testkit.Scenario;
 import meridian.testkit.Simulation;
 
-/** The recipes on three simulated nodes, and how much is asked of them. */
+/** The recipes on three simulated nodes, and their load. */
 final class SimulatedCoordination implements AutoCloseable {
     private final Simulation simulation;
     private final SimulatedStores stores;
     private final Map<SimulatedStores.Life, Coordination> coordinations = new HashMap<>();
     private Scenario.Traffic traffic = new Scenario.Traffic(0, 0);
 
-    /** @param bug put between the stores and the recipes; for tests of this test */
+    /** @param bug inserted between the stores and the recipes, to test this test */
     SimulatedCoordination(long seed, Path folder, UnaryOperator<Store> bug) {
         simulation = new Simulation(seed);
         stores = new SimulatedStores(
@@ -50,7 +50,7 @@ final class SimulatedCoordination implements AutoCloseable {
         return stores.life(node).orElseThrow().store();
     }
 
-    void asked() {
+    void requested() {
         traffic = traffic.plus(new Scenario.Traffic(1, 0));
     }
 

@@ -11,8 +11,8 @@ import meridian.testkit.SeededRandomness;
 import meridian.testkit.Simulation;
 
 /**
- * A simulated client that does one thing after the other, through any node that clients have not turned away from. Each
- * attempt has a number; whatever is left of an earlier one, as the renewals of its session, ends when it sees a greater.
+ * A sequential simulated client that uses any node that clients have not abandoned. Each attempt has a number;
+ * leftovers of an earlier one, such as its session's renewals, stop when they see a greater number.
  */
 abstract class SimulatedUser {
     static final Duration WORK_MAX = Duration.ofMillis(300);
@@ -44,7 +44,7 @@ abstract class SimulatedUser {
         return world.simulation();
     }
 
-    /** From here on what is left of earlier attempts ends. */
+    /** From here on, leftovers of earlier attempts stop. */
     final int nextAttempt() {
         return ++attempt;
     }
@@ -91,9 +91,9 @@ abstract class SimulatedUser {
         return world.stores().anyNode(randomness);
     }
 
-    /** Asks any node, and begins anew when the answer is a bad one, or none. */
+    /** Sends to any node, and restarts on an error or without a response. */
     final <T> void askStore(Function<NodeId, CompletableFuture<Reply<T>>> question, int mine, Consumer<T> done) {
-        ask(question, mine, outcome -> {
+        request(question, mine, outcome -> {
             if (attempt != mine) {
                 return;
             }
@@ -105,20 +105,21 @@ abstract class SimulatedUser {
         });
     }
 
-    /** Asks any node, and begins anew when there is no answer. One that comes later is told all the same. */
-    final <T> void ask(Function<NodeId, CompletableFuture<Reply<T>>> question, int mine, Consumer<Reply<T>> answered) {
+    /** Sends to any node, and restarts without a response. A late response is still delivered. */
+    final <T> void request(
+            Function<NodeId, CompletableFuture<Reply<T>>> question, int mine, Consumer<Reply<T>> responded) {
         simulation().after(NO_ANSWER_AFTER, () -> beginSoon(mine));
         Optional<NodeId> node = anyNode();
         if (node.isEmpty()) {
             return;
         }
-        world.asked();
+        world.requested();
         note("asks " + node.get());
         question.apply(node.get()).thenAccept(outcome -> {
             if (outcome instanceof Reply.Unknown<?>) {
                 world.endedUnknown();
             }
-            answered.accept(outcome);
+            responded.accept(outcome);
         });
     }
 

@@ -17,9 +17,9 @@ import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.Transaction;
 
-/** etcd 3.4's mistake: whoever becomes first is taken to be there still. */
+/** etcd 3.4's bug: the waiter that becomes first is assumed to still exist. */
 final class TrustingStore extends RelayedStore {
-    private final Map<Bytes, Long> made = new HashMap<>();
+    private final Map<Bytes, Long> created = new HashMap<>();
 
     TrustingStore(Store store) {
         super(store);
@@ -30,7 +30,7 @@ final class TrustingStore extends RelayedStore {
         return super.transact(transaction, urgency).thenApply(outcome -> {
             if (outcome instanceof Reply.Done<TransactionResult>(TransactionResult _, Reply.Header header)
                     && transaction.then().getFirst() instanceof Operation.Put put) {
-                made.put(put.key(), header.revision());
+                created.put(put.key(), header.revision());
             }
             return outcome;
         });
@@ -38,7 +38,8 @@ final class TrustingStore extends RelayedStore {
 
     @Override
     public CompletableFuture<Reply<Result.Read>> read(RangeQuery query, Duration lag) {
-        Long revision = isOneKey(query, bytes("job/")) ? made.get(query.range().start()) : null;
+        Long revision =
+                isOneKey(query, bytes("job/")) ? created.get(query.range().start()) : null;
         if (revision == null) {
             return super.read(query, lag);
         }

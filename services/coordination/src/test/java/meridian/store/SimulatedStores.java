@@ -27,8 +27,8 @@ import meridian.testkit.SimulatedReplicator;
 import meridian.testkit.Simulation;
 
 /**
- * Stores on three simulated nodes that crash, stand still and are cut off. It lies in the store's package because only
- * from there a store can be given threads that are events of a simulation.
+ * Stores on three simulated nodes that crash, pause and are partitioned. It is in the store's package because only
+ * there can a store be given simulated threads.
  */
 public final class SimulatedStores implements AutoCloseable {
     private static final int NODES = 3;
@@ -42,17 +42,17 @@ public final class SimulatedStores implements AutoCloseable {
     private final SeededRandomness randomness;
     private final BiConsumer<NodeId, Life> begins;
     private final Map<NodeId, Life> running = new TreeMap<>();
-    private final Set<NodeId> asked = new TreeSet<>();
+    private final Set<NodeId> requested = new TreeSet<>();
     private boolean peace;
 
-    /** @param begins is told of each life of a node */
+    /** @param begins called at each start of a node */
     public SimulatedStores(Simulation simulation, Path folder, BiConsumer<NodeId, Life> begins) {
         this.simulation = simulation;
         this.begins = begins;
         this.group = new SimulatedGroup(simulation, new Folders(folder), NODES);
         this.randomness = simulation.fork();
         group.faults(Faults.harsh());
-        asked.addAll(group.nodes());
+        requested.addAll(group.nodes());
         group.nodes().forEach(node -> equip(group.replicator(node).orElseThrow()));
         simulation.after(FAULT_EVERY, this::error);
     }
@@ -117,9 +117,10 @@ public final class SimulatedStores implements AutoCloseable {
         }
     }
 
-    /** A node that runs, and that clients have not turned away from. There may be none. */
+    /** A running node that clients have not abandoned, if there is one. */
     public Optional<NodeId> anyNode(SeededRandomness chooser) {
-        List<NodeId> nodes = running.keySet().stream().filter(asked::contains).toList();
+        List<NodeId> nodes =
+                running.keySet().stream().filter(requested::contains).toList();
         return nodes.isEmpty() ? Optional.empty() : Optional.of(chooser.pick(nodes));
     }
 
@@ -179,8 +180,8 @@ public final class SimulatedStores implements AutoCloseable {
     }
 
     /**
-     * From now on nothing new goes wrong, and a majority is mended; the others stay as they are, or are cut off. Clients
-     * turn away from them: whoever keeps a session alive that waits at a node which stands still holds up the queue.
+     * Stops injecting faults and heals a majority; the other nodes stay as they are, or are partitioned. Clients
+     * abandon them: a live session that waits on a paused node would block the queue.
      */
     public List<NodeId> healCore() {
         peace = true;
@@ -189,7 +190,7 @@ public final class SimulatedStores implements AutoCloseable {
         while (core.size() > NODES / 2 + 1) {
             NodeId left = randomness.pick(core);
             core.remove(left);
-            asked.remove(left);
+            requested.remove(left);
             if (randomness.chance(0.5)) {
                 group.isolate(left);
             }
@@ -201,7 +202,7 @@ public final class SimulatedStores implements AutoCloseable {
 
     public void healAll() {
         simulation.note("peace");
-        asked.addAll(group.nodes());
+        requested.addAll(group.nodes());
         group.nodes().forEach(this::mendAll);
     }
 
@@ -211,7 +212,7 @@ public final class SimulatedStores implements AutoCloseable {
         start(node);
     }
 
-    /** All that happened, as the node that leads has it. */
+    /** The full history, from the leader. */
     public List<WatchEvent> history() {
         Life leader = life(group.leader().orElseThrow()).orElseThrow();
         List<WatchEvent> events = new ArrayList<>();
@@ -238,7 +239,7 @@ public final class SimulatedStores implements AutoCloseable {
         running.clear();
     }
 
-    /** A crash closes the files as they are: what was not made durable is read from the log again. */
+    /** A crash closes the files as they are: anything not durable is replayed from the log. */
     private record Folders(Path root) implements Host {
         @Override
         public StateMachine open(NodeId node) {

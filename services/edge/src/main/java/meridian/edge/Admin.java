@@ -7,14 +7,14 @@ import java.util.Optional;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.edge.socket.Loops;
-import meridian.server.AdminResponse;
 import meridian.server.AdminHandler;
+import meridian.server.AdminResponse;
 import meridian.server.HttpServer;
 import meridian.server.Metrics;
 
 /**
- * Shows operators how a gateway does and lets them take endpoints out of service. Whoever reaches the port may do all that,
- * so it listens on loopback only.
+ * Admin listener: shows a gateway's status and lets operators drain endpoints. It is unauthenticated, so it listens on
+ * loopback only.
  */
 final class Admin implements AutoCloseable {
     private static final int OK = AdminResponse.OK;
@@ -24,14 +24,14 @@ final class Admin implements AutoCloseable {
     private final Gateway gateway;
     private final HttpServer server;
 
-    /** @throws IllegalArgumentException when the port cannot be had */
+    /** @throws IllegalArgumentException if the port cannot be bound */
     Admin(Address address, Gateway gateway, Metrics metrics, Loops loops) {
         this.wanted = address;
         this.gateway = gateway;
         GatewayControl control = gateway.control();
         Map<String, AdminHandler> pages = Map.of(
                 "GET /health", AdminHandler.of(this::health),
-                "GET /metrics", AdminHandler.of(metrics::answer),
+                "GET /metrics", AdminHandler.of(metrics::response),
                 "GET /status",
                         AdminHandler.of(() -> new AdminResponse(
                                 OK, JSON, Bytes.utf8(control.status().toPrettyString() + "\n"))),
@@ -45,7 +45,9 @@ final class Admin implements AutoCloseable {
     }
 
     private AdminResponse health() {
-        return gateway.isDraining() ? AdminResponse.text(AdminResponse.UNAVAILABLE, "draining") : AdminResponse.text(OK, "ok");
+        return gateway.isDraining()
+                ? AdminResponse.text(AdminResponse.UNAVAILABLE, "draining")
+                : AdminResponse.text(OK, "ok");
     }
 
     private AdminResponse drain() {
@@ -53,7 +55,7 @@ final class Admin implements AutoCloseable {
         return AdminResponse.text(OK, "accepts no new connections");
     }
 
-    /** The address it was asked to have. */
+    /** The configured address. */
     Address wanted() {
         return wanted;
     }

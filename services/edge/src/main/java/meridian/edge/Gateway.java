@@ -21,12 +21,12 @@ import meridian.edge.socket.UdpRelay;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A gateway that runs. Its configuration can be changed at any time: requests under way go on as they began, and what did
- * not change, such as connections and what is known of endpoints, stays.
+ * A running gateway. It can be reconfigured at any time: requests in flight keep their configuration, and unchanged
+ * state, such as connections and endpoint statistics, is kept.
  */
 public final class Gateway implements AutoCloseable {
-    /** How long clients may take to read what is on its way to them when all ends. */
-    private static final Duration LAST_ANSWERS_MAX = Duration.ofSeconds(5);
+    /** How long clients may take to read pending responses at shutdown. */
+    private static final Duration LAST_RESPONSES_MAX = Duration.ofSeconds(5);
 
     private final GatewayContext context;
     private final Environment ports;
@@ -35,7 +35,7 @@ public final class Gateway implements AutoCloseable {
     private final Proxy proxy;
     private final ServiceMetrics serviceMetrics;
     private final Map<String, GatewayListener> entrances = new LinkedHashMap<>();
-    /** Connections and clients of datagrams that are being relayed. */
+    /** Relayed TCP connections and UDP sessions. */
     private final LongAdder relayed = new LongAdder();
 
     private GatewayConfig config;
@@ -54,9 +54,7 @@ public final class Gateway implements AutoCloseable {
         this.proxy = new Proxy(loops, () -> snapshot, () -> draining, ports.ticker(), ports.clock(), ports.disk());
     }
 
-    /**
-     * @throws IllegalArgumentException when something in the configuration cannot be had, such as a port
-     */
+    /** @throws IllegalArgumentException if a configured resource, such as a port, is unavailable */
     public static Gateway start(GatewayConfig config, GatewayContext context) {
         Gateway gateway = new Gateway(config, context);
         try {
@@ -74,15 +72,15 @@ public final class Gateway implements AutoCloseable {
     }
 
     /**
-     * Works by another configuration from now on.
+     * Switches to another configuration.
      *
-     * @throws IllegalArgumentException with what cannot be had; all is as it was then
+     * @throws IllegalArgumentException if a resource is unavailable; nothing changes then
      */
     public synchronized void apply(GatewayConfig next) {
         try {
             use(next);
         } catch (IllegalArgumentException e) {
-            // Services and others have changed already, each by itself.
+            // Services and other parts have already been updated individually.
             use(config);
             throw e;
         }
@@ -99,9 +97,9 @@ public final class Gateway implements AutoCloseable {
 
     private void openEntrances(GatewayConfig wanted) {
         if (wanted.listeners().isEmpty()) {
-            throw new IllegalArgumentException("there are no listeners, so nobody could come in: add one");
+            throw new IllegalArgumentException("there are no listeners: add one");
         }
-        makeRoom(wanted.listeners());
+        freeCapacity(wanted.listeners());
         Map<String, GatewayListener> next = new LinkedHashMap<>();
         List<GatewayListener> added = new ArrayList<>();
         try {
@@ -124,8 +122,8 @@ public final class Gateway implements AutoCloseable {
         entrances.putAll(next);
     }
 
-    /** Who goes leaves his port before those come who may want it. If they cannot come he is let in again. */
-    private void makeRoom(Map<String, GatewayListenerConfig> wanted) {
+    /** Closes removed listeners first, since new ones may need their ports. They are reopened if the new ones fail. */
+    private void freeCapacity(Map<String, GatewayListenerConfig> wanted) {
         Set<Integer> ports = wanted.values().stream()
                 .map(each -> each.listener().address().port())
                 .collect(Collectors.toSet());
@@ -178,13 +176,13 @@ public final class Gateway implements AutoCloseable {
         }
     }
 
-    /** Where a listener listens, with the port that was chosen for it if it asked for any. */
+    /** A listener's bound address, with the actual port if it was configured as 0. */
     public synchronized InetSocketAddress address(String listener) {
-        return Objects.requireNonNull(entrances.get(listener), listener + " is no listener")
+        return Objects.requireNonNull(entrances.get(listener), listener + " is not a listener")
                 .address();
     }
 
-    /** Where operators ask and steer it, if they may, with the port that was chosen if any would do. */
+    /** The admin listener's bound address, if it is enabled. */
     synchronized Optional<InetSocketAddress> adminAddress() {
         return Optional.ofNullable(admin).map(Admin::address);
     }
@@ -197,7 +195,7 @@ public final class Gateway implements AutoCloseable {
         return snapshot.services();
     }
 
-    /** Accepts no new connections, and lets clients go after the request that they are at. */
+    /** Stops accepting connections, and closes existing ones after their current request. */
     public synchronized void drain() {
         draining = true;
         entrances.values().forEach(GatewayListener::close);
@@ -208,12 +206,12 @@ public final class Gateway implements AutoCloseable {
         return draining;
     }
 
-    /** How many requests are under way, and what else is relayed. */
+    /** The number of requests in flight, plus relayed connections. */
     public long underWay() {
         return proxy.underWay() + relayed.sum();
     }
 
-    /** Ends also what is under way; see {@link #drain}. */
+    /** Also aborts requests in flight; see {@link #drain}. */
     @Override
     public synchronized void close() {
         serviceMetrics.close();
@@ -221,8 +219,8 @@ public final class Gateway implements AutoCloseable {
             admin.close();
         }
         drain();
-        proxy.seeOff(LAST_ANSWERS_MAX);
-        // What becomes of the last ones is still written down.
+        proxy.seeOff(LAST_RESPONSES_MAX);
+        // The last requests are still logged.
         loops.closeConnections();
         planner.close();
         loops.close();

@@ -8,29 +8,30 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.command.HelpTopic;
+import meridian.component.AdminAuth;
 import meridian.component.Chart;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
 import meridian.component.ConsolePage;
 import meridian.component.Formats;
+import meridian.component.HttpException;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
-import meridian.component.AdminAuth;
-import meridian.component.HttpException;
 import meridian.component.RunningComponent;
 import meridian.edge.command.EdgeCommands;
 import meridian.edge.service.Discovery;
-import meridian.server.AdminResponse;
 import meridian.server.AdminHandler;
+import meridian.server.AdminResponse;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 import meridian.server.trace.Tracer;
 
-/** A gateway for HTTP within the node, if one is configured. */
+/** An optional HTTP gateway embedded in the node. */
 public final class GatewayComponent implements Component<GatewayComponent.Config> {
     /**
-     * Where it is said what the gateway does.
+     * The source of the gateway's configuration.
      *
      * @param file a file
      * @param key a key of the store
@@ -50,7 +51,7 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
 
     @Override
     public String meaning() {
-        return "A gateway for HTTP within the node.";
+        return "An HTTP gateway embedded in the node.";
     }
 
     @Override
@@ -59,17 +60,14 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                 "config",
                 Kinds.FILE.orNothing(),
                 "",
-                "The file that says what the gateway in this node does; its changes take effect immediately."
-                        + " `./meridian edge schema` tells what may stand there. Empty: no gateway, unless `edge.key` is"
-                        + " set.");
+                "The configuration file of this node's gateway; changes take effect immediately. `./meridian edge schema` prints its schema. Empty: no gateway, unless `edge.key` is set.");
         return new Config(
                 file.map(section.folder()::resolve),
                 section.value(
                         "key",
                         Kinds.TEXT.orNothing(),
                         "",
-                        "The key of the store that holds the same text, so that the gateways of all nodes do the same. Not"
-                                + " beside `edge.config`."));
+                        "A store key that holds the configuration instead, so that the gateways of all nodes share it. Excludes `edge.config`."));
     }
 
     @Override
@@ -100,10 +98,15 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
     }
 
     @Override
+    public HelpTopic helpTopic() {
+        return HelpTopic.TRAFFIC;
+    }
+
+    @Override
     public Optional<ConsolePage> page() {
         return Optional.of(new ConsolePage(
-                "gateway",
-                "Gateway",
+                "edge",
+                "Edge",
                 List.of("edge"),
                 all -> new ConsolePage.Headline(
                         Formats.count(
@@ -132,19 +135,20 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
     static ComponentStatus describe(Gateway gateway) {
         return new ComponentStatus(
                         ComponentStatus.State.READY,
-                        gateway.services().size() + " services, " + gateway.underWay() + " requests under way"
+                        gateway.services().size() + " services, " + gateway.underWay() + " requests in flight"
                                 + (gateway.isDraining() ? ", accepts no new connections" : ""))
                 .withDetails(new Details(gateway.services().size(), gateway.underWay()));
     }
 
-    /** As at the gateway's own port for operators, for whoever may. */
+    /** The pages of the gateway's admin listener, for authorized users. */
     private static Map<String, AdminHandler> pages(AdminAuth guard, Supplier<Optional<Gateway>> gateway) {
         Supplier<GatewayControl> control = () -> gateway.get()
                 .map(Gateway::control)
                 .orElseThrow(() -> new HttpException(AdminResponse.NOT_FOUND, "No gateway runs here yet."));
         return Map.of(
                 "GET /status",
-                guard.forUsers(_ -> AdminResponse.json(AdminResponse.OK, control.get().status())),
+                guard.forUsers(
+                        _ -> AdminResponse.json(AdminResponse.OK, control.get().status())),
                 "POST /services/*",
                 guard.forRoot(question ->
                         control.get().change(question.path().substring("/api/edge".length()), question.query())));

@@ -15,7 +15,7 @@ import meridian.edge.telemetry.AccessLogConfig;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 
-/** All that stands in a gateway's configuration. */
+/** A gateway's complete configuration. */
 public record GatewayConfig(
         Map<String, GatewayListenerConfig> listeners,
         Map<String, ServiceConfig> services,
@@ -38,19 +38,19 @@ public record GatewayConfig(
 
     public static GatewayConfig read(Fields fields) {
         return new GatewayConfig(
-                fields.named("listeners", GatewayListenerConfig::read, "Where clients come in, by names of your choice."),
+                fields.named("listeners", GatewayListenerConfig::read, "Listeners, by names of your choice."),
                 fields.named("services", ServiceConfig::read, "Services by name; routes refer to them."),
-                fields.groups("routes", RouteConfig::read, "What becomes of requests: the first route that matches."),
+                fields.groups("routes", RouteConfig::read, "Routes; the first match wins."),
                 fields.group("guard", GuardConfig::read, "Access rules for all routes."),
-                fields.group("http", HttpConfig::read, "How clients are listened to."),
+                fields.group("http", HttpConfig::read, "Limits and timeouts for HTTP clients."),
                 fields.group(
                         "provenance",
                         ForwardedHeadersConfig::read,
                         "Forwarded headers: what is sent to endpoints, and which proxies are trusted."),
                 fields.optionalGroup("access-log", AccessLogConfig::read, "Writes a line for each request."),
                 fields.optional(
-                        "admin", LOOPBACK, "Where `./meridian edge top` and Prometheus look, and operators steer."),
-                fields.group("dns", DnsConfig::read, "How names of endpoints are looked up."),
-                fields.group("loops", LoopsConfig::read, "What carries all connections. Needs a new start to change."));
+                        "admin", LOOPBACK, "The admin listener, for `./meridian edge top`, Prometheus and operators."),
+                fields.group("dns", DnsConfig::read, "DNS resolution of endpoint names."),
+                fields.group("loops", LoopsConfig::read, "Event loops for all connections. Changes need a restart."));
     }
 }

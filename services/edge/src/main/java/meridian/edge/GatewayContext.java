@@ -11,10 +11,10 @@ import meridian.server.trace.Tracer;
 import meridian.server.trace.TracingConfig;
 
 /**
- * What a gateway is given by the process that it runs in.
+ * A gateway's dependencies on its host process.
  *
- * @param directories where endpoints can be found, beside DNS
- * @param loops those that the process has already
+ * @param directories endpoint discovery sources besides DNS
+ * @param loops the process's existing event loops
  */
 public record GatewayContext(
         Environment ports,
@@ -22,13 +22,13 @@ public record GatewayContext(
         Metrics metrics,
         Optional<EventLoops> loops,
         Optional<Tracer> tracer) {
-    /** For a gateway that is all there is in a process. */
+    /** For a standalone gateway. */
     public static GatewayContext alone() {
         Environment ports = Environment.ofMachine();
         return new GatewayContext(ports, Map.of(), new Metrics(ports.ticker()), Optional.empty(), Optional.empty());
     }
 
-    /** Whoever asks for it closes its tracer. */
+    /** The caller closes its tracer. */
     public GatewayContext traced(TracingConfig config) {
         return new GatewayContext(
                 ports, directories, metrics, loops, config.open(Map.of("service.name", "meridian-gateway"), ports));

@@ -14,7 +14,7 @@ import meridian.edge.service.ServiceStatus.EndpointStatus;
 import meridian.edge.telemetry.GatewayMetrics;
 import meridian.server.AdminResponse;
 
-/** How a gateway does, and what operators may do with its endpoints. */
+/** Admin operations: gateway status and endpoint control. */
 record GatewayControl(Gateway gateway, GatewayMetrics counted) {
     private static final Pattern SLASH = Pattern.compile("/");
 
@@ -62,7 +62,7 @@ record GatewayControl(Gateway gateway, GatewayMetrics counted) {
         try {
             return parser.apply(value);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("'" + value + "' says nothing here, write it as in " + example, e);
+            throw new IllegalArgumentException("'" + value + "' is not valid here, write it as in " + example, e);
         }
     }
 

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a gateway do what a file says, also when the file changes. A change that cannot be used is told of once, and the
- * gateway goes on as before.
+ * Runs a gateway from a file, and reloads it on change. An invalid change is logged once, and the previous
+ * configuration stays.
  */
 public final class GatewayFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayFile.class);
@@ -39,8 +39,8 @@ public final class GatewayFile implements AutoCloseable {
     }
 
     /**
-     * @throws IllegalArgumentException with all that is wrong with the file, or with what it asks for and cannot be had
-     * @throws UncheckedIOException when the file cannot be read
+     * @throws IllegalArgumentException with all errors in the file, or if a resource is unavailable
+     * @throws UncheckedIOException if the file cannot be read
      */
     public static GatewayFile follow(Path file, GatewayContext context) {
         Disk disk = context.ports().disk();
@@ -50,7 +50,7 @@ public final class GatewayFile implements AutoCloseable {
         return followed;
     }
 
-    /** @throws IllegalArgumentException with all that is wrong with the file */
+    /** @throws IllegalArgumentException with all errors in the file */
     public static GatewayConfig read(Path file, Disk disk) {
         return parse(file, Bytes.wrap(disk.read(file)));
     }
@@ -67,7 +67,7 @@ public final class GatewayFile implements AutoCloseable {
         return gateway;
     }
 
-    /** A file that is being written may be read half, so only what is found twice counts. */
+    /** A file may be read half-written, so a change counts only when it is read twice. */
     synchronized void poll() {
         Bytes before = found;
         found = find();
@@ -84,7 +84,7 @@ public final class GatewayFile implements AutoCloseable {
             return content;
         } catch (UncheckedIOException e) {
             if (!isLost) {
-                LOG.warn("{} cannot be read; what it said before still holds: {}", file, e.getMessage());
+                LOG.warn("Failed to read {}; keeping the previous configuration: {}", file, e.getMessage());
             }
             isLost = true;
             return used;
@@ -94,9 +94,9 @@ public final class GatewayFile implements AutoCloseable {
     private void use(Bytes content) {
         try {
             gateway.apply(parse(file, content));
-            LOG.info("{} has changed and takes effect now", file);
+            LOG.info("Reloaded {}", file);
         } catch (IllegalArgumentException e) {
-            LOG.warn("{} has changed and cannot be used; what it said before still holds:\n{}", file, e.getMessage());
+            LOG.warn("Failed to reload {}; keeping the previous configuration:\n{}", file, e.getMessage());
         }
     }
 

@@ -2,24 +2,22 @@ package meridian.edge;
 
 import java.net.InetSocketAddress;
 
-/**
- * One listener of a gateway. What it does can change while it is open; connections that are there go on as they began.
- */
+/** One listener of a gateway. It can be reconfigured while open; existing connections keep their configuration. */
 interface GatewayListener extends AutoCloseable {
     GatewayListenerConfig config();
 
-    /** Can it do that, too, on the port that it has? */
+    /** Whether it can apply this configuration on its current socket. */
     default boolean canBecome(GatewayListenerConfig next) {
         return next.protocol() == config().protocol()
                 && next.listener().address().equals(config().listener().address());
     }
 
-    /** Throws {@link IllegalArgumentException} and leaves all as it was if something in the configuration cannot be had. */
+    /** Throws {@link IllegalArgumentException} and changes nothing if a configured resource is unavailable. */
     void change(GatewayListenerConfig next);
 
     InetSocketAddress address();
 
-    /** Lets nobody in any more; connections that are there go on. */
+    /** Stops accepting; existing connections continue. */
     @Override
     void close();
 }

@@ -9,13 +9,13 @@ import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /**
- * Where clients come in, and what becomes of them there.
+ * Configuration of a listener.
  *
- * @param service where connections and datagrams go; requests of HTTP have routes instead
+ * @param service the target of TCP connections and datagrams; HTTP requests use routes instead
  */
 public record GatewayListenerConfig(
         Protocol protocol, ListenerConfig listener, Optional<String> service, TcpRelayConfig tcp, UdpRelayConfig udp) {
-    /** What clients speak, as far as the gateway cares. */
+    /** The client protocol. */
     public enum Protocol {
         HTTP,
         TCP,
@@ -31,9 +31,9 @@ public record GatewayListenerConfig(
 
     static GatewayListenerConfig read(Fields fields) {
         return new GatewayListenerConfig(
-                fields.value("protocol", Kind.oneOf(Protocol.class), "http", "What clients speak."),
+                fields.value("protocol", Kind.oneOf(Protocol.class), "http", "The client protocol."),
                 ListenerConfig.read(fields),
-                fields.optional("service", Kinds.SERVICE, "Where connections of tcp and datagrams of udp go."),
+                fields.optional("service", Kinds.SERVICE, "The target service for tcp and udp."),
                 fields.group("tcp", TcpRelayConfig::read, "How connections are relayed, with protocol: tcp."),
                 fields.group("udp", UdpRelayConfig::read, "How datagrams are relayed, with protocol: udp."));
     }

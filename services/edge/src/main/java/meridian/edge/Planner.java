@@ -43,15 +43,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes plans from configurations, and keeps what outlives a plan: services with all that is known of their endpoints, and
- * guards with all that they know of clients.
+ * Builds snapshots from configurations, and keeps the state that outlives a snapshot: services with their endpoint
+ * statistics, and guards with their client state.
  */
 final class Planner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Planner.class);
 
     private static final Duration LOCATING_MAX = Duration.ofSeconds(1);
 
-    /** Lets everybody in. */
+    /** Allows all requests. */
     private static final GuardConfig OPEN = ConfigFile.read("", Path.of(""), GuardConfig::read);
 
     private final Environment ports;
@@ -66,10 +66,10 @@ final class Planner implements AutoCloseable {
     private GatewayConfig serving;
     private Optional<Written> log = Optional.empty();
 
-    /** TLS to the endpoints of a service, and what it was made from. */
+    /** A service's upstream TLS context, and its configuration. */
     private record Secured(ServiceConfig config, OriginTls tls) {}
 
-    /** What a guard was made from. */
+    /** The configuration of a guard. */
     private record Guarded(String name, GuardConfig config) {
         static Guarded all(GatewayConfig gateway) {
             return new Guarded("all", gateway.guard());
@@ -94,7 +94,7 @@ final class Planner implements AutoCloseable {
         directories.put(Discovery.By.DNS, names);
     }
 
-    /** @throws IllegalArgumentException when something in the configuration cannot be had */
+    /** @throws IllegalArgumentException if a configured resource is unavailable */
     ConfigSnapshot snapshot(GatewayConfig config) {
         config.services().forEach(this::serve);
         awaitEndpoints(config);
@@ -120,8 +120,8 @@ final class Planner implements AutoCloseable {
     }
 
     /**
-     * Says that the gateway works by this configuration now. Lets go of what neither it needs nor the one before, whose
-     * requests may be under way.
+     * Marks this configuration as active. Releases what neither it nor the previous one needs, whose requests may be in
+     * flight.
      */
     void serves(GatewayConfig config) {
         Set<String> named = new HashSet<>();
@@ -162,7 +162,7 @@ final class Planner implements AutoCloseable {
         services.put(name, service);
     }
 
-    /** The first request to a new service shall find somebody there. Who cannot be found in a moment may come later. */
+    /** Waits briefly for discovery, so that the first request to a new service finds endpoints. */
     private void awaitEndpoints(GatewayConfig config) {
         CompletableFuture<?>[] located = config.services().keySet().stream()
                 .map(name -> service(name).located())
@@ -172,7 +172,7 @@ final class Planner implements AutoCloseable {
                 .join();
     }
 
-    /** Keeps what was made from the same configuration. */
+    /** Reuses contexts whose configuration is unchanged. */
     private Map<String, OriginTls> tls() {
         Map<String, OriginTls> used = new HashMap<>();
         services.forEach((name, service) -> {
@@ -199,10 +199,10 @@ final class Planner implements AutoCloseable {
                     case HTTP2 -> ApplicationProtocolNames.HTTP_2;
                 };
         TlsConfig tls = config.tls().orElseThrow();
-        Optional<KeyFiles> ours = tls.certificate()
+        Optional<KeyFiles> local = tls.certificate()
                 .map(certificate -> new KeyFiles(certificate, tls.key().orElseThrow()));
         return OriginTls.open(
-                new OriginTlsConfig(tls.trust(), config.certifiedName(), ours, tls.verify()),
+                new OriginTlsConfig(tls.trust(), config.certifiedName(), local, tls.verify()),
                 List.of(protocol),
                 ports.disk());
     }

@@ -16,8 +16,8 @@ import meridian.edge.telemetry.RequestObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets connections and datagrams that are no HTTP go to a service. What became of them is told by the statuses of HTTP, so
- * that services, meters and logs have to know one language only.
+ * Routes TCP connections and datagrams to a service. Outcomes are reported as HTTP statuses, so that services, metrics
+ * and logs need only one model.
  */
 record ServiceDestinations(
         String listener, Service service, Supplier<RequestObserver> observer, Ticker ticker, LongAdder underWay)
@@ -33,11 +33,11 @@ record ServiceDestinations(
         if (service.choose(origin, tried) instanceof Attempt attempt) {
             return Optional.of(new Stay(client, attempt, ticker.nanos()));
         }
-        tell(client, null, NOBODY_THERE, Passed.NOTHING, 0, Result.COMPLETE);
+        report(client, null, NOBODY_THERE, Passed.NOTHING, 0, Result.COMPLETE);
         return Optional.empty();
     }
 
-    private void tell(
+    private void report(
             Client client, @Nullable Endpoint endpoint, int status, Passed passed, long nanos, Result result) {
         observer.get()
                 .ended(new RelayEntry(
@@ -71,7 +71,7 @@ record ServiceDestinations(
 
         @Override
         public void reached() {
-            attempt.answered(REACHED);
+            attempt.responded(REACHED);
         }
 
         @Override
@@ -89,7 +89,7 @@ record ServiceDestinations(
         private void over(meridian.edge.service.AttemptOutcome ending, int status, Passed passed, Result result) {
             underWay.decrement();
             attempt.ended(ending);
-            tell(client, endpoint(), status, passed, ticker.nanos() - begun, result);
+            report(client, endpoint(), status, passed, ticker.nanos() - begun, result);
         }
     }
 }

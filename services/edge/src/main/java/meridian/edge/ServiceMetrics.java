@@ -9,20 +9,20 @@ import meridian.edge.service.Service;
 import meridian.edge.service.ServiceStatus;
 import meridian.server.Metrics;
 
-/** What Prometheus is told of a gateway's services as they are now, while there is that gateway. */
+/** Prometheus gauges for a gateway's current services, registered for the gateway's lifetime. */
 final class ServiceMetrics implements AutoCloseable {
-    private final List<Runnable> told;
+    private final List<Runnable> reported;
 
     ServiceMetrics(Metrics metrics, Supplier<Map<String, Service>> services) {
-        this.told = List.of(
+        this.reported = List.of(
                 metrics.gauges(
                         "meridian_edge_service_endpoints",
-                        "Endpoints that the service has",
+                        "Endpoints of the service",
                         "service",
                         () -> of(services.get(), now -> now.endpoints().size())),
                 metrics.gauges(
                         "meridian_edge_service_endpoints_healthy",
-                        "Endpoints of the service that pass its health checks, or have none to pass",
+                        "Endpoints of the service that are healthy or have no health checks",
                         "service",
                         () -> of(
                                 services.get(),
@@ -31,15 +31,15 @@ final class ServiceMetrics implements AutoCloseable {
                                         .count())),
                 metrics.gauges(
                         "meridian_edge_service_active",
-                        "Requests that the service has not answered yet",
+                        "Requests in flight to the service",
                         "service",
                         () -> of(services.get(), ServiceStatus::active)));
     }
 
-    /** Another gateway may take the place of this one. */
+    /** Another gateway may replace this one. */
     @Override
     public void close() {
-        told.forEach(Runnable::run);
+        reported.forEach(Runnable::run);
     }
 
     private static Map<String, Double> of(Map<String, Service> services, ToDoubleFunction<ServiceStatus> number) {

@@ -7,15 +7,15 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.edge.balance.Place;
 import meridian.edge.service.EndpointResolver;
-import meridian.store.KeyRangeWatcher;
 import meridian.store.KeyValue;
 import meridian.store.Store;
+import meridian.store.watch.KeyRangeWatcher;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the endpoints of services in the store. Each is the value of a key below the service's name, such as
- * {@code 10.0.0.1:80 weight 2}; with a lease behind the key it goes when the endpoint does.
+ * Endpoint discovery from the store. Each endpoint is the value of a key under the service's name, such as {@code
+ * 10.0.0.1:80 weight 2}; with a lease, the key expires when the endpoint dies.
  */
 record StoreDirectory(Store store) implements EndpointResolver {
     private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
@@ -34,7 +34,7 @@ record StoreDirectory(Store store) implements EndpointResolver {
                 places.add(Place.parse(each.value().toUtf8()));
             } catch (IllegalArgumentException e) {
                 LOG.warn(
-                        "the key {} names no endpoint and is passed over: {}",
+                        "Ignoring key {}, which is not a valid endpoint: {}",
                         each.key().toUtf8(),
                         e.getMessage());
             }

@@ -9,16 +9,16 @@ import meridian.base.KeyRange;
 import meridian.component.ComponentStatus;
 import meridian.component.Problem;
 import meridian.server.config.ConfigFile;
-import meridian.store.KeyRangeWatcher;
 import meridian.store.KeyValue;
 import meridian.store.Store;
+import meridian.store.watch.KeyRangeWatcher;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A gateway that does what a key of the store says, so that those of all nodes do the same. What cannot be used is told of,
- * and the gateway goes on as before; without the key there is none.
+ * A gateway configured by a store key, so that all nodes share one configuration. An invalid one is logged, and the
+ * previous one stays; without the key no gateway runs.
  */
 final class StoredGateway implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StoredGateway.class);
@@ -30,7 +30,7 @@ final class StoredGateway implements AutoCloseable {
     private @Nullable Gateway gateway;
     private boolean invalid;
 
-    /** @param folder where relative paths in the configuration start */
+    /** @param folder the base of relative paths in the configuration */
     StoredGateway(Store store, String key, Path folder, GatewayContext context) {
         this.key = key;
         this.folder = folder;
@@ -42,7 +42,7 @@ final class StoredGateway implements AutoCloseable {
         Optional<KeyValue> value = found.stream().findFirst();
         invalid = false;
         if (value.isEmpty()) {
-            LOG.info("the key {} is not there, so this node has no gateway", key);
+            LOG.info("Key {} does not exist, so this node runs no gateway", key);
             closeGateway();
             return;
         }
@@ -54,16 +54,16 @@ final class StoredGateway implements AutoCloseable {
                 gateway.apply(config);
             }
             LOG.info(
-                    "the gateway does what the key {} says since revision {}",
+                    "Applied the gateway configuration in key {} at revision {}",
                     key,
                     value.get().modRevision());
         } catch (IllegalArgumentException | UncheckedIOException e) {
             invalid = true;
-            LOG.warn("what the key {} says cannot be used, and nothing changes:\n{}", key, e.getMessage());
+            LOG.warn("Failed to apply the gateway configuration in key {}; nothing changed:\n{}", key, e.getMessage());
         }
     }
 
-    /** Nothing while the key is not there. */
+    /** Empty while the key does not exist. */
     synchronized Optional<Gateway> gateway() {
         return Optional.ofNullable(gateway);
     }

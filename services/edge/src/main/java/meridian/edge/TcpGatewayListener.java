@@ -13,7 +13,7 @@ import meridian.edge.GatewayListenerConfig.Protocol;
 import meridian.edge.socket.Listener;
 import meridian.edge.socket.Loops;
 
-/** An entrance for HTTP, or for connections that are relayed as they are. */
+/** Listener for HTTP or for relayed TCP connections. */
 final class TcpGatewayListener implements GatewayListener {
     private static final List<String> HTTP =
             List.of(ApplicationProtocolNames.HTTP_2, ApplicationProtocolNames.HTTP_1_1);
@@ -24,10 +24,14 @@ final class TcpGatewayListener implements GatewayListener {
     private volatile ChannelHandler host;
 
     /**
-     * @param hosts who serves connections of this configuration
-     * @throws IllegalArgumentException when something in the configuration cannot be had
+     * @param hosts creates the connection handler for a configuration
+     * @throws IllegalArgumentException if a configured resource is unavailable
      */
-    TcpGatewayListener(GatewayListenerConfig config, Function<GatewayListenerConfig, ChannelHandler> hosts, Loops loops, Disk disk) {
+    TcpGatewayListener(
+            GatewayListenerConfig config,
+            Function<GatewayListenerConfig, ChannelHandler> hosts,
+            Loops loops,
+            Disk disk) {
         this.hosts = hosts;
         this.config = config;
         this.host = hosts.apply(config);
@@ -35,7 +39,7 @@ final class TcpGatewayListener implements GatewayListener {
         this.listener = Listener.open(loops, config.listener(), protocols, disk, new Usher());
     }
 
-    /** Leads each connection to whoever serves at that moment. */
+    /** Hands each connection to the current handler. */
     @Sharable
     private final class Usher extends ChannelInitializer<Channel> {
         @Override

@@ -4,13 +4,13 @@ import java.net.InetSocketAddress;
 import java.util.function.Function;
 import meridian.edge.socket.UdpRelay;
 
-/** An entrance for datagrams. Whoever is known is forgotten when it changes. */
+/** UDP listener. Reconfiguring it drops its sessions. */
 final class UdpGatewayListener implements GatewayListener {
     private final Function<GatewayListenerConfig, UdpRelay> relays;
     private GatewayListenerConfig config;
     private UdpRelay relay;
 
-    /** @throws IllegalArgumentException when something in the configuration cannot be had */
+    /** @throws IllegalArgumentException if a configured resource is unavailable */
     UdpGatewayListener(GatewayListenerConfig config, Function<GatewayListenerConfig, UdpRelay> relays) {
         this.relays = relays;
         this.config = config;

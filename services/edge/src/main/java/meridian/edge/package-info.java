@@ -1,4 +1,4 @@
-/** A gateway: takes requests, decides, and passes them on to whoever can answer them best. */
+/** The gateway: a reverse proxy and load balancer. */
 @NullMarked
 package meridian.edge;
 

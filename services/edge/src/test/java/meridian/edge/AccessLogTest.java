@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** All that was written stands in the file once the gateway is closed. */
+/** The file is complete once the gateway is closed. */
 @Tag("node")
 class AccessLogTest {
     private static final ObjectMapper JSON = new ObjectMapper();
@@ -66,7 +66,7 @@ class AccessLogTest {
     }
 
     @Test
-    void a_request_is_an_object_of_json() throws Exception {
+    void a_request_is_logged_as_a_json_object() throws Exception {
         try (RunningGateway gateway = new RunningGateway(folder, config("{file: access.log}"))) {
             gateway.get("/lost?a=%22");
         }
@@ -85,7 +85,7 @@ class AccessLogTest {
     }
 
     @Test
-    void or_a_line_as_web_servers_write_it() throws Exception {
+    void a_request_is_logged_in_the_combined_format() throws Exception {
         try (RunningGateway gateway = new RunningGateway(folder, config("{file: access.log, format: combined}"))) {
             gateway.get("/lost");
         }
@@ -108,7 +108,7 @@ class AccessLogTest {
     }
 
     @Test
-    void where_another_file_cannot_be_written_the_one_before_goes_on() throws Exception {
+    void the_previous_file_stays_if_the_new_one_cannot_be_written() throws Exception {
         try (RunningGateway gateway = new RunningGateway(folder, config("{file: access.log}"))) {
             assertThatThrownBy(() -> gateway.apply(folder, config("{file: access.log/other.log}")))
                     .isInstanceOf(IllegalArgumentException.class)
@@ -180,7 +180,7 @@ class AccessLogTest {
                 """.formatted(protocol, endpoint);
     }
 
-    /** Where nobody listens. */
+    /** An address without a listener. */
     private static String absent() throws IOException {
         try (ServerSocket socket = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             return "127.0.0.1:" + socket.getLocalPort();

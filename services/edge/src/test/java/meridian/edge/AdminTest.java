@@ -55,7 +55,7 @@ class AdminTest {
     }
 
     @Test
-    void an_endpoint_can_be_taken_out_and_let_in_again() throws Exception {
+    void an_endpoint_can_be_drained_and_readmitted() throws Exception {
         assertThat(whoAnswers()).containsExactly("one", "two");
         assertThat(gateway.steer("/services/api/" + address(one) + "/drain").statusCode())
                 .isEqualTo(200);
@@ -65,7 +65,7 @@ class AdminTest {
     }
 
     @Test
-    void or_for_a_while() throws Exception {
+    void an_endpoint_can_be_ejected_temporarily() throws Exception {
         gateway.steer("/services/api/" + address(two) + "/eject?1h");
         assertThat(whoAnswers()).containsExactly("one");
         JsonNode status = new ObjectMapper().readTree(gateway.poll("/status").body());
@@ -79,19 +79,19 @@ class AdminTest {
             value = {
                 "/services/web/127.0.0.1:1/drain | 404 | no service web; there are [api]",
                 "/services/api/127.0.0.1:1/drain | 400 | api has no endpoint 127.0.0.1:1",
-                "/services/api/ONE/eject?soon    | 400 | says nothing here, write it as in eject?30s",
-                "/services/api/ONE/weigh?heavy   | 400 | says nothing here, write it as in weigh?5",
+                "/services/api/ONE/eject?soon    | 400 | is not valid here, write it as in eject?30s",
+                "/services/api/ONE/weigh?heavy   | 400 | is not valid here, write it as in weigh?5",
                 "/services/api/ONE/kill          | 404 | /services/NAME/HOST:PORT/drain",
                 "/elsewhere                      | 404 | GET /health",
             })
-    void a_wrong_order_is_answered_with_what_is_wrong(String path, int status, String said) throws Exception {
-        HttpResponse<String> answer = gateway.steer(path.replace("ONE", address(one)));
-        assertThat(answer.statusCode()).isEqualTo(status);
-        assertThat(answer.body()).contains(said);
+    void an_invalid_command_returns_its_error(String path, int status, String reported) throws Exception {
+        HttpResponse<String> response = gateway.steer(path.replace("ONE", address(one)));
+        assertThat(response.statusCode()).isEqualTo(status);
+        assertThat(response.body()).contains(reported);
     }
 
     @Test
-    void prometheus_is_told_of_routes_and_endpoints() throws Exception {
+    void metrics_cover_routes_and_endpoints() throws Exception {
         for (int i = 0; i < 4; i++) {
             gateway.get("/lost");
         }
@@ -110,7 +110,7 @@ class AdminTest {
 
     /** Two series with the same labels are an error to Prometheus. */
     @Test
-    void an_endpoint_that_comes_back_is_counted_on() throws Exception {
+    void counters_continue_when_an_endpoint_returns() throws Exception {
         for (HttpServer origin : List.of(one, two, one)) {
             gateway.apply(Path.of(""), """
                     listeners: {web: {address: "127.0.0.1:0"}}
@@ -126,7 +126,7 @@ class AdminTest {
     }
 
     @Test
-    void whoever_drains_it_is_seen_by_those_in_front() throws Exception {
+    void draining_is_visible_to_load_balancers_in_front() throws Exception {
         assertThat(gateway.poll("/health").statusCode()).isEqualTo(200);
         gateway.steer("/drain");
         assertThat(gateway.poll("/health").statusCode()).isEqualTo(503);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import java.nio.file.Path;
-import meridian.server.config.InvalidConfigException;
 import meridian.server.config.ConfigFile;
+import meridian.server.config.InvalidConfigException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -13,12 +13,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class GatewayConfigTest {
     private static String problems(String yaml) {
         return String.valueOf(catchThrowableOfType(
-                        InvalidConfigException.class, () -> ConfigFile.read(yaml, Path.of("/etc/edge"), GatewayConfig::read))
+                        InvalidConfigException.class,
+                        () -> ConfigFile.read(yaml, Path.of("/etc/edge"), GatewayConfig::read))
                 .getMessage());
     }
 
     @Test
-    void each_service_that_is_not_there_is_named_with_its_line() {
+    void each_unknown_service_is_reported_with_its_line() {
         assertThat(problems("""
                         listeners:
                           web: {address: "127.0.0.1:0"}
@@ -39,7 +40,7 @@ class GatewayConfigTest {
 
     @ParameterizedTest
     @CsvSource({"ftp://a/b, not by ftp", "http://a/b, write https", "file://a/b, must be on this machine"})
-    void keys_for_tokens_that_cannot_be_had_are_refused_before_the_start(String keys, String problem) {
+    void unavailable_jwt_keys_are_refused_before_the_start(String keys, String problem) {
         assertThat(problems("""
                         listeners: {web: {address: "127.0.0.1:0"}}
                         routes:

@@ -43,7 +43,7 @@ class GatewayFileTest {
                 """.formatted(text);
     }
 
-    private String ask() throws IOException, InterruptedException {
+    private String request() throws IOException, InterruptedException {
         URI uri = URI.create(
                 "http://127.0.0.1:" + followed.gateway().address("web").getPort());
         return client.send(HttpRequest.newBuilder(uri).build(), BodyHandlers.ofString())
@@ -51,33 +51,33 @@ class GatewayFileTest {
                 .strip();
     }
 
-    private void awaitAnswer(String text) throws IOException, InterruptedException {
-        String answer = ask();
-        while (!answer.equals(text)) {
-            assertThat(answer).isEqualTo("one");
+    private void awaitResponse(String text) throws IOException, InterruptedException {
+        String response = request();
+        while (!response.equals(text)) {
+            assertThat(response).isEqualTo("one");
             Thread.sleep(50);
-            answer = ask();
+            response = request();
         }
     }
 
     @Test
-    void what_it_says_now_holds() throws Exception {
-        assertThat(ask()).isEqualTo("one");
+    void a_changed_file_is_applied() throws Exception {
+        assertThat(request()).isEqualTo("one");
         Files.writeString(file, saying("two"));
-        awaitAnswer("two");
+        awaitResponse("two");
     }
 
     @Test
-    void until_it_can_be_used_again_what_it_said_before_holds() throws Exception {
+    void the_previous_configuration_stays_until_the_file_is_valid_again() throws Exception {
         Files.delete(file);
         followed.poll();
         followed.poll();
-        assertThat(ask()).isEqualTo("one");
+        assertThat(request()).isEqualTo("one");
         Files.writeString(file, "listeners: none");
         followed.poll();
         followed.poll();
-        assertThat(ask()).isEqualTo("one");
+        assertThat(request()).isEqualTo("one");
         Files.writeString(file, saying("two"));
-        awaitAnswer("two");
+        awaitResponse("two");
     }
 }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import meridian.server.config.ConfigFile;
 import org.junit.jupiter.api.Test;
 
-/** What stands in {@code docs/guides/edge.md} can be copied from there. */
+/** The examples in {@code docs/guides/edge.md} are valid. */
 class GuideTest {
     private static final Path GUIDE = Path.of("../../docs/guides/edge.md");
     private static final Pattern EXAMPLE = Pattern.compile("(?ms)^```yaml\n(.*?)^```$");

@@ -14,12 +14,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import meridian.server.config.ConfigFile;
 
-/** A gateway as an operator has it: there is a port to ask and steer it. */
+/** A gateway with an admin listener. */
 final class RunningGateway implements AutoCloseable {
     private final HttpClient client = HttpClient.newHttpClient();
     private final Gateway gateway;
 
-    /** @param config lacks the port for operators */
+    /** @param config without the admin listener */
     RunningGateway(Path folder, String config) {
         gateway = Gateway.start(config(folder, config), GatewayContext.alone());
     }
@@ -28,7 +28,7 @@ final class RunningGateway implements AutoCloseable {
         return ConfigFile.read(config + "admin: \"127.0.0.1:0\"\n", folder, GatewayConfig::read);
     }
 
-    /** An origin that says its name. */
+    /** An origin that responds with its name. */
     static HttpServer origin(String name) throws IOException {
         HttpServer origin = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         origin.createContext("/", exchange -> {
@@ -54,12 +54,12 @@ final class RunningGateway implements AutoCloseable {
         return send(HttpRequest.newBuilder(uri(address("web"), path)).header("User-Agent", "a \"test\""));
     }
 
-    /** As an operator. */
+    /** Through the admin listener. */
     HttpResponse<String> poll(String path) throws IOException, InterruptedException {
         return send(HttpRequest.newBuilder(uri(gateway.adminAddress().orElseThrow(), path)));
     }
 
-    /** As an operator. */
+    /** Through the admin listener. */
     HttpResponse<String> steer(String path) throws IOException, InterruptedException {
         return send(HttpRequest.newBuilder(uri(gateway.adminAddress().orElseThrow(), path))
                 .POST(BodyPublishers.noBody()));

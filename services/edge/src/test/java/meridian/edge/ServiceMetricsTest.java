@@ -15,9 +15,9 @@ class ServiceMetricsTest {
             routes: [{service: api}]
             """;
 
-    /** As it does when its configuration comes from the store, goes and comes back. */
+    /** As when its configuration key is deleted and created again. */
     @Test
-    void a_gateway_takes_the_place_of_another_one() {
+    void a_gateway_can_replace_another() {
         GatewayContext context = GatewayContext.alone();
         for (int round = 0; round < 2; round++) {
             Gateway gateway = Gateway.start(ConfigFile.read(CONFIG, Path.of(""), GatewayConfig::read), context);

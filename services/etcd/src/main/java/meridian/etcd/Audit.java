@@ -11,8 +11,8 @@ import meridian.protocol.ChangeNumberRequest;
 import meridian.protocol.ChangeReferenceRequest;
 
 /**
- * Chooses what is taken down: logins, refusals, and changes of users, members and the node always; changes of keys and
- * leases if that is wanted; nothing of what only reads.
+ * Audit policy: always records logins, denials, and changes of users, members and the node; changes of keys and leases
+ * if configured; never plain reads.
  */
 final class Audit {
     private static final String PACKAGE = "etcdserverpb.";
@@ -85,7 +85,7 @@ final class Audit {
                         && request.filter(Audit::onlyReads).isEmpty());
     }
 
-    /** Of a method that does both. */
+    /** For a method that can both read and write. */
     private static boolean onlyReads(Message request) {
         return switch (request) {
             case ChangeNumberRequest number -> number.getChangeCase() == ChangeNumberRequest.ChangeCase.CHANGE_NOT_SET;

@@ -52,7 +52,7 @@ import meridian.protocol.SetHomeRequest;
 import meridian.protocol.SetLatchRequest;
 import meridian.protocol.SetPermitsRequest;
 
-/** What a request was about, in few words and without anything that is nobody's business: values, passwords. */
+/** A short description of a request's target, without values or passwords. */
 final class AuditTarget {
     private static final int LENGTH_MAX = 300;
     private static final int DEPTH_MAX = 3;

@@ -17,8 +17,8 @@ import meridian.store.Reply;
 import meridian.store.Store;
 
 /**
- * Where every call comes in and goes out: finds out who calls, hands them the store as they may use it, and has taken
- * down what became of it. Whether something is allowed is not decided here but in the store.
+ * Intercepts every call: identifies the caller, provides the store bound to that caller, and audits the outcome.
+ * Authorization happens in the store, not here.
  */
 public final class AuthInterceptor {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
@@ -29,7 +29,7 @@ public final class AuthInterceptor {
     private final Callers callers;
     private final LeaderWatch leader;
     private final Audit audit;
-    private final boolean hasStrangers;
+    private final boolean allowsUnauthenticated;
     private final UnsentResponses unsent;
 
     AuthInterceptor(Store store, LeaderWatch leader, AuditTrail trail, EtcdConfig config, UnsentResponses unsent) {
@@ -37,7 +37,7 @@ public final class AuthInterceptor {
         this.callers = new Callers(store.accounts());
         this.leader = leader;
         this.audit = new Audit(trail);
-        this.hasStrangers = config.hasStrangers();
+        this.allowsUnauthenticated = config.allowsUnauthenticated();
         this.unsent = unsent;
     }
 
@@ -49,12 +49,12 @@ public final class AuthInterceptor {
         return unsent;
     }
 
-    /** Does the client want no service without a leader, and is there none? */
+    /** Whether the client requires a leader and there is none. */
     public boolean refuses(Metadata headers) {
         return leader.refuses(headers);
     }
 
-    /** Fails with {@link EtcdException} if the token is none; usually completed at once. */
+    /** Fails with {@link EtcdException} if the token is invalid; usually completes immediately. */
     public CompletableFuture<CallContext> admit(ServerCall<?, ?> call, Metadata headers) {
         String from = Peer.address(call.getAttributes());
         return identify(call.getAttributes(), headers)
@@ -65,16 +65,13 @@ public final class AuthInterceptor {
         return callers.identify(token(headers), Peer.name(connection), unknown(Peer.address(connection)));
     }
 
-    /** Whoever is on this machine may set up access control. */
+    /** Local clients may set up access control. */
     private Caller unknown(String from) {
         boolean isHere = !from.isEmpty() && new Address(from, 0).isLoopback();
-        return hasStrangers && !isHere ? Caller.UNAUTHENTICATED : Caller.ANONYMOUS;
+        return allowsUnauthenticated && !isHere ? Caller.UNAUTHENTICATED : Caller.ANONYMOUS;
     }
 
-    /**
-     * As above, and this node knows all that had been granted by now. For what is checked against the state that the
-     * node happens to have.
-     */
+    /** As above, after this node has applied all earlier grants. For checks against the node's local state. */
     public CompletableFuture<CallContext> admitUpToDate(ServerCall<?, ?> call, Metadata headers) {
         return admit(call, headers)
                 .thenCompose(context -> context.user().isEmpty()
@@ -92,18 +89,18 @@ public final class AuthInterceptor {
     }
 
     /**
-     * Ends a call, after that was taken down: whoever has the answer finds it in the audit log.
+     * Audits a call and then closes it, so that a client with the response finds it in the audit log.
      *
-     * @param context none if nobody was let in
+     * @param context empty if the call was not admitted
      */
     public void close(ServerCall<?, ?> call, Optional<CallContext> context, Optional<?> request, CallOutcome ending) {
         leave(call, context, request, ending.status());
         Metadata trailers = ending.trailers();
-        context.flatMap(CallContext::age).ifPresent(age -> Staleness.tell(age, trailers));
+        context.flatMap(CallContext::age).ifPresent(age -> Staleness.report(age, trailers));
         call.close(ending.status(), trailers);
     }
 
-    /** @param context none if nobody was let in */
+    /** @param context empty if the call was not admitted */
     public void leave(ServerCall<?, ?> call, Optional<CallContext> context, Optional<?> request, Status status) {
         String method = call.getMethodDescriptor().getFullMethodName();
         Optional<Message> message = request.filter(Message.class::isInstance).map(Message.class::cast);

@@ -9,8 +9,8 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The threads for what must not run on an event loop. They are of the platform's kind because what they wait for is
- * native code that reads the disk, which would hold up a virtual thread's carrier. Idle ones end.
+ * Thread pools for work that must not run on an event loop. Platform threads, because they wait for native disk reads,
+ * which would pin a virtual thread's carrier. Idle threads exit.
  */
 final class BlockingThreads implements AutoCloseable {
     private static final long IDLE_SECONDS = 10;
@@ -22,7 +22,7 @@ final class BlockingThreads implements AutoCloseable {
     private final ThreadPoolExecutor maintenance;
 
     BlockingThreads(EtcdLimits limits) {
-        // Each stream has at most one task, so the limit of streams is that of the queue.
+        // Each stream has at most one task, so the stream limit bounds the queue.
         watches = pool("etcd-watch-history", limits.blockingThreads(), new LinkedBlockingQueue<>(2 * limits.streams()));
         snapshots = pool("etcd-snapshot", limits.snapshots(), new SynchronousQueue<>());
         maintenance = pool("etcd-maintenance", MAINTENANCE_THREADS, new LinkedBlockingQueue<>(MAINTENANCE_WAITING_MAX));

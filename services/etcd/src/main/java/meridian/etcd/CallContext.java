@@ -12,7 +12,7 @@ import meridian.base.KeyRange;
 import meridian.store.Store;
 import org.jspecify.annotations.Nullable;
 
-/** One call, with who makes it, and what was asked about their permissions. */
+/** The context of one call: its caller, and the permission checks made for it. */
 public final class CallContext {
     private final Caller caller;
     private final Store store;
@@ -20,12 +20,12 @@ public final class CallContext {
     private final @Nullable String maxAge;
     private volatile @Nullable Duration age;
 
-    /** What has to be true as long as the call goes on. Few calls ask anything here. */
+    /** Conditions that must hold for the call's duration. Few calls add any. */
     private final Queue<Supplier<CompletableFuture<Boolean>>> conditions = new ConcurrentLinkedQueue<>();
 
     /**
-     * @param store what the caller may use of the store: whoever serves the call uses this one
-     * @param from the address the caller comes from
+     * @param store the store bound to the caller, which the handler must use
+     * @param from the caller's address
      */
     CallContext(Caller caller, Store store, String from, @Nullable String maxAge) {
         this.maxAge = maxAge;
@@ -42,13 +42,13 @@ public final class CallContext {
         return from;
     }
 
-    /** How old the answer to a read may be, if the caller has said. */
+    /** The maximum staleness of a read, if the caller set one. */
     public Optional<Duration> maxAge() {
         return Optional.ofNullable(maxAge).map(Staleness::parse);
     }
 
-    public void tellAge(Duration ofAnswer) {
-        age = ofAnswer;
+    public void reportAge(Duration ofResponse) {
+        age = ofResponse;
     }
 
     Optional<Duration> age() {
@@ -64,12 +64,12 @@ public final class CallContext {
         };
     }
 
-    /** For recipes that the node carries out with its own rights. */
+    /** For recipes that the node executes with its own permissions. */
     public CompletableFuture<Boolean> may(Permission.Action kind, KeyRange keys) {
         return may(kind, keys, 0);
     }
 
-    /** As {@link #may(Permission.Action, KeyRange)}, when what is written goes with a lease. */
+    /** As {@link #may(Permission.Action, KeyRange)}, for writes with a lease. */
     public CompletableFuture<Boolean> may(Permission.Action kind, KeyRange keys, long lease) {
         Supplier<CompletableFuture<Boolean>> condition = () -> store.accounts()
                 .mayUse(kind, keys, lease)
@@ -78,12 +78,12 @@ public final class CallContext {
         return condition.get();
     }
 
-    /** Fails if the caller may no longer do all that was asked about; for calls that go on while permissions change. */
+    /** Fails if any earlier permission check no longer passes; for long-running calls. */
     public CompletableFuture<Void> mayStill() {
         return CompletableFuture.allOf(conditions.stream().map(Supplier::get).toArray(CompletableFuture[]::new));
     }
 
-    /** For what is not checked where it is done, because it is not the store that does it. */
+    /** For operations that the store does not execute, and so does not authorize. */
     public <T> CompletableFuture<T> asAdmin(Supplier<CompletableFuture<T>> action) {
         return store.accounts().status().thenCompose(status -> {
             EtcdErrors.done(status);

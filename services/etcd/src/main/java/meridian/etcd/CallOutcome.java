@@ -4,10 +4,9 @@ import io.grpc.Metadata;
 import io.grpc.Status;
 
 /**
- * How a call ends. etcd's codes and texts do not always say whether something was done; the trailer does, for clients
- * that look at it.
+ * The outcome of a call. etcd's codes and messages do not always show whether a request was applied; the trailer does.
  *
- * @param mayBeDone whether what was asked for may have been done, though the status is none of success
+ * @param mayBeDone whether the request may have been applied despite an error status
  */
 public record CallOutcome(Status status, boolean mayBeDone) {
     public static final CallOutcome OK = new CallOutcome(Status.OK, true);
@@ -15,7 +14,7 @@ public record CallOutcome(Status status, boolean mayBeDone) {
     private static final Metadata.Key<String> OUTCOME =
             Metadata.Key.of("meridian-outcome", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Nothing was done, so it may be asked for again. */
+    /** Not applied, so safe to retry. */
     public static CallOutcome refused(Status status) {
         return new CallOutcome(status, false);
     }

@@ -6,13 +6,13 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
-/** Tells an observer of one call, and whoever counts its bytes of those. */
+/** Reports one call to an observer, and its bytes to a meter. */
 final class CallTracer extends ServerStreamTracer {
     private static final Context.Key<CallTracer> CURRENT = Context.key("call-tracer");
 
     private final RequestObserver.Call call;
 
-    /** Bytes come on the connection's event loop, where this is set. */
+    /** Bytes arrive on the connection's event loop, where this is set. */
     private RequestIntake.@Nullable Meter meter;
 
     private CallTracer(RequestObserver.Call call) {
@@ -28,12 +28,12 @@ final class CallTracer extends ServerStreamTracer {
         };
     }
 
-    /** That of the call which begins now on this thread. */
+    /** The tracer of the call that is starting on this thread. */
     static @Nullable CallTracer current() {
         return CURRENT.get();
     }
 
-    void tell(RequestIntake.Meter newMeter) {
+    void report(RequestIntake.Meter newMeter) {
         meter = newMeter;
     }
 

@@ -14,9 +14,9 @@ import meridian.server.CertifiedKey;
 import meridian.server.ReloadedFiles;
 import meridian.server.TlsFiles;
 
-/** TLS towards clients. */
+/** TLS for the client port. */
 final class ClientTls {
-    /** The first one that the client offers, too. Clients of gRPC offer HTTP/2 only, those of JSON often both. */
+    /** The first one that the client also offers. gRPC clients offer only HTTP/2, JSON clients often both. */
     private static final ApplicationProtocolConfig PROTOCOLS = new ApplicationProtocolConfig(
             ApplicationProtocolConfig.Protocol.ALPN,
             ApplicationProtocolConfig.SelectorFailureBehavior.NO_ADVERTISE,
@@ -28,10 +28,10 @@ final class ClientTls {
 
     /** Throws {@link IllegalArgumentException} if the files cannot be used. */
     static ReloadedFiles<SslContext> open(TlsFiles files, Disk disk) {
-        return files.open("client.tls", disk, ClientTls::make);
+        return files.open("client.tls", disk, ClientTls::create);
     }
 
-    private static SslContext make(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
+    private static SslContext create(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
         SslContextBuilder builder = GrpcSslContexts.configure(
                         SslContextBuilder.forServer(identity.key(), identity.chain()))
                 .applicationProtocolConfig(PROTOCOLS);

@@ -15,7 +15,7 @@ import meridian.server.Sockets;
 import meridian.server.config.Fields;
 import meridian.spaces.Spaces;
 
-/** The port for clients: etcd's API on the store, and what etcd has nothing like. */
+/** The client port: etcd's API on the store, and Meridian's extensions. */
 public final class EtcdComponent implements Component<EtcdConfig> {
     @Override
     public String name() {

@@ -37,10 +37,7 @@ public record EtcdConfig(PortConfig port, boolean allowInsecure, EtcdLimits limi
                         "allow-insecure",
                         Kinds.YES_OR_NO,
                         "false",
-                        "Lets `client.listen` and `metrics.listen` be beyond loopback without `client.tls`: everybody on the"
-                                + " way can read along, and as long as access control is off everybody can do everything."
-                                + " The log and `meridian status` say so. For networks of which all machines are trusted,"
-                                + " or behind a proxy that demands a login."),
+                        "Allows `client.listen` and `metrics.listen` beyond loopback without `client.tls`: traffic can be intercepted, and while access control is off every client has full access. The log and `meridian status` warn about it. For fully trusted networks, or behind an authenticating proxy."),
                 EtcdLimits.read(fields),
                 EtcdTimes.read(fields),
                 HttpLimits.read(fields));
@@ -52,23 +49,21 @@ public record EtcdConfig(PortConfig port, boolean allowInsecure, EtcdLimits limi
                 fields.optional(
                         "authorities",
                         Kinds.FILE,
-                        "PEM file with the authorities that sign the certificates of clients. Without it clients need no"
-                                + " certificate. From other machines they are then served only while access control is"
-                                + " on, and `metrics.listen` answers only who can read the node's key."));
+                        "PEM file with the CAs that sign client certificates. Without it clients need no certificate. Remote clients are then served only while access control is on, and `metrics.listen` serves only clients that can read the node's key."));
     }
 
-    /** Can other machines reach it without showing a certificate, so that they have to log in? */
-    boolean hasStrangers() {
+    /** Whether other machines can connect without a certificate, and so have to log in. */
+    boolean allowsUnauthenticated() {
         return !port.listen().isLoopback()
                 && port.tls().filter(files -> files.authorities().isEmpty()).isPresent();
     }
 
-    /** With the usual limits. */
+    /** With the default limits. */
     public static EtcdConfig of(PortConfig port) {
         return new EtcdConfig(port, false, DEFAULT.limits, DEFAULT.times, DEFAULT.http);
     }
 
-    /** In plain text, with the usual limits. */
+    /** Plaintext, with the default limits. */
     public static EtcdConfig of(Address listen) {
         return of(new PortConfig(listen, Optional.empty()));
     }

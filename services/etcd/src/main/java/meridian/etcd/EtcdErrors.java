@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * etcd's errors. Clients recognise them by code and text, so both are part of the API (etcd's
- * {@code api/v3rpc/rpctypes/error.go}).
+ * etcd's errors. Clients recognise them by code and text, so both are part of the API (etcd's {@code
+ * api/v3rpc/rpctypes/error.go}).
  *
- * <p>A write that certainly did not happen and one that nobody knows about may both end as {@code UNAVAILABLE}, but
- * with different texts: only {@link #TIMED_OUT} leaves it open.
+ * <p>A write that was not applied and one with an unknown outcome may both end as {@code UNAVAILABLE}, but with
+ * different texts: only {@link #TIMED_OUT} means unknown.
  */
 public final class EtcdErrors {
     public static final Status EMPTY_KEY = Status.INVALID_ARGUMENT.withDescription("etcdserver: key is not provided");
@@ -46,7 +46,7 @@ public final class EtcdErrors {
     public static final Status TOO_MANY_REQUESTS =
             Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests");
 
-    /** What never was a request, so nothing was done. */
+    /** The request was never complete, so nothing was applied. */
     public static final Status TOO_SLOW = Status.RESOURCE_EXHAUSTED.withDescription(
             "the request was not complete in time, or too many others were not");
 
@@ -93,15 +93,15 @@ public final class EtcdErrors {
     static final Status INVALID_TOKEN = Status.UNAUTHENTICATED.withDescription("etcdserver: invalid auth token");
     static final Status PERMISSION_DENIED = Status.PERMISSION_DENIED.withDescription("etcdserver: permission denied");
 
-    /** Ours: etcd lets everybody guess as fast as they can. */
+    /** Meridian's own: etcd does not throttle logins. */
     static final Status LOCKED_OUT = Status.RESOURCE_EXHAUSTED.withDescription(
             "meridian: too many failed logins from your address: wait a minute and try again");
 
-    /** Ours, like the tokens they are about. */
+    /** Meridian's own, like API tokens. */
     static final Status TOKEN_NOT_FOUND = Status.NOT_FOUND.withDescription("meridian: there is no such token");
 
     static final Status TOO_MANY_TOKENS = Status.RESOURCE_EXHAUSTED.withDescription(
-            "meridian: the user has 100 tokens, which is as many as may be: revoke one that is not used");
+            "meridian: the user has 100 tokens, which is the limit: revoke an unused one");
 
     static final Status TOKEN_TITLE_TOO_LONG =
             Status.INVALID_ARGUMENT.withDescription("meridian: a token's name may have 128 characters");
@@ -113,12 +113,12 @@ public final class EtcdErrors {
     public static final Status TIMED_OUT = Status.UNAVAILABLE.withDescription("etcdserver: request timed out");
     static final Status CORRUPT = Status.DATA_LOSS.withDescription("etcdserver: corrupt cluster");
 
-    /** Ours: etcd raises any number it is given. */
+    /** Meridian's own: etcd raises any alarm number. */
     public static final Status UNKNOWN_ALARM =
             Status.INVALID_ARGUMENT.withDescription("meridian: unknown alarm: use NOSPACE (1) or CORRUPT (2)");
 
     static final Status FEATURE_LEVEL_TOO_LOW = Status.FAILED_PRECONDITION.withDescription(
-            "meridian: not all members know this yet: upgrade all of them, then run meridian upgrade finish");
+            "meridian: not all members support this yet: upgrade all of them, then run meridian upgrade finish");
 
     private static final Set<String> REFUSALS = Set.of(
             text(USER_NAME_EMPTY), text(INVALID_TOKEN), text(PERMISSION_DENIED), text(LOGIN_FAILED), text(LOCKED_OUT));
@@ -173,7 +173,7 @@ public final class EtcdErrors {
         };
     }
 
-    /** Was something not for this caller? */
+    /** Whether the status is an access denial. */
     public static boolean isRefusal(Status status) {
         return REFUSALS.contains(text(status));
     }
@@ -181,22 +181,23 @@ public final class EtcdErrors {
     public static Status of(Outcome.Refusal refusal, String message) {
         return switch (refusal) {
             case NO_LEADER -> NO_LEADER;
-            // Trying again helps in all of these: a new session is opened for a node that nobody heard of for long.
+            // A retry helps in all of these: a node whose session has expired opens a new one.
             case LEADER_CHANGED, SESSION_EXPIRED, OVERTAKEN -> LEADER_CHANGED;
             case OVERLOADED -> TOO_MANY_REQUESTS;
             case TOO_LARGE -> TOO_LARGE;
             case STOPPED -> STOPPED;
-            // etcd has no words for most of these, so the sentence is ours.
+            // etcd has no message for most of these, so we use our own.
             case INVALID -> Status.FAILED_PRECONDITION.withDescription("meridian: " + message);
         };
     }
 
-    /** What a failed call ends with. What nobody foresaw is a bug of ours: it is logged, and the client learns no more. */
+    /** The outcome of a failed call. An unexpected exception is a bug: it is logged, and the client gets no details. */
     public static CallOutcome of(Throwable failure) {
         return switch (failure) {
             case CompletionException wrapped when wrapped.getCause() != null -> of(wrapped.getCause());
             case EtcdException known -> known.ending();
-            case LogRequiredException lack -> CallOutcome.refused(of(Outcome.Refusal.INVALID, String.valueOf(lack.getMessage())));
+            case LogRequiredException lack ->
+                CallOutcome.refused(of(Outcome.Refusal.INVALID, String.valueOf(lack.getMessage())));
             case NotPermitted refused -> CallOutcome.refused(of(refused.error()));
             case RejectedExecutionException _ -> CallOutcome.refused(TOO_MANY_REQUESTS);
             default -> {
@@ -211,7 +212,7 @@ public final class EtcdErrors {
         return String.valueOf(status.getDescription());
     }
 
-    /** As Go prints a status, which is how etcd says why a watch is not for its caller; clients compare it. */
+    /** Formats a status as Go does, which is how etcd reports a denied watch; clients compare it. */
     public static String rpcText(Status status) {
         String code = Stream.of(status.getCode().name().split("_", -1))
                 .map(word -> word.charAt(0) + word.substring(1).toLowerCase(Locale.ROOT))
@@ -219,12 +220,12 @@ public final class EtcdErrors {
         return "rpc error: code = " + code + " desc = " + text(status);
     }
 
-    /** For what was refused, and so not done. */
+    /** For a request that was refused, and so not applied. */
     public static EtcdException because(Status status) {
         return new EtcdException(CallOutcome.refused(status));
     }
 
-    /** The reply of a request that was done. */
+    /** The reply of a successful request. */
     public static <T> Reply.Done<T> done(Reply<T> reply) {
         return switch (reply) {
             case Reply.Done<T> done -> done;

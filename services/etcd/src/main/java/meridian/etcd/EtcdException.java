@@ -1,6 +1,6 @@
 package meridian.etcd;
 
-/** A request that ends with an error, as its client will see it. Carries no stack trace: it is an answer, not a bug. */
+/** A request's error, as its client will see it. Has no stack trace: it is a response, not a bug. */
 public final class EtcdException extends RuntimeException {
     private final transient CallOutcome ending;
 

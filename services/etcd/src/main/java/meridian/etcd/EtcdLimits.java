@@ -4,10 +4,10 @@ import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
-/** What the face grants its clients at most. */
+/** Limits of the etcd protocol adapter. */
 public record EtcdLimits(
         int requestBytes,
-        int answerBytes,
+        int responseBytes,
         int unfinishedBytes,
         int connections,
         int callsPerConnection,
@@ -17,7 +17,7 @@ public record EtcdLimits(
         int keepAlivesPerStream,
         int snapshots,
         int blockingThreads) {
-    /** What etcd grants by default, where it has such a limit. */
+    /** etcd's defaults, where it has such a limit. */
     public static final EtcdLimits DEFAULT = Description.defaults(EtcdLimits::read);
 
     static EtcdLimits read(Fields fields) {
@@ -27,45 +27,40 @@ public record EtcdLimits(
                         "answer-bytes-max",
                         Kinds.MEMORY_SIZE,
                         "30%",
-                        "Answers that are on their way to clients, all together. None gets more than half of what is left."),
+                        "Total bytes of unsent responses. No response gets more than half of what is left."),
                 fields.value(
                         "unfinished-bytes-max",
                         Kinds.MEMORY_SIZE,
                         "10%",
-                        "Requests that have begun to come and are not complete yet, all together. When there is more, the oldest are"
-                                + " refused."),
+                        "Total bytes of partially received requests. Beyond it, the oldest are refused."),
                 fields.value(
                         "connections-max",
                         Kinds.COUNT,
                         "10000",
-                        "Connections at once. Then a new one takes the place of one that has not asked for anything yet, of the address"
-                                + " that has most of these."),
+                        "Maximum connections. At the limit a new one evicts one that has not sent a request yet, from the address with the most of these."),
                 fields.value(
                         "calls-per-connection-max",
                         Kinds.COUNT,
                         "100000",
-                        "Calls that one connection may have open at a time, streams included."),
+                        "Maximum concurrent calls per connection, including streams."),
                 fields.value(
                         "streams-max",
                         Kinds.COUNT,
                         "100000",
                         "Watch, keep-alive and observe streams, and calls that wait for a lock, of all connections together."),
-                fields.value("watches-per-stream-max", Kinds.COUNT, "100000", "Watches that share one stream."),
+                fields.value("watches-per-stream-max", Kinds.COUNT, "100000", "Maximum watches per stream."),
                 fields.value(
                         "watch-batch-bytes-max",
                         Kinds.SIZE,
                         "128KiB",
                         "Keys and values a watch sends before the next one of its stream has its turn; a single revision may be larger."),
                 fields.value(
-                        "keep-alives-per-stream-max",
-                        Kinds.COUNT,
-                        "128",
-                        "Renewals of one stream that wait for the leader at a time."),
+                        "keep-alives-per-stream-max", Kinds.COUNT, "128", "Maximum in-flight renewals per stream."),
                 fields.value("snapshots-max", Kinds.COUNT, "2", "Snapshots that are streamed at a time."),
                 fields.value(
                         "blocking-threads",
                         Kinds.COUNT,
                         "4",
-                        "Threads for what reads the disk: snapshots, and watches that replay history."));
+                        "Threads for disk reads: snapshots, and watches that replay history."));
     }
 }

@@ -15,8 +15,8 @@ import meridian.server.Metrics;
 import meridian.store.Store;
 
 /**
- * Counts clients' calls by method and outcome, and measures how long those take that are asked and answered once. What etcd's
- * dashboards, alerts and tools look for has the names that it has there.
+ * Counts client calls by method and outcome, and measures the latency of unary calls. Metrics that etcd's dashboards,
+ * alerts and tools use have etcd's names.
  */
 final class EtcdMetrics implements RequestObserver {
     private static final Path PROCESS = Path.of("/proc/self/status");
@@ -35,20 +35,20 @@ final class EtcdMetrics implements RequestObserver {
         metrics.observe(store::status)
                 .gauge(
                         "etcd.server.has.leader",
-                        "1 while this node knows who leads",
+                        "1 while this node knows the leader",
                         now -> now.group().leader().isPresent() ? 1 : 0)
                 .gauge(
                         "etcd.server.is.leader",
-                        "1 while this node leads",
+                        "1 while this node is the leader",
                         now -> now.group().role() == Role.LEADER ? 1 : 0)
                 .gauge(
                         "etcd.server.is.learner",
-                        "1 while this node has no vote",
+                        "1 while this node is a learner",
                         now -> now.group().role() == Role.LEARNER ? 1 : 0)
                 .gauge("etcd.mvcc.db.total.size.in.bytes", "Size of the store's files", Store.StoreStatus::sizeOnDisk)
                 .gauge(
                         "etcd.mvcc.db.total.size.in.use.in.bytes",
-                        "Size of the store's files without what a defragmentation would free",
+                        "Size of the store's files, excluding space that defragmentation would free",
                         Store.StoreStatus::sizeInUse)
                 .gauge(
                         "etcd.server.quota.backend.bytes",
@@ -56,37 +56,32 @@ final class EtcdMetrics implements RequestObserver {
                         Store.StoreStatus::quota)
                 .counter(
                         "etcd.server.leader.changes.seen",
-                        "Elections there have been",
+                        "Number of elections",
                         now -> now.group().term())
                 .counter(
                         "etcd.server.proposals.committed",
-                        "The last log entry known to be on a majority's disks",
+                        "The last log entry known to be committed",
                         now -> now.group().committed())
                 .counter(
                         "etcd.server.proposals.applied",
                         "The last log entry applied to the store",
                         now -> now.group().applied().index());
         metrics.observe(store::load)
-                .gauge(
-                        "etcd.server.proposals.pending",
-                        "Writes of this node's clients that have no outcome yet",
-                        Store.Load::pending)
+                .gauge("etcd.server.proposals.pending", "Pending writes of this node's clients", Store.Load::pending)
                 .counter(
                         "etcd.server.proposals.failed",
-                        "Writes that were given up, mostly because nobody led or too many waited",
+                        "Abandoned writes, mostly because there was no leader or too many were pending",
                         Store.Load::failed);
         Replicator.Load log = store.load().log();
         metrics.durations(
-                "etcd_disk_wal_fsync_duration_seconds",
-                "How long the disk took to have new entries of the log for certain",
-                log.fsyncs());
+                "etcd_disk_wal_fsync_duration_seconds", "Latency of syncing new log entries to disk", log.fsyncs());
         metrics.durations(
                 "etcd_disk_backend_commit_duration_seconds",
-                "How long the disk took for the store's newest state",
+                "Latency of flushing the store's state to disk",
                 log.persists());
         MeterRegistry registry = metrics.registry();
         Gauge.builder("process.resident.memory.bytes", this, EtcdMetrics::residentBytes)
-                .description("What the process has in memory; NaN where the system does not say")
+                .description("Resident memory of the process; NaN if the system does not report it")
                 .strongReference(true)
                 .register(registry);
     }

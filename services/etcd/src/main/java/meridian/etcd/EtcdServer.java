@@ -51,21 +51,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets etcd's clients use the store: the services KV, Watch, Lease, Lock, Election, Cluster, Maintenance and Auth,
- * Meridian's own services Coordination and Access for what etcd has nothing like, and gRPC's health service; over gRPC
- * and, on the same port, etcd's as JSON over HTTP/1.1. It serves from {@link #start} until {@link #close}; what it serves from is the caller's and
- * stays open.
+ * The etcd API server: the services KV, Watch, Lease, Lock, Election, Cluster, Maintenance and Auth, Meridian's
+ * extensions Coordination and Access, and gRPC's health service; over gRPC and, for etcd's services, as JSON over
+ * HTTP/1.1 on the same port. It serves from {@link #start} until {@link #close}; the underlying store is the caller's
+ * and stays open.
  */
 public final class EtcdServer implements AutoCloseable {
-    /** The version of etcd whose API this is: what clients and operators are told. */
-    public static final String ETCD_VERSION = "3.5.16";
 
     private static final Logger LOG = LoggerFactory.getLogger(EtcdServer.class);
 
-    /** Room for what surrounds the largest request, so that a slightly larger one is still read and refused properly. */
+    /** Headroom above the largest request, so that a slightly larger one is still read and refused properly. */
     private static final int MESSAGE_OVERHEAD_BYTES = 512 << 10;
 
-    /** How much a connection may send before it has to wait for us to have read it. */
+    /** The HTTP/2 flow-control window of a connection. */
     private static final int FLOW_CONTROL_WINDOW = 4 << 20;
 
     private final EtcdConfig config;
@@ -90,7 +88,7 @@ public final class EtcdServer implements AutoCloseable {
     /** Further spaces, each with its own port if it has one. */
     private final Map<Served, Optional<Server>> further = new ConcurrentHashMap<>();
 
-    /** @param node has further spaces, traces and operations */
+    /** @param node provides additional spaces, traces and operations */
     EtcdServer(
             Sockets sockets,
             EtcdConfig config,
@@ -100,7 +98,7 @@ public final class EtcdServer implements AutoCloseable {
             RequestObserver observer,
             AuditTrail audit,
             Optional<NodeContext> node) {
-        // Before anything is started that would have to be stopped again: this is what fails on bad input.
+        // First, before starting anything that would have to be stopped again: this fails on bad input.
         this.tls = config.port().tls().map(files -> ClientTls.open(files, Machine.disk()));
         this.config = config;
         this.observer = observer;
@@ -110,7 +108,7 @@ public final class EtcdServer implements AutoCloseable {
         this.audit = audit;
         this.tracer = node.flatMap(each -> each.find(Tracer.class));
         Optional<Spaces> spaces = node.map(each -> each.use(Spaces.class));
-        this.unsent = new UnsentResponses(config.limits().answerBytes());
+        this.unsent = new UnsentResponses(config.limits().responseBytes());
         this.router =
                 new SpaceRouter(name -> spaces.filter(all -> all.exists(name) && !name.startsWith(Spaces.INTERNAL))
                         .isPresent());
@@ -168,9 +166,9 @@ public final class EtcdServer implements AutoCloseable {
     }
 
     /**
-     * Serves a further space, until what is returned is run.
+     * Serves an additional space, until the returned action is run.
      *
-     * @param port of its own; 0 for none
+     * @param port its own; 0 for none
      */
     Runnable serve(String name, Store store, Coordination coordination, int port) {
         Served space = new Served(name, store, coordination);
@@ -200,7 +198,7 @@ public final class EtcdServer implements AutoCloseable {
 
     private Server server(Served space, int port) {
         List<ServerServiceDefinition> services = new ArrayList<>(common);
-        // Clients go on to the addresses that members are said to have, and must stay in their space there.
+        // Clients switch to the advertised member addresses, and must stay in their space there.
         services.add(new ClusterService(
                         new Identity(cluster, first.store),
                         port - config.port().listen().port())
@@ -247,25 +245,25 @@ public final class EtcdServer implements AutoCloseable {
                 .flowControlWindow(FLOW_CONTROL_WINDOW)
                 .maxInboundMessageSize(messageBytesMax())
                 .maxConcurrentCallsPerConnection(config.limits().callsPerConnection())
-                // How long a connection may take to begin is up to the port: one that speaks HTTP never shakes hands.
+                // The port enforces the handshake timeout: an HTTP/1.1 connection never completes gRPC's handshake.
                 .handshakeTimeout(Long.MAX_VALUE, TimeUnit.MILLISECONDS)
                 .permitKeepAliveTime(config.times().pingIntervalMin().toNanos(), TimeUnit.NANOSECONDS)
                 .permitKeepAliveWithoutCalls(true);
     }
 
     /**
-     * Serves when it returns. Throws {@link UncheckedIOException} when the address is taken.
+     * Serves when it returns. Throws {@link UncheckedIOException} if the address is in use.
      *
-     * @param cluster the cluster's name, from which clients get its number
+     * @param cluster the cluster's name, from which the cluster ID is derived
      */
     public static EtcdServer start(EtcdConfig config, String cluster, Store store, Coordination coordination) {
         return start(Sockets.alone(), config, cluster, store, coordination, RequestObserver.NONE, AuditTrail.NONE);
     }
 
     /**
-     * As above, tells the observer of every call, and has taken down who did what.
+     * As above, and reports every call to the observer and the audit trail.
      *
-     * @param sockets end with it
+     * @param sockets closed with it
      */
     public static EtcdServer start(
             Sockets sockets,
@@ -298,7 +296,7 @@ public final class EtcdServer implements AutoCloseable {
         return server.getPort();
     }
 
-    /** All methods that are served, so that a test can see that it forgot none. */
+    /** All served methods, so that a test can check its coverage. */
     List<String> methods() {
         return server.getServices().stream()
                 .flatMap(service -> service.getMethods().stream())

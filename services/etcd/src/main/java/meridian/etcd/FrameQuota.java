@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the frames of a connection that cost a client next to nothing and us something, and closes the connection of one
- * who sends too many: requests taken back (CVE-2023-44487), or such that we have to refuse (CVE-2025-8671); settings,
- * priorities and data that say nothing. gRPC's own handler has a limit for pings only.
+ * HTTP/2 flood protection: counts frames that are cheap for a client but costly for us, and closes a connection that
+ * sends too many: reset requests (CVE-2023-44487), requests that we must reset (CVE-2025-8671), and settings, priority
+ * and empty data frames. gRPC's own handler limits only pings.
  */
 final class FrameQuota extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(FrameQuota.class);
@@ -40,7 +40,7 @@ final class FrameQuota extends ChannelDuplexHandler {
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message instanceof ByteBuf bytes && !fromClient.take(bytes, this::isAllowed)) {
             LOG.debug(
-                    "{} sent too many frames that say nothing",
+                    "{} sent too many empty or control frames",
                     context.channel().remoteAddress());
             bytes.release();
             context.close();
@@ -55,7 +55,7 @@ final class FrameQuota extends ChannelDuplexHandler {
                 || toClient.take(bytes, (type, _, _) -> type != Http2FrameTypes.RST_STREAM || takeReset());
         context.write(message, promise);
         if (!isAllowed) {
-            LOG.debug("{} made us refuse too many requests", context.channel().remoteAddress());
+            LOG.debug("{} caused too many stream resets", context.channel().remoteAddress());
             context.close();
         }
     }
@@ -97,7 +97,7 @@ final class FrameQuota extends ChannelDuplexHandler {
         boolean allows(int type, int flags, int length);
     }
 
-    /** Finds where frames begin in the bytes that pass, and leaves them as they are. */
+    /** Finds frame boundaries in the passing bytes, without changing them. */
     private static final class Frames {
         private final byte[] head = new byte[Http2CodecUtil.FRAME_HEADER_LENGTH];
         private int headBytes;

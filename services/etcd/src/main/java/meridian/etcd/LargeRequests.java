@@ -23,7 +23,7 @@ public final class LargeRequests {
     private final AuthInterceptor interceptor;
     private final AuditTrail audit;
 
-    /** @param access none for a server without a node, which refuses nothing here */
+    /** @param access empty for a server without a node, which refuses nothing here */
     LargeRequests(Optional<AccessControl> access, AuthInterceptor interceptor, AuditTrail audit) {
         this.access = access;
         this.interceptor = interceptor;

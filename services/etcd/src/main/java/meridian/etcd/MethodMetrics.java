@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 
-/** What is measured of one method. */
+/** The metrics of one method. */
 record MethodMetrics(
         String name,
         MeterRegistry registry,
@@ -37,7 +37,7 @@ record MethodMetrics(
         Duration.ofSeconds(10)
     };
 
-    /** In the words of the Go library from which the names are. */
+    /** As named by the Go library that the metrics come from. */
     private static final Map<String, String> STREAMS = Map.of(
             "etcdserverpb.Watch/Watch", "bidi_stream",
             "etcdserverpb.Lease/LeaseKeepAlive", "bidi_stream",
@@ -45,8 +45,7 @@ record MethodMetrics(
             "v3electionpb.Election/Observe", "server_stream");
 
     static MethodMetrics of(String name, MeterRegistry registry) {
-        Counter started =
-                call("grpc.server.started", "Calls that have begun", name).register(registry);
+        Counter started = call("grpc.server.started", "Started calls", name).register(registry);
         return new MethodMetrics(name, registry, started, new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
     }
 
@@ -64,7 +63,7 @@ record MethodMetrics(
         endings.computeIfAbsent(code, this::ending).accept(nanos);
     }
 
-    /** Takes down how long a call took that ended so. How long streams last is up to the client. */
+    /** Records the latency of a call that ended with this code. Stream duration is up to the client. */
     private LongConsumer ending(String code) {
         if (STREAMS.containsKey(name)) {
             Counter counter = counter(code);
@@ -75,21 +74,21 @@ record MethodMetrics(
     }
 
     private Counter handled(String code) {
-        return call("grpc.server.handled", "Calls that have ended", name)
+        return call("grpc.server.handled", "Completed calls", name)
                 .tag("grpc_code", codeInGo(code))
                 .register(registry);
     }
 
     private Counter counter(String code) {
         return Counter.builder("meridian.client.streams")
-                .description("Streams of clients that ended, by method and gRPC status")
+                .description("Completed client streams, by method and gRPC status")
                 .tags("method", name, "code", code)
                 .register(registry);
     }
 
     private Timer timer(String code) {
         return Timer.builder("meridian.client.requests")
-                .description("Requests of clients and how long they took, by method and gRPC status")
+                .description("Client requests and their latency, by method and gRPC status")
                 .tags("method", name, "code", code)
                 .serviceLevelObjectives(BUCKETS)
                 .register(registry);

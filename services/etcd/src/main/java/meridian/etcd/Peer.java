@@ -14,8 +14,7 @@ import meridian.server.CertificateNames;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who is at the other end of a connection: their address, and the common name in the certificate they have shown.
- * Looked at once for each connection.
+ * The remote end of a connection: its address, and the common name in its certificate. Determined once per connection.
  */
 public final class Peer extends ServerTransportFilter {
     private static final Attributes.Key<String> ADDRESS = Attributes.Key.create("peer-address");
@@ -26,7 +25,7 @@ public final class Peer extends ServerTransportFilter {
         return address == null ? "" : address;
     }
 
-    /** Empty if the client has shown no certificate, or one without a name. */
+    /** Empty if the client presented no certificate, or one without a name. */
     static Optional<String> name(Attributes attributes) {
         return Optional.ofNullable(attributes.get(NAME));
     }

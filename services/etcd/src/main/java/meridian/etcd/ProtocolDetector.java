@@ -33,15 +33,15 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks at the first bytes of a connection, behind TLS, and hands it to whoever speaks what they are. */
+/** Detects the protocol from a connection's first bytes, after TLS, and installs its handlers. */
 final class ProtocolDetector extends ByteToMessageDecoder {
     private static final Logger LOG = LoggerFactory.getLogger(ProtocolDetector.class);
     private static final int SHOWN_MAX = 16;
 
-    /** Of a connection, before the others of its event loop: large requests must not make small ones wait. */
+    /** Per connection, before the event loop serves the others: large requests must not delay small ones. */
     private static final int READS_PER_TURN = 2;
 
-    /** More requests than there can be in what is read at once; the connection is not read from until they are answered. */
+    /** More requests than one read can contain; reading pauses until they are served. */
     private static final int PIPELINED_MAX = 8_192;
 
     private final Sockets sockets;
@@ -88,20 +88,20 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         int compared = Math.min(bytes.readableBytes(), preface.readableBytes());
         boolean likeGrpc = ByteBufUtil.equals(bytes, bytes.readerIndex(), preface, preface.readerIndex(), compared);
         if (likeGrpc && compared == preface.readableBytes()) {
-            speakGrpc(context);
+            serveGrpc(context);
         } else if (!likeGrpc && isLetter(bytes.getByte(bytes.readerIndex()))) {
-            speakHttp(context);
+            serveHttp(context);
         } else if (!likeGrpc) {
             refuse(context, bytes);
         }
     }
 
-    /** All methods of HTTP begin with one. */
+    /** All HTTP methods start with a letter. */
     private static boolean isLetter(byte first) {
         return first >= 'A' && first <= 'Z';
     }
 
-    private void speakGrpc(ChannelHandlerContext context) {
+    private void serveGrpc(ChannelHandlerContext context) {
         ChannelPipeline pipeline = context.pipeline();
         Attributes.Builder known = Attributes.newBuilder()
                 .set(Grpc.TRANSPORT_ATTR_LOCAL_ADDR, context.channel().localAddress())
@@ -119,9 +119,9 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         pipeline.remove(this);
     }
 
-    private void speakHttp(ChannelHandlerContext context) {
+    private void serveHttp(ChannelHandlerContext context) {
         ChannelPipeline pipeline = context.pipeline();
-        // gRPC's handler for connections that have not decided yet, which would hold back what is written.
+        // gRPC's handler for connections that are still negotiating, which would buffer writes.
         pipeline.removeLast();
         pipeline.addLast(
                 new HttpServerCodec(new HttpDecoderConfig(), PIPELINED_MAX),
@@ -131,7 +131,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
     }
 
     private ConnectionLimit.Connection admitted() {
-        return Objects.requireNonNull(connection, "who is not admitted says nothing");
+        return Objects.requireNonNull(connection, "a connection that was not admitted sends nothing");
     }
 
     private void refuse(ChannelHandlerContext context, ByteBuf bytes) {
@@ -144,7 +144,7 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         context.close();
     }
 
-    /** Behind TLS. Who shows no certificate that will do is refused there, and nobody else would hear of it. */
+    /** After TLS. A client without an acceptable certificate is refused there, which would otherwise go unrecorded. */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) throws Exception {
         if (event instanceof SslHandshakeCompletionEvent handshake

@@ -17,18 +17,18 @@ import java.io.SequenceInputStream;
 import meridian.server.ConnectionLimit;
 import org.jspecify.annotations.Nullable;
 
-/** Counts what calls of gRPC take in memory as long as nobody can serve them, because their messages are not complete. */
+/** Accounts for the memory of gRPC calls whose messages are not complete yet. */
 final class RequestIntake implements ServerInterceptor {
-    /** The thread of a connection. */
+    /** A connection's event loop. */
     static final Attributes.Key<EventLoop> LOOP = Attributes.Key.create("event-loop");
 
-    /** Its place among those of the port, which it keeps once it has asked for something. */
+    /** Its slot in the port's connection limit, which it keeps once it has sent a request. */
     static final Attributes.Key<ConnectionLimit.Connection> CONNECTION = Attributes.Key.create("connection");
 
-    /** What a call takes before it has a request: gRPC accepts headers of 8 KiB. */
+    /** A call's memory before it has a request: gRPC accepts headers of 8 KiB. */
     private static final int CALL_BYTES = 10 << 10;
 
-    /** Of a message on a stream that is served already. Smaller ones come too often to count them. */
+    /** Threshold for a message on an established stream. Smaller ones are too frequent to count. */
     private static final int LARGE_BYTES = 16 << 10;
 
     private final UnfinishedRequests unfinished;
@@ -50,7 +50,7 @@ final class RequestIntake implements ServerInterceptor {
             return next.startCall(call, headers);
         }
         Counted<Q, R> counted = new Counted<>(call, unfinished, loop, connection);
-        tracer.tell(counted);
+        tracer.report(counted);
         return counted.listener(new SizeCheck<>(next.startCall(counted, headers), counted, headers));
     }
 
@@ -112,13 +112,13 @@ final class RequestIntake implements ServerInterceptor {
         }
     }
 
-    /** Hears of the bytes of a call's messages as they come in. */
+    /** Receives the byte counts of a call's incoming messages. */
     @FunctionalInterface
     interface Meter {
         void received(long bytes);
     }
 
-    /** A call that may be ended here, of which whoever serves it then hears as if the client had left. */
+    /** A call that may be closed here; its handler then sees a client cancellation. */
     private static final class Counted<Q, R> extends SimpleForwardingServerCall<Q, R> implements Meter {
         private final UnfinishedRequests unfinished;
         private final EventLoop loop;
@@ -158,7 +158,7 @@ final class RequestIntake implements ServerInterceptor {
         }
 
         private void arrived() {
-            connection.asked();
+            connection.requested();
             complete();
         }
 

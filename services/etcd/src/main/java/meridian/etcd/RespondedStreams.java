@@ -7,8 +7,8 @@ import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Stream;
 
 /**
- * Ends streams that have their whole answer though the client has not said all (RFC 9113, section 8.1). It might never do so,
- * and gRPC would keep the call for it.
+ * Resets streams whose response is complete although the client has not finished sending (RFC 9113, section 8.1). It
+ * might never do so, and gRPC would retain the call.
  */
 final class RespondedStreams extends Http2ConnectionAdapter {
     private final Http2ConnectionHandler connection;

@@ -9,9 +9,9 @@ import io.grpc.StatusRuntimeException;
 import java.io.InputStream;
 
 /**
- * A method with what serves it. Requests are parsed within their call, so that bytes which are no request end it with
- * etcd's answer. Left to gRPC they would be an exception in the server: logged as a bug of ours, and told to the client
- * as an unknown error.
+ * A method with its handler. Requests are parsed within their call, so that malformed bytes end it with etcd's error.
+ * In gRPC's own parser they would be a server exception: logged as our bug, and reported to the client as an unknown
+ * error.
  */
 public final class ServedMethod {
     private static final MethodDescriptor.Marshaller<InputStream> BYTES = new MethodDescriptor.Marshaller<>() {

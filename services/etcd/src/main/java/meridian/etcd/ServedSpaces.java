@@ -9,12 +9,12 @@ import java.util.function.Function;
 import meridian.base.Version;
 import meridian.component.RunningComponent;
 import meridian.coordination.Coordination;
-import meridian.server.AdminResponse;
 import meridian.server.AdminHandler;
+import meridian.server.AdminResponse;
 import meridian.spaces.Spaces;
 import meridian.store.Store;
 
-/** Serves each space while it is open on this node, with locks and elections of its own. */
+/** Serves each space while it is open on this node, with its own locks and elections. */
 final class ServedSpaces implements Spaces.Listener, RunningComponent {
     private final EtcdServer server;
     private final Function<Store, Coordination> coordinations;
@@ -53,15 +53,15 @@ final class ServedSpaces implements Spaces.Listener, RunningComponent {
                 AdminResponse.OK,
                 JsonNodeFactory.instance
                         .objectNode()
-                        .put("etcdserver", EtcdServer.ETCD_VERSION)
-                        .put("etcdcluster", EtcdServer.ETCD_VERSION)
+                        .put("etcdserver", Version.ETCD_API)
+                        .put("etcdcluster", Version.ETCD_API)
                         .put("meridian", Version.MERIDIAN));
     }
 
     @Override
     public synchronized void close() {
         closed = true;
-        // First, so that calls under way get their answers.
+        // First, so that in-flight calls get their responses.
         server.close();
         List.copyOf(endings.keySet()).forEach(this::closing);
     }

@@ -13,8 +13,8 @@ import meridian.server.ReloadedFiles;
 import meridian.server.Sockets;
 
 /**
- * Begins each connection of the port for clients: with TLS if it is to be, and then with gRPC or HTTP/1.1, whichever
- * the client speaks.
+ * Initializes each connection of the client port: TLS if configured, then gRPC or HTTP/1.1, whichever the client
+ * speaks.
  */
 final class SharedPort implements InternalProtocolNegotiator.ProtocolNegotiator {
     private final Sockets sockets;

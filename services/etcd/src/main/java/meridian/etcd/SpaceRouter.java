@@ -19,7 +19,7 @@ import meridian.spaces.Spaces;
 import meridian.store.LogRequiredException;
 import meridian.store.Store;
 
-/** Gives each call to the services of its space: the one that its header names, or else that of its port. */
+/** Routes each call to the services of its space: the one that its header names, or else that of its port. */
 final class SpaceRouter {
     private static final Metadata.Key<String> SPACE =
             Metadata.Key.of("meridian-space", Metadata.ASCII_STRING_MARSHALLER);
@@ -49,7 +49,7 @@ final class SpaceRouter {
         return Objects.requireNonNullElse(headers.get(SPACE), spaceOfPort);
     }
 
-    /** Nothing for the default space. */
+    /** Empty for the default space. */
     Optional<Store> store(Metadata headers, String spaceOfPort) {
         return Optional.ofNullable(spaces.get(space(headers, spaceOfPort))).map(Target::store);
     }
@@ -79,12 +79,13 @@ final class SpaceRouter {
                 target == null
                         ? absent(space)
                         : EtcdErrors.of(
-                                Outcome.Refusal.INVALID, LogRequiredException.reason("watches, leases, locks or elections")));
+                                Outcome.Refusal.INVALID,
+                                LogRequiredException.reason("watches, leases, locks or elections")));
         call.close(refusal.status(), refusal.trailers());
         return new ServerCall.Listener<>() {};
     }
 
-    /** Clients try another node when they hear of no leader. */
+    /** Clients try another node on a no-leader error. */
     private Status absent(String space) {
         return exists.test(space)
                 ? EtcdErrors.NO_LEADER

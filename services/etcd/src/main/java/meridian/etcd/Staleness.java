@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import meridian.server.config.Kinds;
 
-/** The header that allows a read to be old, and the trailer that says how old it is. */
+/** The header that allows a stale read, and the trailer that reports its age. */
 public final class Staleness {
     static final Metadata.Key<String> MAX_AGE = Metadata.Key.of("meridian-max-age", Metadata.ASCII_STRING_MARSHALLER);
     public static final Metadata.Key<String> AGE = Metadata.Key.of("meridian-age", Metadata.ASCII_STRING_MARSHALLER);
@@ -25,7 +25,7 @@ public final class Staleness {
     }
 
     /** Rounded up. */
-    static void tell(Duration age, Metadata trailers) {
+    static void report(Duration age, Metadata trailers) {
         trailers.put(AGE, age.plusMillis(1).minusNanos(1).toMillis() + "ms");
     }
 }

@@ -8,8 +8,8 @@ import meridian.raft.Replicator;
 import meridian.server.trace.Tracer;
 
 /**
- * A span for each call. Writes share their entries and fsyncs, so what stands below a write is what this node's log did while it
- * waited.
+ * A span for each call. Writes share their entries and fsyncs, so a write's child spans are this node's log activity
+ * while it waited.
  *
  * @param log of the group that a call with these headers is for
  */

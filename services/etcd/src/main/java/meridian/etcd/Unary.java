@@ -9,46 +9,46 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves a method that has one request and one answer. It runs on the connection's event loop, and the answer is sent
- * from whichever thread completes the future: nothing is handed to another thread on the way.
+ * Serves a unary method. It runs on the connection's event loop, and the response is sent from whichever thread
+ * completes the future, without a thread hand-off.
  */
 public final class Unary<Q, R> implements ServedMethod.Opening<Q, R> {
     private final Method<Q, R> method;
     private final AuthInterceptor interceptor;
-    private final boolean forStrangers;
+    private final boolean unauthenticated;
 
     public Unary(Method<Q, R> method, AuthInterceptor interceptor) {
         this(method, interceptor, false);
     }
 
-    private Unary(Method<Q, R> method, AuthInterceptor interceptor, boolean forStrangers) {
+    private Unary(Method<Q, R> method, AuthInterceptor interceptor, boolean unauthenticated) {
         this.method = method;
         this.interceptor = interceptor;
-        this.forStrangers = forStrangers;
+        this.unauthenticated = unauthenticated;
     }
 
-    /** A method that asks nobody who they are: clients log in again with the token in hand that has just ended. */
-    public static <Q, R> Unary<Q, R> forStrangers(Method<Q, R> method, AuthInterceptor interceptor) {
+    /** A method without authentication: clients log in again while still sending their expired token. */
+    public static <Q, R> Unary<Q, R> unauthenticated(Method<Q, R> method, AuthInterceptor interceptor) {
         return new Unary<>(method, interceptor, true);
     }
 
-    /** A method that is for administrators only and has to say so to others before it looks at their request. */
+    /** An admin-only method, which must deny other callers before it validates their request. */
     public static <Q, R> Unary<Q, R> forAdmins(Method<Q, R> method, AuthInterceptor interceptor) {
         return new Unary<>((context, request) -> context.asAdmin(() -> method.call(context, request)), interceptor);
     }
 
-    /** What a method does. It must not block; a thrown {@link EtcdException} is the answer. */
+    /** A method's handler. It must not block; a thrown {@link EtcdException} becomes the response. */
     public interface Method<Q, R> {
         CompletableFuture<R> call(CallContext context, Q request);
     }
 
     @Override
     public RequestListener<Q> open(ServerCall<?, R> call, Metadata headers) {
-        Exchange<Q, R> exchange = new Exchange<>(method, interceptor, call, forStrangers ? new Metadata() : headers);
+        Exchange<Q, R> exchange = new Exchange<>(method, interceptor, call, unauthenticated ? new Metadata() : headers);
         if (interceptor.refuses(headers)) {
             exchange.end(EtcdErrors.NO_LEADER);
         } else {
-            // A second one would be a client's mistake, which is only seen by asking for it.
+            // A second message would be a client error, which is only detected by requesting it.
             call.request(2);
         }
         return exchange;
@@ -59,7 +59,7 @@ public final class Unary<Q, R> implements ServedMethod.Opening<Q, R> {
         private final AuthInterceptor interceptor;
         private final ServerCall<?, R> call;
         private Metadata headers;
-        private final UnsentResponses.Room room;
+        private final UnsentResponses.Budget capacity;
         private @Nullable Q request;
         private @Nullable CallContext context;
         private boolean over;
@@ -69,7 +69,7 @@ public final class Unary<Q, R> implements ServedMethod.Opening<Q, R> {
             this.interceptor = interceptor;
             this.call = call;
             this.headers = headers;
-            this.room = interceptor.unsent().new Room();
+            this.capacity = interceptor.unsent().new Budget();
         }
 
         @Override
@@ -96,7 +96,7 @@ public final class Unary<Q, R> implements ServedMethod.Opening<Q, R> {
 
         private void start(Q complete) {
             Metadata known = headers;
-            // They would stay in memory as long as the answer takes.
+            // They would stay in memory until the response is sent.
             headers = new Metadata();
             interceptor
                     .admit(call, known)
@@ -112,8 +112,8 @@ public final class Unary<Q, R> implements ServedMethod.Opening<Q, R> {
             if (failure != null) {
                 end(EtcdErrors.of(failure));
             } else if (response == null) {
-                end(EtcdErrors.of(new IllegalStateException("a method had no answer")));
-            } else if (room.take(call, response)) {
+                end(EtcdErrors.of(new IllegalStateException("a method returned no response")));
+            } else if (capacity.take(call, response)) {
                 call.sendHeaders(new Metadata());
                 call.sendMessage(response);
                 end(CallOutcome.OK);
@@ -124,12 +124,12 @@ public final class Unary<Q, R> implements ServedMethod.Opening<Q, R> {
 
         @Override
         public void onComplete() {
-            room.leave();
+            capacity.leave();
         }
 
         @Override
         public void onCancel() {
-            room.leave();
+            capacity.leave();
         }
 
         @Override
@@ -137,7 +137,7 @@ public final class Unary<Q, R> implements ServedMethod.Opening<Q, R> {
             end(CallOutcome.refused(status));
         }
 
-        /** Before the request is complete the event loop calls it, afterwards the thread that answers: never both. */
+        /** Called by the event loop before the request is complete, afterwards by the responding thread: never both. */
         private void end(CallOutcome ending) {
             if (!over) {
                 over = true;

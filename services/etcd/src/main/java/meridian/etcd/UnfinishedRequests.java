@@ -8,9 +8,9 @@ import java.util.Set;
 import meridian.base.Ticker;
 
 /**
- * Requests that have begun to come and are not complete yet. Anybody can begin any number of them before anybody asks who he
- * is, so all together may only take so much memory: when there is more, the oldest have to go. One that comes as usual is
- * complete within milliseconds and never among these. None may take for ever.
+ * Memory limit for partially received requests. Any client can start any number of them before authentication, so their
+ * total size is bounded: beyond it, the oldest are evicted. A normal request is complete within milliseconds and never
+ * among these. Each also has a timeout.
  */
 public final class UnfinishedRequests implements Runnable {
     private final long bytesMax;
@@ -28,7 +28,7 @@ public final class UnfinishedRequests implements Runnable {
         this.ticker = ticker;
     }
 
-    /** One of them. */
+    /** One partial request. */
     public final class Request {
         private final Runnable end;
         private final long begun = ticker.nanos();
@@ -38,14 +38,14 @@ public final class UnfinishedRequests implements Runnable {
             this.end = end;
         }
 
-        /** More of it has come. */
+        /** More bytes have arrived. */
         public void grow(long more) {
             List<Request> late = new ArrayList<>();
             synchronized (UnfinishedRequests.this) {
                 if (requests.contains(this)) {
                     size += more;
                     bytes += more;
-                    makeRoom(late);
+                    freeCapacity(late);
                 }
             }
             late.forEach(request -> request.end.run());
@@ -70,7 +70,7 @@ public final class UnfinishedRequests implements Runnable {
         return request;
     }
 
-    private void makeRoom(List<Request> late) {
+    private void freeCapacity(List<Request> late) {
         Iterator<Request> oldest = requests.iterator();
         while (bytes > bytesMax && oldest.hasNext()) {
             remove(oldest, oldest.next(), late);
@@ -83,7 +83,7 @@ public final class UnfinishedRequests implements Runnable {
         late.add(request);
     }
 
-    /** Ends those that take too long. Called now and then. */
+    /** Evicts timed-out requests. Called periodically. */
     @Override
     public void run() {
         List<Request> late = new ArrayList<>();

@@ -6,11 +6,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import meridian.etcd.http.JsonCall;
 
 /**
- * What answers take in memory that are on their way to clients, who may read them slowly or not at all. No answer gets more
- * than half of what is left, so that there is always room for small ones.
+ * Memory limit for unsent responses to clients that read slowly or not at all. No response gets more than half of what
+ * is left, so that small ones always fit.
  */
 final class UnsentResponses {
-    /** The message, its text, and what of both is under way. */
+    /** The message, its text, and the in-flight parts of both. */
     private static final int JSON_COPIES = 4;
 
     private final long bytesMax;
@@ -29,16 +29,16 @@ final class UnsentResponses {
         return isAdmitted;
     }
 
-    /** The room for one answer. */
-    final class Room {
+    /** The reservation for one response. */
+    final class Budget {
         private static final int LEFT = -1;
 
         private final AtomicLong taken = new AtomicLong();
 
-        /** Takes room for the answer if there is enough, and none if its client has gone. */
-        boolean take(ServerCall<?, ?> call, Object answer) {
-            // The few answers that we write by ourselves are small.
-            long size = answer instanceof MessageLite message ? message.getSerializedSize() : 0;
+        /** Reserves memory for the response if there is enough; none if its client has disconnected. */
+        boolean take(ServerCall<?, ?> call, Object response) {
+            // The few responses that we encode by hand are small.
+            long size = response instanceof MessageLite message ? message.getSerializedSize() : 0;
             return take(call instanceof JsonCall ? size * JSON_COPIES : size);
         }
 
@@ -50,7 +50,7 @@ final class UnsentResponses {
             return isAdmitted;
         }
 
-        /** The answer has been sent, or its client has gone, perhaps before there was one. */
+        /** The response was sent, or its client has disconnected, possibly before there was one. */
         void leave() {
             bytes.addAndGet(-Math.max(0, taken.getAndSet(LEFT)));
         }

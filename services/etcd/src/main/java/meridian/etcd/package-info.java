@@ -1,7 +1,7 @@
 /**
  * The etcd v3 API over gRPC: translates between etcd's messages and the store's records, and decides nothing.
  *
- * <p>{@link meridian.etcd.EtcdFace} is the way in.
+ * <p>Start with {@link meridian.etcd.EtcdServer}.
  */
 @NullMarked
 package meridian.etcd;

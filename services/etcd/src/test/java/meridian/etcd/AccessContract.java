@@ -72,14 +72,14 @@ import meridian.protocol.RevokePermissionRequest;
 import meridian.protocol.RevokeTokenRequest;
 
 /**
- * Every method the face serves, asked for something that a user without any permission may not have, or for anything at
- * all where such a user may.
+ * A request for every served method: one that a user without permissions is denied, or any request if the method is
+ * open to such a user.
  *
- * @param title the method, and what is asked of it if there is more than one line for it
- * @param open may everybody have it who has logged in?
+ * @param title the method, and the request if there are several for it
+ * @param open whether every authenticated user is allowed
  */
 record AccessContract(String title, String method, boolean open, Request request) {
-    /** A key that nobody but root may touch, and which goes with the lease {@link #LEASE}. */
+    /** A key that only root may access, attached to the lease {@link #LEASE}. */
     static final String KEY = "secret";
 
     static final long LEASE = 4711;
@@ -87,7 +87,7 @@ record AccessContract(String title, String method, boolean open, Request request
     /** May use the keys that begin with their name. */
     static final String USER = "anna";
 
-    /** Asks; a refusal comes as an exception. */
+    /** Sends the request; a denial is thrown. */
     interface Request {
         void send(Channel channel);
     }
@@ -118,7 +118,7 @@ record AccessContract(String title, String method, boolean open, Request request
         return of(detail, method, request, true);
     }
 
-    /** Takes all answers, of which a stream has many. */
+    /** Consumes all responses; a stream has many. */
     private static <Q, R> AccessContract of(String detail, MethodDescriptor<Q, R> method, Q request, boolean open) {
         String name = method.getFullMethodName();
         String title = name.substring(name.indexOf('.') + 1) + (detail.isEmpty() ? "" : ": " + detail);
@@ -163,13 +163,13 @@ record AccessContract(String title, String method, boolean open, Request request
                         AccessContract::watchKey));
     }
 
-    /** A watch is refused by an answer, which is turned into what a client makes of it. */
+    /** A watch is denied through a response, which is converted to the client's exception. */
     private static void watchKey(Channel channel) {
         try (WatchClient client = WatchClient.of(channel)) {
             client.send(begin(watch(KEY)));
-            WatchResponse answer = client.nextOrEnd();
-            if (answer.getCanceled()) {
-                throw refusal(answer.getCancelReason());
+            WatchResponse response = client.nextOrEnd();
+            if (response.getCanceled()) {
+                throw refusal(response.getCancelReason());
             }
         }
     }
@@ -396,7 +396,7 @@ record AccessContract(String title, String method, boolean open, Request request
                         ListPermissionsRequest.newBuilder().setRole("keeper").build()));
     }
 
-    /** A method that is younger than the stubs; it is asked with nothing, and its answer is not looked at. */
+    /** A method that is newer than the stubs; it gets an empty request, and its response is ignored. */
     private static MethodDescriptor<DefragmentRequest, DefragmentResponse> later(String name) {
         return MethodDescriptor.<DefragmentRequest, DefragmentResponse>newBuilder()
                 .setType(MethodDescriptor.MethodType.UNARY)

@@ -34,11 +34,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Bytes that are no request. Whoever sends them hears so, and nobody else notices. */
+/** Malformed requests. The sender gets an error, and other clients are unaffected. */
 @Tag("node")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BrokenBytesTest {
-    /** A field that promises more bytes than follow. */
+    /** A field that declares more bytes than follow. */
     private static final byte[] BROKEN = {0x0a, 0x7f, 1, 2};
 
     private static final int TOO_LARGE_TO_READ = 3 << 20;
@@ -69,7 +69,7 @@ class BrokenBytesTest {
 
     @ParameterizedTest
     @MethodSource("methods")
-    void broken_requests_are_answered(MethodDescriptor<?, ?> method) {
+    void malformed_requests_get_an_error(MethodDescriptor<?, ?> method) {
         StatusRuntimeException error = send(method.getFullMethodName(), BROKEN);
         assertThat(error.getStatus().getCode()).isEqualTo(Code.INTERNAL);
         assertThat(error.getStatus().getDescription()).startsWith("grpc: error unmarshalling request");

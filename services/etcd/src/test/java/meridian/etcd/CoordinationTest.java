@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What is served beyond etcd's services. */
+/** The coordination API beyond etcd's services. */
 @Tag("node")
 class CoordinationTest {
     private static final long TIMEOUT_SECONDS = 20;
@@ -142,7 +142,7 @@ class CoordinationTest {
     }
 
     @Test
-    void who_wants_it_alone_stands_in_the_line_of_etcds_locks() throws Exception {
+    void an_exclusive_acquire_shares_the_queue_of_etcd_locks() throws Exception {
         Hold hold = client.acquire(exclusive("job", session(0xbeef))).getHold();
         assertThat(hold.getKey()).isEqualTo(bytes("job/beef"));
         assertThat(hold.getSession()).isEqualTo(0xbeef);
@@ -165,7 +165,7 @@ class CoordinationTest {
     }
 
     @Test
-    void many_share_and_one_that_has_it_alone_may_go_over_to_share() throws Exception {
+    void readers_share_and_a_writer_may_downgrade() throws Exception {
         Hold alone = client.acquire(exclusive("job", session(1))).getHold();
         ListenableFuture<AcquireResponse> reader = waiting().acquire(shared("job", session(2)));
         awaitStanding("job", 2);
@@ -178,12 +178,12 @@ class CoordinationTest {
         StatusRuntimeException error =
                 catchThrowableOfType(StatusRuntimeException.class, () -> client.acquire(exclusive("job", 2)));
         assertThat(error.getStatus().getCode()).isEqualTo(Code.FAILED_PRECONDITION);
-        assertThat(error).hasMessageContaining("shares the lock already");
+        assertThat(error).hasMessageContaining("already holds or waits for the shared side");
         assertThat(Messages.outcome(error)).contains("not-applied");
     }
 
     @Test
-    void who_does_not_say_which_side_lets_go_of_all() {
+    void a_release_without_a_side_releases_both() {
         Hold alone = client.acquire(exclusive("job", session(1))).getHold();
         client.acquire(shared("job", 1));
         assertThat(release(alone.toBuilder().clearShared().build())).isTrue();
@@ -194,7 +194,7 @@ class CoordinationTest {
     }
 
     @Test
-    void without_patience_nobody_waits_and_nothing_is_left_behind() {
+    void a_zero_timeout_does_not_wait_and_leaves_nothing_behind() {
         setPermits("pool", 1);
         client.acquire(exclusive("job", session(1)));
         client.acquire(permits("pool", 1, 1));
@@ -222,7 +222,7 @@ class CoordinationTest {
     }
 
     @Test
-    void whose_session_ends_while_it_waits_is_told_so() {
+    void a_waiter_whose_session_expires_gets_an_error() {
         client.acquire(exclusive("job", session(1)));
         ListenableFuture<AcquireResponse> second = waiting().acquire(exclusive("job", session(2)));
         awaitStanding("job", 2);
@@ -233,7 +233,7 @@ class CoordinationTest {
     }
 
     @Test
-    void who_waits_when_the_face_closes_does_not_know_what_becomes_of_it() {
+    void a_waiter_gets_an_unknown_outcome_when_the_server_closes() {
         client.acquire(exclusive("job", session(1)));
         ListenableFuture<AcquireResponse> second = waiting().acquire(exclusive("job", session(2)));
         awaitStanding("job", 2);
@@ -305,7 +305,7 @@ class CoordinationTest {
     }
 
     @Test
-    void a_barrier_lets_all_go_on_together() throws Exception {
+    void a_barrier_releases_all_parties_together() throws Exception {
         AwaitBarrierRequest two = AwaitBarrierRequest.newBuilder()
                 .setName(bytes("start"))
                 .setParties(2)
@@ -450,13 +450,13 @@ class CoordinationTest {
                 new Mistake(
                         "permits of which nobody has said how many there are",
                         Code.FAILED_PRECONDITION,
-                        "meridian: nobody has said how many permits there are",
+                        "meridian: the number of permits is not set",
                         client -> client.acquire(permits("pool", 7, 1))));
     }
 
     @ParameterizedTest
     @MethodSource("mistakes")
-    void a_mistake_is_refused_with_what_to_do(Mistake mistake) {
+    void an_invalid_request_is_refused_with_a_hint(Mistake mistake) {
         StatusRuntimeException error = catchThrowableOfType(
                 StatusRuntimeException.class, () -> mistake.request().accept(client));
         assertThat(error).as(mistake.title()).isNotNull();
@@ -471,12 +471,12 @@ class CoordinationTest {
         StatusRuntimeException error = catchThrowableOfType(
                 StatusRuntimeException.class, () -> client.acquire(permits("pool", session(1), 3)));
         assertThat(error.getStatus().getCode()).isEqualTo(Code.FAILED_PRECONDITION);
-        assertThat(error).hasMessageContaining("3 permits were asked for, and there are 2 in all");
+        assertThat(error).hasMessageContaining("3 permits were requested, but there are 2 in all");
         assertThat(Messages.outcome(error)).contains("not-applied");
     }
 
     @Test
-    void patience_may_be_as_long_as_it_likes() {
+    void a_timeout_may_be_arbitrarily_long() {
         assertThat(client.acquire(within(exclusive("job", session(1)), Long.MAX_VALUE))
                         .hasHold())
                 .isTrue();

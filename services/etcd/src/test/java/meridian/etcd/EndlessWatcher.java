@@ -10,7 +10,7 @@ import meridian.store.StoreError;
 import meridian.store.WatchEvent;
 import meridian.store.Watcher;
 
-/** Always has one more event. Says how many were taken, and on which threads. */
+/** Always has one more event. Records how many were taken, and on which threads. */
 final class EndlessWatcher implements Watcher {
     static final int EVENT_BYTES = 16 << 10;
 

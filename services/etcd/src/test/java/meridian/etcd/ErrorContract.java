@@ -44,8 +44,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Mistakes that clients make, and etcd's answer to each. What is listed here was compared with etcd 3.4.23 on the same
- * requests, except for the lines that say otherwise.
+ * Client errors and etcd's response to each. The list was compared with etcd 3.4.23 on the same requests, except where
+ * noted.
  */
 public record ErrorContract(String mistake, Request request, Code code, String text) {
     private static final int REQUEST_BYTES_MAX = 1_536 << 10;
@@ -63,7 +63,7 @@ public record ErrorContract(String mistake, Request request, Code code, String t
         return mistake;
     }
 
-    /** The services, as a client that waits for each answer. */
+    /** Blocking stubs for the services. */
     public record Client(
             KVGrpc.KVBlockingStub kv,
             LeaseGrpc.LeaseBlockingStub lease,
@@ -311,7 +311,7 @@ public record ErrorContract(String mistake, Request request, Code code, String t
                                         .build())));
     }
 
-    /** A revision of {@code k} that is no longer there. */
+    /** A revision of {@code k} that has been compacted. */
     private static long compactedPast(Client client) {
         long past = client.kv().put(put("k", "old")).getHeader().getRevision();
         long newer = client.kv().put(put("k", "new")).getHeader().getRevision();

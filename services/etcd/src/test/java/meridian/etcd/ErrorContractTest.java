@@ -36,7 +36,7 @@ class ErrorContractTest {
 
     @ParameterizedTest
     @MethodSource("mistakes")
-    void a_mistake_is_answered_as_etcd_does(ErrorContract contract) {
+    void an_invalid_request_gets_the_same_error_as_in_etcd(ErrorContract contract) {
         StatusRuntimeException error = catchThrowableOfType(
                 StatusRuntimeException.class, () -> contract.request().send(fixture.client()));
         assertThat(error).as(contract.mistake()).isNotNull();

@@ -19,7 +19,7 @@ import meridian.store.rocks.StorageConfig;
 import meridian.store.state.StoreMachine;
 import meridian.testkit.SimulatedGroup;
 
-/** The face in front of a real store whose log has one node, which applies what it is given at once. */
+/** The etcd server on a real store with a single-node log that applies immediately. */
 public final class FaceFixture implements AutoCloseable {
     public static final EtcdConfig CONFIG = EtcdConfig.of(new Address("127.0.0.1", 0));
 
@@ -63,7 +63,7 @@ public final class FaceFixture implements AutoCloseable {
                 .build();
     }
 
-    /** Times that are short enough to wait for in a test. */
+    /** Timeouts short enough for a test. */
     public static EtcdTimes impatient() {
         return new EtcdTimes(
                 Duration.ofSeconds(5),

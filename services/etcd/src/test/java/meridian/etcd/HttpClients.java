@@ -11,7 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import javax.net.ssl.SSLContext;
 
-/** Asks a node over HTTP, as curl does. */
+/** An HTTP client for a node, like curl. */
 record HttpClients(HttpClient client, String address) {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -36,7 +36,7 @@ record HttpClients(HttpClient client, String address) {
         return send(request(method, path, body, headers), HttpResponse.BodyHandlers.ofString());
     }
 
-    /** The answer as it comes; whoever closes it goes away. */
+    /** The response as a stream; closing it disconnects. */
     InputStream stream(String path, String body, String... headers) {
         HttpRequest request = request("POST", path, body, List.of(headers));
         return send(request, HttpResponse.BodyHandlers.ofInputStream()).body();

@@ -62,7 +62,7 @@ class JetcdAuthTest {
     }
 
     @Test
-    void who_has_the_permission_reads_and_who_has_not_does_not() throws Exception {
+    void only_a_user_with_the_permission_can_read() throws Exception {
         await(root.getKVClient().put(text("a1"), text("v")));
         assertThat(await(anna.getKVClient().get(text("a1"))).getCount()).isEqualTo(1);
         refused("permission denied", anna.getKVClient().put(text("a1"), text("w")));
@@ -91,9 +91,9 @@ class JetcdAuthTest {
         assertThat(await(auth.userList()).getUsers()).containsExactly("root");
     }
 
-    /** The client logs in again by itself when its token has ended. */
+    /** The client logs in again automatically when its token has expired. */
     @Test
-    void a_client_goes_on_after_its_token_has_ended() throws Exception {
+    void a_client_continues_after_its_token_has_expired() throws Exception {
         await(root.getKVClient().put(text("k"), text("1")));
         await(root.getAuthClient().userChangePassword(text("root"), text("secret")));
         GetResponse response = await(root.getKVClient().get(text("k")));
@@ -108,7 +108,7 @@ class JetcdAuthTest {
     }
 
     @Test
-    void a_watch_gives_what_may_be_read() throws Exception {
+    void a_watch_delivers_only_readable_keys() throws Exception {
         BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
         WatchOption range = WatchOption.builder().withRange(text("b")).build();
         try (Watch.Watcher _ = anna.getWatchClient().watch(text("a"), range, responses::add)) {
@@ -123,7 +123,7 @@ class JetcdAuthTest {
     }
 
     @Test
-    void when_it_is_off_again_everybody_may_everything() throws Exception {
+    void disabling_access_control_allows_everything_again() throws Exception {
         await(root.getAuthClient().authDisable());
         await(stranger.getKVClient().put(text("k"), text("v")));
         assertThat(await(root.getKVClient().get(text("k"))).getCount()).isEqualTo(1);

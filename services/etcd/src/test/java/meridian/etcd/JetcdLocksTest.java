@@ -69,7 +69,7 @@ class JetcdLocksTest {
         return await(client.getLeaseClient().grant(LEASE_SECONDS)).getID();
     }
 
-    /** The number by which a holder is known: the revision that made its key. */
+    /** A holder's fencing token: the create revision of its key. */
     private long fence(LockResponse held) {
         return await(client.getKVClient().get(held.getKey()))
                 .getKvs()
@@ -100,7 +100,7 @@ class JetcdLocksTest {
     }
 
     @Test
-    void a_lock_ends_with_its_lease() {
+    void a_lock_is_released_with_its_lease() {
         long lease = lease();
         await(locks.lock(bytes("leased"), lease));
         CompletableFuture<LockResponse> waiting = locks.lock(bytes("leased"), lease());
@@ -116,30 +116,30 @@ class JetcdLocksTest {
     }
 
     @Test
-    void an_election_goes_its_course() {
+    void an_election_runs_from_campaign_to_resign() {
         ByteSequence name = bytes("chair");
-        Heard heard = new Heard();
-        elections.observe(name, heard);
+        Heard received = new Heard();
+        elections.observe(name, received);
         CampaignResponse ada = await(elections.campaign(name, lease(), bytes("ada")));
         CompletableFuture<CampaignResponse> bob = elections.campaign(name, lease(), bytes("bob"));
-        heard.awaitLast("ada");
+        received.awaitLast("ada");
         assertThat(await(elections.leader(name)).getKv().getValue()).isEqualTo(bytes("ada"));
 
         LeaderKey leader = ada.getLeader();
         assertThat(leader.getName()).isEqualTo(name);
         assertThat(leader.getKey()).isEqualTo(bytes("chair/" + Long.toHexString(leader.getLease())));
         await(elections.proclaim(leader, bytes("ada!")));
-        heard.awaitLast("ada!");
+        received.awaitLast("ada!");
 
         await(elections.resign(leader));
         assertThat(await(bob).getLeader().getRevision()).isGreaterThan(leader.getRevision());
-        heard.awaitLast("bob");
+        received.awaitLast("bob");
         assertThatThrownBy(() -> await(elections.proclaim(leader, bytes("still ada"))))
                 .hasRootCauseInstanceOf(NotLeaderException.class);
-        assertThat(heard.leaders).containsExactly("ada", "ada!", "bob");
+        assertThat(received.leaders).containsExactly("ada", "ada!", "bob");
     }
 
-    /** Who led, as told. */
+    /** The observed leaders. */
     private static final class Heard implements Election.Listener {
         private final List<String> leaders = new CopyOnWriteArrayList<>();
 

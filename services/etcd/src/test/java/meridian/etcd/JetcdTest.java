@@ -41,6 +41,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Machine;
+import meridian.base.Version;
 import meridian.store.rocks.SnapshotArchive;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -49,7 +50,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The face as a real client sees it. */
+/** The etcd API as a real client sees it. */
 @Tag("conformance")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JetcdTest {
@@ -95,7 +96,7 @@ class JetcdTest {
     }
 
     @Test
-    void what_was_put_is_read_with_its_history() {
+    void a_put_key_is_read_with_its_history() {
         PutResponse first = put("read/a", "1");
         PutResponse second = await(kv.put(
                 bytes("read/a"), bytes("2"), PutOption.builder().withPrevKV().build()));
@@ -152,7 +153,7 @@ class JetcdTest {
     }
 
     @Test
-    void a_delete_tells_what_it_deleted() {
+    void a_delete_returns_the_deleted_keys() {
         put("delete/a", "1");
         put("delete/b", "2");
         DeleteResponse deleted = await(kv.delete(
@@ -191,7 +192,7 @@ class JetcdTest {
     }
 
     @Test
-    void a_compaction_forgets_the_past() {
+    void a_compaction_discards_history() {
         long old = put("compact/a", "1").getHeader().getRevision();
         long now = put("compact/a", "2").getHeader().getRevision();
         await(kv.compact(now, CompactOption.builder().withCompactPhysical(true).build()));
@@ -201,7 +202,7 @@ class JetcdTest {
     }
 
     @Test
-    void a_watch_tells_each_change_once_and_in_order() throws InterruptedException {
+    void a_watch_delivers_each_change_once_and_in_order() throws InterruptedException {
         BlockingQueue<WatchEvent> events = new LinkedBlockingQueue<>();
         BlockingQueue<WatchResponse> created = new LinkedBlockingQueue<>();
         WatchOption option = WatchOption.builder()
@@ -215,7 +216,7 @@ class JetcdTest {
             }
             events.addAll(response.getEvents());
         })) {
-            // What is written before the server knows of the watch is none of its business.
+            // Writes before the server has created the watch are not delivered.
             take(created, 1);
             put("watch/a", "1");
             put("watch/a", "2");
@@ -252,7 +253,7 @@ class JetcdTest {
     }
 
     @Test
-    void keys_go_with_their_lease() {
+    void keys_are_deleted_with_their_lease() {
         Lease leases = client.getLeaseClient();
         long id = await(leases.grant(100)).getID();
         await(kv.put(
@@ -298,7 +299,7 @@ class JetcdTest {
     }
 
     @Test
-    void the_cluster_and_its_state_are_told() {
+    void members_and_status_are_reported() {
         put("status/a", "1");
         put("status/a", "2");
         Member member =
@@ -306,7 +307,7 @@ class JetcdTest {
         StatusResponse status = await(client.getMaintenanceClient()
                 .statusMember("http://127.0.0.1:" + fixture.etcdServer().port()));
         assertThat(status.getLeader()).isEqualTo(member.getId());
-        assertThat(status.getVersion()).isEqualTo(EtcdServer.ETCD_VERSION);
+        assertThat(status.getVersion()).isEqualTo(Version.ETCD_API);
         assertThat(status.getRaftIndex()).isPositive();
     }
 
@@ -324,7 +325,7 @@ class JetcdTest {
     }
 
     @Test
-    void upkeep_is_done_on_demand() {
+    void maintenance_runs_on_demand() {
         var maintenance = client.getMaintenanceClient();
         await(maintenance.defragmentMember(
                 "http://127.0.0.1:" + fixture.etcdServer().port()));

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import meridian.access.AuditTrail;
 import meridian.base.Bytes;
+import meridian.base.Version;
 import meridian.etcd.http.HttpLimits;
 import meridian.server.Sockets;
 import meridian.store.KeyValue;
@@ -23,14 +24,14 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Connections that speak HTTP/1.1, and clients on them that behave well, badly, or go away. */
+/** HTTP/1.1 connections with well-behaved, misbehaving and disconnecting clients. */
 @Tag("node")
 class JsonConnectionTest {
     private static final String CHUNKED = " HTTP/1.1\r\nHost: x\r\nTransfer-Encoding: chunked\r\n\r\n";
     private static final String WATCH = post("/v3/watch", "{\"create_request\":{\"key\":\"aw==\"}}");
     private static final int LARGE = 3 << 20;
 
-    /** What the kernel holds back for a connection whose client does not read, and then some. */
+    /** The kernel's buffers for a connection whose client does not read, plus a margin. */
     private static final long BYTES_HELD_BACK_MAX = 16 << 20;
 
     private final ScriptedStore store = new ScriptedStore();
@@ -64,7 +65,7 @@ class JsonConnectionTest {
     }
 
     @Test
-    void a_client_that_goes_away_cancels_its_call() {
+    void a_client_that_disconnects_cancels_its_call() {
         EndlessWatcher watcher = store.watchEndlessly(true);
         try (RawConnection connection = new RawConnection(etcdServer.port())) {
             connection.send(WATCH).readUntil("\"events\":");
@@ -94,7 +95,7 @@ class JsonConnectionTest {
     }
 
     @Test
-    void a_stream_of_requests_is_answered_while_it_comes() {
+    void a_request_stream_gets_responses_while_it_is_sent() {
         try (RawConnection connection = new RawConnection(etcdServer.port())) {
             connection.send("POST /v3/lease/keepalive" + CHUNKED);
             for (int i = 1; i <= 100; i++) {
@@ -111,22 +112,22 @@ class JsonConnectionTest {
     }
 
     @Test
-    void more_renewals_than_are_taken_at_a_time_are_all_answered() {
+    void renewals_beyond_the_in_flight_limit_all_get_responses() {
         try (RawConnection connection = new RawConnection(etcdServer.port())) {
             StringBuilder renewals = new StringBuilder();
             for (int i = 1; i <= 5_000; i++) {
                 renewals.append("{\"ID\":").append(i).append('}');
             }
             connection.send(post("/v3/lease/keepalive", renewals.toString()));
-            String answers = connection.readUntil("0\r\n\r\n");
-            assertThat(answers.lines().filter(line -> line.startsWith("{\"result\":")))
+            String responses = connection.readUntil("0\r\n\r\n");
+            assertThat(responses.lines().filter(line -> line.startsWith("{\"result\":")))
                     .hasSize(5_000);
         }
         assertThat(calls).containsExactly("etcdserverpb.Lease/LeaseKeepAlive OK");
     }
 
     @Test
-    void requests_that_are_sent_at_once_are_answered_in_their_order() {
+    void pipelined_requests_get_responses_in_order() {
         try (RawConnection connection = new RawConnection(etcdServer.port())) {
             StringBuilder requests = new StringBuilder();
             List<String> expected = new ArrayList<>();
@@ -135,19 +136,19 @@ class JsonConnectionTest {
                 expected.add(i % 3 == 0 ? "HTTP/1.1 200 OK" : "HTTP/1.1 404 Not Found");
             }
             connection.send(requests.toString()).send("GET /version HTTP/1.1\r\nConnection: close\r\n\r\n");
-            List<String> answers = connection
+            List<String> responses = connection
                     .readToEnd()
                     .lines()
                     .map(line -> line.substring(Math.max(0, line.indexOf("HTTP/1.1"))))
                     .filter(line -> line.startsWith("HTTP/1.1"))
                     .toList();
             expected.add("HTTP/1.1 200 OK");
-            assertThat(answers).isEqualTo(expected);
+            assertThat(responses).isEqualTo(expected);
         }
     }
 
     @Test
-    void a_client_of_http_1_0_gets_its_answer_and_the_end() {
+    void an_http_1_0_client_gets_its_response_and_a_close() {
         try (RawConnection connection = new RawConnection(etcdServer.port())) {
             String body = "{\"ID\":7}";
             connection.send(
@@ -160,7 +161,7 @@ class JsonConnectionTest {
     }
 
     @Test
-    void whoever_asks_before_sending_a_large_body_is_told_to_go_on() {
+    void expect_100_continue_is_honored() {
         try (RawConnection connection = new RawConnection(etcdServer.port())) {
             String body = "{\"key\":\"aw==\"}";
             connection.send("POST /v3/kv/range HTTP/1.1\r\nExpect: 100-continue\r\nContent-Length: " + body.length()
@@ -202,7 +203,7 @@ class JsonConnectionTest {
     }
 
     @Test
-    void a_body_that_breaks_off_badly_is_refused() {
+    void a_malformed_body_chunk_is_refused() {
         try (RawConnection connection = new RawConnection(etcdServer.port())) {
             connection.send("POST /v3/kv/range" + CHUNKED).send("no length\r\n");
             assertThat(connection.readToEnd()).startsWith("HTTP/1.1 400");
@@ -229,7 +230,7 @@ class JsonConnectionTest {
     }
 
     @Test
-    void what_is_under_way_ends_well_when_the_node_stops() {
+    void in_flight_requests_finish_when_the_node_stops() {
         store.watchEndlessly(true);
         try (RawConnection connection = new RawConnection(etcdServer.port());
                 RawConnection idle = new RawConnection(etcdServer.port())) {
@@ -246,12 +247,12 @@ class JsonConnectionTest {
     }
 
     @Test
-    void answers_that_nobody_reads_leave_room_for_small_ones_until_their_clients_go() {
-        int answerBytes = 16 << 20;
+    void unread_responses_leave_memory_for_small_ones_until_their_clients_disconnect() {
+        int responseBytes = 16 << 20;
         EtcdLimits usual = EtcdLimits.DEFAULT;
         EtcdLimits limits = new EtcdLimits(
                 usual.requestBytes(),
-                10 * answerBytes,
+                10 * responseBytes,
                 usual.unfinishedBytes(),
                 usual.connections(),
                 usual.callsPerConnection(),
@@ -261,33 +262,33 @@ class JsonConnectionTest {
                 usual.keepAlivesPerStream(),
                 usual.snapshots(),
                 usual.blockingThreads());
-        KeyValue large = new KeyValue(Bytes.utf8("k"), Bytes.wrap(new byte[answerBytes]), 1, 1, 1, 0);
+        KeyValue large = new KeyValue(Bytes.utf8("k"), Bytes.wrap(new byte[responseBytes]), 1, 1, 1, 0);
         String get = "{\"key\":\"aw==\"}";
         try (EtcdServer narrow = start(FaceFixture.CONFIG.with(limits))) {
             HttpClients client = HttpClients.plain(narrow.port());
-            store.answerReads(answer(List.of(large)));
+            store.answerReads(respond(List.of(large)));
             try (RawConnection idle = new RawConnection(narrow.port())) {
                 idle.send(post("/v3/kv/range", get)).readUntil("200 OK");
                 HttpResponse<String> refused = client.post("/v3/kv/range", get);
                 assertThat(refused.statusCode()).isEqualTo(429);
                 assertThat(refused.body()).contains("etcdserver: too many requests");
-                store.answerReads(answer(List.of()));
+                store.answerReads(respond(List.of()));
                 assertThat(client.post("/v3/kv/range", get).statusCode()).isEqualTo(200);
             }
-            store.answerReads(answer(List.of(large)));
+            store.answerReads(respond(List.of(large)));
             Await.until(
                     "there is room again",
                     () -> client.post("/v3/kv/range", get).statusCode() == 200);
         }
     }
 
-    private static CompletableFuture<Reply<Result.Read>> answer(List<KeyValue> found) {
+    private static CompletableFuture<Reply<Result.Read>> respond(List<KeyValue> found) {
         return CompletableFuture.completedFuture(
                 new Reply.Done<>(new Result.Read(found, found.size(), false), new Reply.Header(1, 1)));
     }
 
     @Test
-    void pages_are_refused_whatever_name_their_site_has() {
+    void browser_requests_are_refused_for_any_origin() {
         for (String site : List.of("http://elsewhere.example", "http://127.0.0.1:" + etcdServer.port(), "null")) {
             assertThat(client().post("/v3/kv/range", "{\"key\":\"aw==\"}", "Origin", site)
                             .statusCode())
@@ -304,7 +305,7 @@ class JsonConnectionTest {
     }
 
     @Test
-    void requests_that_demand_a_leader_are_refused_without_one() {
+    void requests_that_require_a_leader_are_refused_without_one() {
         store.lead(Optional.empty());
         Await.until(
                 "it is noticed",
@@ -324,6 +325,6 @@ class JsonConnectionTest {
     @Test
     void the_version_is_that_of_the_protocol() {
         assertThat(client().get("/version").body())
-                .isEqualTo("{\"etcdserver\":\"" + EtcdServer.ETCD_VERSION + "\",\"etcdcluster\":\"3.5.0\"}");
+                .isEqualTo("{\"etcdserver\":\"" + Version.ETCD_API + "\",\"etcdcluster\":\"3.5.0\"}");
     }
 }

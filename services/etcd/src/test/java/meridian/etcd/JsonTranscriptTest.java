@@ -17,8 +17,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Sends the requests of a transcript one after the other. The answers in it are those that etcd 3.4.23 gave to the same
- * requests; ids and revisions, which nobody can know, are {@code #} there.
+ * Sends the requests of a transcript in order. Its responses are those of etcd 3.4.23 to the same requests;
+ * unpredictable ids and revisions are {@code #} there.
  */
 @Tag("node")
 class JsonTranscriptTest {
@@ -28,19 +28,19 @@ class JsonTranscriptTest {
             "{\"cluster_id\":\"#\",\"member_id\":\"#\",\"revision\":\"#\",\"raft_term\":\"#\"}";
 
     @Test
-    void answers_are_those_of_etcd(@TempDir Path folder) {
+    void responses_match_etcd(@TempDir Path folder) {
         String transcript = transcript();
         try (FaceFixture fixture = new FaceFixture(folder)) {
             HttpClients client = HttpClients.plain(fixture.etcdServer().port());
             String played = Stream.of(transcript.split("\n\n", -1))
                     .map(scene -> scene.lines().findFirst().orElseThrow())
-                    .map(request -> request + "\n" + answer(client, request))
+                    .map(request -> request + "\n" + respond(client, request))
                     .collect(Collectors.joining("\n\n", "", "\n"));
             assertThat(played).isEqualTo(transcript);
         }
     }
 
-    private static String answer(HttpClients client, String request) {
+    private static String respond(HttpClients client, String request) {
         List<String> words = List.of(request.split(" ", 3));
         HttpResponse<String> response =
                 client.send(words.get(0), words.get(1), words.size() == 3 ? words.get(2) : "", List.of());

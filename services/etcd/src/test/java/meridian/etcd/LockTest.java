@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Locks as etcd's clients ask for them. */
+/** Locks as etcd's clients use them. */
 @Tag("node")
 class LockTest {
     private static final long TIMEOUT_SECONDS = 20;
@@ -90,7 +90,7 @@ class LockTest {
     }
 
     @Test
-    void without_a_lease_a_lock_goes_with_one_of_its_own() throws Exception {
+    void a_lock_without_a_lease_gets_its_own() throws Exception {
         LockResponse response = await(lock("job", 0));
         KeyValue key = client.kv().range(get(response.getKey().toStringUtf8())).getKvs(0);
         assertThat(key.getLease()).isNotZero();
@@ -112,7 +112,7 @@ class LockTest {
     }
 
     @Test
-    void who_locks_by_keys_alone_stands_in_the_same_line() throws Exception {
+    void a_key_based_lock_shares_the_same_queue() throws Exception {
         client.kv()
                 .put(PutRequest.newBuilder()
                         .setKey(bytes("job/1"))
@@ -138,9 +138,9 @@ class LockTest {
         assertThat(await(third).getKey()).isEqualTo(bytes("job/3"));
     }
 
-    /** etcd 3.4.23 answers with the lock here, whose key is gone. */
+    /** etcd 3.4.23 returns the lock here, although its key is gone. */
     @Test
-    void whose_lease_ended_while_it_waited_is_told_so() throws Exception {
+    void a_waiter_whose_lease_expired_gets_an_error() throws Exception {
         LockResponse first = await(lock("job", lease(1)));
         ListenableFuture<LockResponse> second = lock("job", lease(2));
         awaitStanding("job", 2);
@@ -152,7 +152,7 @@ class LockTest {
     }
 
     @Test
-    void who_waits_when_the_face_closes_is_told_at_once() throws Exception {
+    void a_waiter_is_notified_at_once_when_the_server_closes() throws Exception {
         await(lock("job", lease(1)));
         ListenableFuture<LockResponse> second = lock("job", lease(2));
         awaitStanding("job", 2);

@@ -20,7 +20,7 @@ import java.util.Optional;
 public final class Messages {
     private Messages() {}
 
-    /** What the trailer of a failed call says about whether it was done. */
+    /** The outcome trailer of a failed call. */
     static Optional<String> outcome(StatusRuntimeException error) {
         return Optional.ofNullable(error.getTrailers())
                 .map(trailers -> trailers.get(Metadata.Key.of("meridian-outcome", Metadata.ASCII_STRING_MARSHALLER)));
@@ -124,7 +124,7 @@ public final class Messages {
                 .build();
     }
 
-    public static WatchRequest askProgress() {
+    public static WatchRequest requestProgress() {
         return WatchRequest.newBuilder()
                 .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                 .build();

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** No permission, no effect: what somebody may not have they do not get, they hear what etcd says, and it is noted. */
+/** No permission, no effect: an unauthorized request changes nothing, gets etcd's error, and is audited. */
 @Tag("node")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class NoPermissionNoEffectTest {
@@ -105,7 +105,7 @@ class NoPermissionNoEffectTest {
     }
 
     @Test
-    void every_method_is_looked_at() {
+    void every_method_is_covered() {
         Set<String> known = contracts().stream().map(AccessContract::method).collect(Collectors.toSet());
         assertThat(fixture.etcdServer().methods().stream()
                         .filter(method -> !method.startsWith("grpc.health."))
@@ -122,19 +122,19 @@ class NoPermissionNoEffectTest {
 
     @ParameterizedTest
     @MethodSource("contracts")
-    void nothing_is_done_with_a_token_that_is_none(AccessContract contract) throws Exception {
+    void nothing_is_done_with_an_invalid_token(AccessContract contract) throws Exception {
         requireRefused(contract, with("forged"), EtcdErrors.INVALID_TOKEN, "");
     }
 
     @ParameterizedTest
     @MethodSource("contracts")
-    void nothing_is_done_with_a_token_that_has_ended(AccessContract contract) throws Exception {
+    void nothing_is_done_with_an_expired_token(AccessContract contract) throws Exception {
         requireRefused(contract, with(expiredToken), EtcdErrors.INVALID_TOKEN, "");
     }
 
     @ParameterizedTest
     @MethodSource("contracts")
-    void a_user_without_the_permission_gets_no_further(AccessContract contract) throws Exception {
+    void a_user_without_the_permission_is_denied(AccessContract contract) throws Exception {
         if (contract.open()) {
             contract.request().send(with(annasToken));
         } else {
@@ -152,7 +152,7 @@ class NoPermissionNoEffectTest {
         assertThat(error.getStatus().getCode()).isEqualTo(expected.getCode());
         assertThat(error.getStatus().getDescription()).isEqualTo(expected.getDescription());
         if (error.getTrailers() != null) {
-            // A watch is refused by an answer, which has none.
+            // A watch is denied through a response, which has no trailer.
             assertThat(Messages.outcome(error)).contains("not-applied");
         }
         assertThat(state()).as("the state").isEqualTo(before);
@@ -187,7 +187,7 @@ class NoPermissionNoEffectTest {
             done(accounts.change(new AccessChange.GrantRole("root", "root")));
             done(accounts.enable());
             Channel root = with(other.channel(), login(other.channel(), "root", ROOTS_PASSWORD));
-            // What ends root's token or makes everybody root comes last.
+            // Methods that invalidate root's token or disable access control come last.
             List<String> last = List.of("etcdserverpb.Auth/UserChangePassword", "etcdserverpb.Auth/AuthDisable");
             for (AccessContract contract : contracts().stream()
                     .filter(contract -> !contract.method().equals(last.getLast()))
@@ -205,7 +205,7 @@ class NoPermissionNoEffectTest {
     }
 
     @Test
-    void a_wrong_password_gives_no_token_and_is_noted_without_it() {
+    void a_wrong_password_gives_no_token_and_is_audited_without_it() {
         trail.clear();
         for (String user : List.of("nobody", "")) {
             StatusRuntimeException error =
@@ -220,7 +220,7 @@ class NoPermissionNoEffectTest {
     }
 
     @Test
-    void whoever_guesses_on_has_to_wait() {
+    void repeated_failed_logins_are_throttled() {
         for (int i = 0; i < 3; i++) {
             assertThat(catchThrowableOfType(StatusRuntimeException.class, () -> login("guessed", "a guess")))
                     .hasMessageContaining("authentication failed");
@@ -232,7 +232,7 @@ class NoPermissionNoEffectTest {
     }
 
     @Test
-    void logins_and_changes_are_noted_without_their_secrets() {
+    void logins_and_changes_are_audited_without_their_secrets() {
         trail.clear();
         Channel root = with(login("root", ROOTS_PASSWORD));
         AuthGrpc.newBlockingStub(root)
@@ -249,12 +249,12 @@ class NoPermissionNoEffectTest {
     }
 
     @Test
-    void who_logs_in_again_may_still_carry_the_token_that_has_ended() {
+    void a_login_may_still_carry_an_expired_token() {
         assertThat(login(with(expiredToken), "root", ROOTS_PASSWORD)).isNotEmpty();
     }
 
     @Test
-    void the_token_may_come_as_an_authorization_too() {
+    void the_token_is_accepted_in_the_authorization_header() {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER), "Bearer " + annasToken);
         Channel channel =
@@ -266,7 +266,7 @@ class NoPermissionNoEffectTest {
     }
 
     @Test
-    void a_token_of_a_program_works_like_one_of_a_login_until_it_is_revoked() throws Exception {
+    void an_api_token_works_like_a_login_token_until_it_is_revoked() throws Exception {
         AccessGrpc.AccessBlockingStub anna = AccessGrpc.newBlockingStub(with(annasToken));
         trail.clear();
         CreateTokenResponse created = anna.createToken(CreateTokenRequest.newBuilder()
@@ -304,7 +304,7 @@ class NoPermissionNoEffectTest {
     }
 
     @Test
-    void json_knows_the_same_logins_and_is_noted_alike() {
+    void json_uses_the_same_logins_and_is_audited_alike() {
         HttpClients client = HttpClients.plain(fixture.etcdServer().port());
         String get = "{\"key\":\"" + Base64.getEncoder().encodeToString(AccessContract.KEY.getBytes(UTF_8)) + "\"}";
         trail.clear();
@@ -334,7 +334,7 @@ class NoPermissionNoEffectTest {
     }
 
     @Test
-    void a_watch_ends_when_its_permission_does() throws Exception {
+    void a_watch_is_canceled_when_its_permission_is_revoked() throws Exception {
         Accounts accounts = fixture.store().accounts();
         done(accounts.change(new AccessChange.AddRole("watcher")));
         done(accounts.change(new AccessChange.GrantPermission(

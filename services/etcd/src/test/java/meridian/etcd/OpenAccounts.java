@@ -12,7 +12,7 @@ import meridian.base.KeyRange;
 import meridian.store.Accounts;
 import meridian.store.Reply;
 
-/** Accounts of a store in which access control is off and nobody is known. */
+/** Accounts of a store with access control off and no users. */
 final class OpenAccounts implements Accounts {
     private static <T> CompletableFuture<Reply<T>> done(T value) {
         return CompletableFuture.completedFuture(new Reply.Done<>(value, new Reply.Header(1, 1)));

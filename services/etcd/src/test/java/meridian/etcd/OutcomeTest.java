@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** What clients hear when the store, not the request, is the problem. */
+/** The errors that clients get when the store, not the request, is the problem. */
 @Tag("node")
 class OutcomeTest {
     private final ScriptedStore store = new ScriptedStore();
@@ -79,7 +79,7 @@ class OutcomeTest {
                 error(
                         new StoreError.FeatureLevelTooLow(2, 1),
                         Code.FAILED_PRECONDITION,
-                        "meridian: not all members know this yet: upgrade all of them, then run meridian upgrade finish"));
+                        "meridian: not all members support this yet: upgrade all of them, then run meridian upgrade finish"));
     }
 
     private static Ending ending(Reply<meridian.store.Store.TransactionResult> outcome, Code code, String text) {
@@ -96,7 +96,7 @@ class OutcomeTest {
 
     @ParameterizedTest
     @MethodSource("endings")
-    void a_write_that_did_not_succeed_says_what_is_known(Ending ending) {
+    void a_failed_write_reports_its_outcome(Ending ending) {
         store.answerWrites(ending.outcome());
         StatusRuntimeException error = failure(() -> client.kv().put(put("k", "v")));
         assertThat(error.getStatus().getCode()).isEqualTo(ending.code());
@@ -111,7 +111,7 @@ class OutcomeTest {
     }
 
     @Test
-    void a_read_without_a_leader_is_answered() {
+    void a_read_without_a_leader_gets_a_response() {
         store.answerReads(CompletableFuture.completedFuture(Reply.notApplied(Refusal.NO_LEADER, "nobody leads")));
         StatusRuntimeException error = failure(() -> client.kv().range(get("k")));
         assertThat(error.getStatus().getCode()).isEqualTo(Code.UNAVAILABLE);
@@ -121,7 +121,7 @@ class OutcomeTest {
 
     @ParameterizedTest
     @MethodSource("endings")
-    void a_call_that_may_wait_says_what_is_known_too(Ending ending) {
+    void a_waiting_call_reports_its_outcome_too(Ending ending) {
         store.answerWrites(ending.outcome());
         StatusRuntimeException error = failure(() -> CoordinationGrpc.newBlockingStub(channel)
                 .acquire(AcquireRequest.newBuilder()
@@ -134,7 +134,7 @@ class OutcomeTest {
     }
 
     @Test
-    void a_bug_is_an_internal_error_that_tells_no_secrets() {
+    void a_bug_is_an_internal_error_that_leaks_no_details() {
         store.answerReads(CompletableFuture.failedFuture(new IllegalStateException("secret")));
         StatusRuntimeException error = failure(() -> client.kv().range(get("k")));
         assertThat(error.getStatus().getCode()).isEqualTo(Code.INTERNAL);
@@ -143,7 +143,7 @@ class OutcomeTest {
     }
 
     @Test
-    void the_status_names_what_is_wrong() {
+    void the_status_lists_errors() {
         store.lead(Optional.empty());
         StatusResponse status = client.maintenance().status(StatusRequest.getDefaultInstance());
         long corrupt =
@@ -160,7 +160,7 @@ class OutcomeTest {
     }
 
     @Test
-    void only_the_leader_gives_leadership_away() {
+    void only_the_leader_transfers_leadership() {
         long other =
                 Identity.number(ScriptedStore.member(ScriptedStore.OTHER, 4002).peer());
         MoveLeaderRequest move =

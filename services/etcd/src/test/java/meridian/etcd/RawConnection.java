@@ -8,7 +8,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** A connection whose every byte the test decides. */
+/** A raw connection whose every byte the test controls. */
 final class RawConnection implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 30_000;
 
@@ -46,7 +46,7 @@ final class RawConnection implements AutoCloseable {
         }
     }
 
-    /** What comes until it ends with these words, or the connection does. */
+    /** Reads until the input ends with this text, or the connection closes. */
     String readUntil(String end) {
         try {
             StringBuilder text = new StringBuilder();
@@ -63,7 +63,7 @@ final class RawConnection implements AutoCloseable {
         }
     }
 
-    /** All that comes until the other side closes the connection. */
+    /** Reads until the other side closes the connection. */
     String readToEnd() {
         return readUntil("nothing ends with this");
     }

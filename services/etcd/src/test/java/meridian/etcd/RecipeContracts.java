@@ -36,7 +36,7 @@ import meridian.protocol.SetLatchRequest;
 import meridian.protocol.SetPermitsRequest;
 import meridian.protocol.Value;
 
-/** Locks, elections and the like, which the node carries out with its own rights. */
+/** Locks, elections and other recipes, which the node executes with its own permissions. */
 final class RecipeContracts {
     private RecipeContracts() {}
 
@@ -142,7 +142,7 @@ final class RecipeContracts {
                                 .build()));
     }
 
-    /** With a name that the user may use, yet whoever ties a key to a lease has the lease's other keys deleted, too. */
+    /** With a name that the user may use, but attaching a key to a lease also affects the lease's other keys. */
     private static List<AccessContract> ofOthersSessions() {
         AcquireRequest acquire = AcquireRequest.newBuilder()
                 .setName(bytes(USER))
@@ -261,7 +261,7 @@ final class RecipeContracts {
                         channel -> ClientCalls.blockingServerStreamingCall(
                                         channel,
                                         ElectionGrpc.getObserveMethod(),
-                                        // Who is let in hears nothing for as long as nobody leads.
+                                        // An authorized client receives nothing while the election has no leader.
                                         CallOptions.DEFAULT.withDeadlineAfter(2, TimeUnit.SECONDS),
                                         whoLeads)
                                 .forEachRemaining(_ -> {})));

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Calls that wait for long end when whoever made them may not make them any more. */
+/** Long-running calls are closed when their caller loses the permission. */
 @Tag("node")
 class RevokedRightsTest {
     private static final long TIMEOUT_SECONDS = 30;
@@ -87,7 +87,7 @@ class RevokedRightsTest {
         return ClientInterceptors.intercept(fixture.channel(), MetadataUtils.newAttachHeadersInterceptor(headers));
     }
 
-    /** What came first, and how it ended. */
+    /** The first response, and the final status. */
     private record Watched<T>(CompletableFuture<T> first, CompletableFuture<Status.Code> end)
             implements StreamObserver<T> {
         Watched() {
@@ -95,8 +95,8 @@ class RevokedRightsTest {
         }
 
         @Override
-        public void onNext(T answer) {
-            first.complete(answer);
+        public void onNext(T response) {
+            first.complete(response);
         }
 
         @Override
@@ -111,7 +111,7 @@ class RevokedRightsTest {
     }
 
     @Test
-    void who_may_not_read_it_any_more_hears_no_more_of_an_election() throws Exception {
+    void an_election_observer_is_closed_when_it_loses_read_permission() throws Exception {
         ElectionGrpc.newBlockingStub(as("root"))
                 .campaign(CampaignRequest.newBuilder()
                         .setName(bytes(NAME))
@@ -126,7 +126,7 @@ class RevokedRightsTest {
         assertThat(await(anna.end())).isEqualTo(Status.Code.PERMISSION_DENIED);
     }
 
-    /** Who holds the lock counts, too. */
+    /** Includes the lock holder. */
     private long inLine() {
         return KVGrpc.newBlockingStub(as("root"))
                 .range(RangeRequest.newBuilder()
@@ -138,7 +138,7 @@ class RevokedRightsTest {
     }
 
     @Test
-    void who_is_deleted_waits_for_no_lock_any_more() throws Exception {
+    void a_deleted_user_stops_waiting_for_a_lock() throws Exception {
         LockGrpc.newBlockingStub(as("root"))
                 .lock(LockRequest.newBuilder().setName(bytes(NAME)).setLease(1).build());
         Watched<LockResponse> anna = new Watched<>();

@@ -27,7 +27,7 @@ import meridian.store.Transaction;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
 
-/** A store that answers what the test says, for what a real one does only on bad days. */
+/** A store with scripted responses, for failures that are rare in a real one. */
 public final class ScriptedStore implements Store {
     static final NodeId SELF = new NodeId("n1");
     static final NodeId OTHER = new NodeId("n2");
@@ -58,8 +58,8 @@ public final class ScriptedStore implements Store {
         written = CompletableFuture.completedFuture(outcome);
     }
 
-    void answerReads(CompletableFuture<Reply<Result.Read>> answer) {
-        read = answer;
+    void answerReads(CompletableFuture<Reply<Result.Read>> response) {
+        read = response;
     }
 
     void answerChanges(Reply<Members> outcome) {
@@ -90,7 +90,7 @@ public final class ScriptedStore implements Store {
         return this;
     }
 
-    /** Who was served last. */
+    /** The most recent caller. */
     Caller lastCaller() {
         return lastCaller;
     }

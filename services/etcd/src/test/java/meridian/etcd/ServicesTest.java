@@ -53,7 +53,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What no client library shows: headers, numbers, and messages that are younger than the stubs. */
+/** Details that client libraries hide: headers, IDs, and messages newer than the stubs. */
 @Tag("node")
 class ServicesTest {
     private FaceFixture fixture;
@@ -112,7 +112,7 @@ class ServicesTest {
     }
 
     @Test
-    void a_transaction_answers_step_by_step() {
+    void a_transaction_returns_a_response_per_step() {
         client.kv().put(put("other", "1"));
         client.kv().put(put("other", "2"));
         long before = client.kv().put(put("k", "v")).getHeader().getRevision();
@@ -149,7 +149,7 @@ class ServicesTest {
     void leases_are_listed() {
         grant(11, 60);
         grant(22, 60);
-        // The stubs have no message for the answer: one with the same first field keeps the rest by number.
+        // The stubs have no message for the response: one with the same first field keeps the rest by number.
         MethodDescriptor<StatusRequest, DefragmentResponse> method =
                 MethodDescriptor.<StatusRequest, DefragmentResponse>newBuilder()
                         .setType(MethodDescriptor.MethodType.UNARY)
@@ -157,10 +157,10 @@ class ServicesTest {
                         .setRequestMarshaller(ProtoUtils.marshaller(StatusRequest.getDefaultInstance()))
                         .setResponseMarshaller(ProtoUtils.marshaller(DefragmentResponse.getDefaultInstance()))
                         .build();
-        DefragmentResponse answer = ClientCalls.blockingUnaryCall(
+        DefragmentResponse response = ClientCalls.blockingUnaryCall(
                 fixture.channel(), method, CallOptions.DEFAULT, StatusRequest.getDefaultInstance());
-        assertThat(answer.getHeader().getRaftTerm()).isPositive();
-        List<Long> ids = answer.getUnknownFields().getField(2).getLengthDelimitedList().stream()
+        assertThat(response.getHeader().getRaftTerm()).isPositive();
+        List<Long> ids = response.getUnknownFields().getField(2).getLengthDelimitedList().stream()
                 .map(bytes -> {
                     try {
                         return LeaseRevokeRequest.parseFrom(bytes).getID();
@@ -173,7 +173,7 @@ class ServicesTest {
     }
 
     @Test
-    void a_time_to_live_is_raised_to_the_least_there_is() {
+    void a_ttl_is_raised_to_the_minimum() {
         assertThat(grant(0, 0).getTTL()).isEqualTo(2);
         assertThat(grant(0, -5).getTTL()).isEqualTo(2);
     }
@@ -202,7 +202,7 @@ class ServicesTest {
 
     /** How writes are stopped before a snapshot is moved elsewhere. */
     @Test
-    void an_alarm_of_no_member_is_one_of_the_node_that_was_asked() {
+    void an_alarm_without_a_member_belongs_to_the_contacted_node() {
         long self = client.kv().put(put("k", "v")).getHeader().getMemberId();
         assertThat(alarm(AlarmAction.ACTIVATE, 0, AlarmType.NOSPACE)
                         .getAlarms(0)
@@ -222,7 +222,7 @@ class ServicesTest {
     }
 
     @Test
-    void a_hash_names_the_revision_it_is_of() {
+    void a_hash_reports_its_revision() {
         long revision = client.kv().put(put("k", "v")).getHeader().getRevision();
         HashKVResponse past = hash(revision);
         client.kv().put(put("k", "w"));
@@ -237,7 +237,7 @@ class ServicesTest {
     }
 
     @Test
-    void members_come_and_go() {
+    void members_are_added_and_removed() {
         MemberAddResponse added = client.cluster()
                 .memberAdd(MemberAddRequest.newBuilder()
                         .addPeerURLs("http://127.0.0.1:7004")
@@ -264,7 +264,7 @@ class ServicesTest {
     }
 
     @Test
-    void a_snapshot_says_how_much_follows() {
+    void a_snapshot_reports_the_remaining_bytes() {
         Iterator<SnapshotResponse> pieces =
                 MaintenanceGrpc.newBlockingStub(fixture.channel()).snapshot(SnapshotRequest.getDefaultInstance());
         long received = 0;
@@ -307,7 +307,7 @@ class ServicesTest {
     }
 
     @Test
-    void fields_that_nobody_knows_disturb_nothing() {
+    void unknown_fields_are_ignored() {
         UnknownFieldSet.Field value =
                 UnknownFieldSet.Field.newBuilder().addVarint(1).build();
         UnknownFieldSet strange =

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What anybody who reaches the port can begin without being asked who he is, and what becomes of it. */
+/** Limits on the resources that unauthenticated clients can occupy. */
 @Tag("node")
 class StrangersTest {
     private static final int UNFINISHED_BYTES = 2 << 20;
@@ -51,7 +51,7 @@ class StrangersTest {
                 folder,
                 FaceFixture.CONFIG.with(new EtcdLimits(
                         usual.requestBytes(),
-                        usual.answerBytes(),
+                        usual.responseBytes(),
                         UNFINISHED_BYTES,
                         CONNECTIONS,
                         usual.callsPerConnection(),
@@ -84,7 +84,7 @@ class StrangersTest {
     }
 
     @Test
-    void calls_that_never_send_a_request_give_way_and_the_youngest_stay() throws Exception {
+    void calls_without_a_request_are_evicted_oldest_first() throws Exception {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("filler", Metadata.ASCII_STRING_MARSHALLER), "x".repeat(7_000));
         List<CompletableFuture<Status>> ends = new ArrayList<>();
@@ -129,7 +129,7 @@ class StrangersTest {
     }
 
     @Test
-    void bodies_that_never_end_give_way_too() throws Exception {
+    void endless_bodies_are_evicted_too() throws Exception {
         List<Socket> clients = new ArrayList<>();
         try {
             for (int i = 0; i < 40; i++) {
@@ -140,8 +140,8 @@ class StrangersTest {
                                         + "x".repeat(100_000))
                                 .getBytes(StandardCharsets.US_ASCII));
             }
-            byte[] answer = clients.getFirst().getInputStream().readNBytes(12);
-            assertThat(new String(answer, StandardCharsets.US_ASCII)).isEqualTo("HTTP/1.1 429");
+            byte[] response = clients.getFirst().getInputStream().readNBytes(12);
+            assertThat(new String(response, StandardCharsets.US_ASCII)).isEqualTo("HTTP/1.1 429");
             requireService();
         } finally {
             for (Socket client : clients) {
@@ -151,7 +151,7 @@ class StrangersTest {
     }
 
     @Test
-    void silent_connections_give_way_to_new_ones() throws Exception {
+    void silent_connections_are_evicted_by_new_ones() throws Exception {
         List<Socket> clients = new ArrayList<>();
         try {
             for (int i = 0; i < 2 * CONNECTIONS; i++) {
@@ -167,7 +167,7 @@ class StrangersTest {
     }
 
     @Test
-    void who_sends_frames_without_a_purpose_is_disconnected() throws Exception {
+    void a_client_that_floods_frames_is_disconnected() throws Exception {
         assertThat(isCutOff(frame(SETTINGS, 0, 0, 0))).isTrue();
         assertThat(isCutOff(frame(DATA, 0, 1, 0))).isTrue();
         assertThat(isCutOff(frame(RST_STREAM, 0, 1, 4))).isTrue();

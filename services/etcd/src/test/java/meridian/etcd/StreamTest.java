@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 /** Streams whose clients or leaders misbehave. */
 @Tag("node")
 class StreamTest {
-    /** What gRPC holds back for a call whose client does not read, and what the kernel does, and then some. */
+    /** gRPC's and the kernel's buffers for a call whose client does not read, plus a margin. */
     private static final long BYTES_HELD_BACK_MAX = 16 << 20;
 
     private final ScriptedStore store = new ScriptedStore();
@@ -104,7 +104,7 @@ class StreamTest {
     }
 
     @Test
-    void streams_that_demand_a_leader_end_without_one_and_the_others_go_on() {
+    void streams_that_require_a_leader_close_without_one_and_the_others_continue() {
         EndlessWatcher watcher = store.watchEndlessly(true);
         try (WatchClient demanding = WatchClient.of(demandingLeader(WatchGrpc.newStub(channel)));
                 WatchClient patient = WatchClient.of(channel)) {
@@ -129,7 +129,7 @@ class StreamTest {
     }
 
     @Test
-    void requests_that_demand_a_leader_are_refused_without_one() {
+    void requests_that_require_a_leader_are_refused_without_one() {
         store.lead(Optional.empty());
         Await.until("the node's health says so", () -> health() == ServingStatus.NOT_SERVING);
         StatusRuntimeException error = catchThrowableOfType(
@@ -144,7 +144,7 @@ class StreamTest {
     }
 
     @Test
-    void a_status_that_could_not_be_read_once_does_not_end_the_watch_over_the_leader() {
+    void one_failed_status_read_does_not_stop_the_leader_watch() {
         store.failToTellStatusOnce();
         Await.until("it was asked for", () -> !store.failsToTellStatus());
         store.lead(Optional.empty());
@@ -158,7 +158,7 @@ class StreamTest {
     }
 
     @Test
-    void every_renewal_is_answered_and_the_stream_ends_after_the_last() {
+    void every_renewal_gets_a_response_and_the_stream_closes_after_the_last() {
         ConcurrentLinkedQueue<Long> renewed = new ConcurrentLinkedQueue<>();
         CompletableFuture<Status> end = new CompletableFuture<>();
         StreamObserver<LeaseKeepAliveRequest> requests = LeaseGrpc.newStub(channel)

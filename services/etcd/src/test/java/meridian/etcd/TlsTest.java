@@ -104,13 +104,13 @@ class TlsTest {
             ChannelCredentials trusting = TlsChannelCredentials.newBuilder()
                     .trustManager(client.authority().toFile())
                     .build();
-            assertThat(ask(etcdServer, trusting)).isEqualTo(Code.OK);
+            assertThat(request(etcdServer, trusting)).isEqualTo(Code.OK);
             assertThat(store.lastCaller()).isEqualTo(Caller.ANONYMOUS);
         }
     }
 
     @Test
-    void who_comes_from_another_machine_without_a_certificate_is_a_stranger() throws Exception {
+    void a_remote_client_without_a_certificate_is_unauthenticated() throws Exception {
         Optional<InetAddress> elsewhere = NetworkInterface.networkInterfaces()
                 .flatMap(NetworkInterface::inetAddresses)
                 .filter(address -> address instanceof Inet4Address && !address.isLoopbackAddress())
@@ -122,9 +122,9 @@ class TlsTest {
             ChannelCredentials trusting = TlsChannelCredentials.newBuilder()
                     .trustManager(client.authority().toFile())
                     .build();
-            ask(elsewhere.orElseThrow().getHostAddress(), etcdServer, trusting);
+            request(elsewhere.orElseThrow().getHostAddress(), etcdServer, trusting);
             assertThat(store.lastCaller()).isEqualTo(Caller.UNAUTHENTICATED);
-            ask(etcdServer, trusting);
+            request(etcdServer, trusting);
             assertThat(store.lastCaller()).isEqualTo(Caller.ANONYMOUS);
         }
     }
@@ -135,17 +135,17 @@ class TlsTest {
         try (EtcdServer etcdServer = EtcdServer.start(config(tls), "test", store, FaceFixture.coordination(store))) {
             TlsChannelCredentials.Builder trusting = TlsChannelCredentials.newBuilder()
                     .trustManager(client.authority().toFile());
-            assertThat(ask(etcdServer, trusting.build())).isEqualTo(Code.UNAVAILABLE);
+            assertThat(request(etcdServer, trusting.build())).isEqualTo(Code.UNAVAILABLE);
             ChannelCredentials known = trusting.keyManager(
                             client.certificate().toFile(), client.key().toFile())
                     .build();
-            assertThat(ask(etcdServer, known)).isEqualTo(Code.OK);
+            assertThat(request(etcdServer, known)).isEqualTo(Code.OK);
             assertThat(store.lastCaller()).isEqualTo(new Caller.Certified("client"));
         }
     }
 
     @Test
-    void who_is_refused_for_lack_of_a_certificate_is_noted() throws Exception {
+    void a_refusal_for_a_missing_certificate_is_audited() throws Exception {
         TlsFiles tls = new TlsFiles(node.certificate(), node.key(), Optional.of(node.authority()));
         BlockingQueue<AuditEntry> trail = new LinkedBlockingQueue<>();
         try (EtcdServer etcdServer = EtcdServer.start(
@@ -159,7 +159,7 @@ class TlsTest {
             ChannelCredentials trusting = TlsChannelCredentials.newBuilder()
                     .trustManager(client.authority().toFile())
                     .build();
-            assertThat(ask(etcdServer, trusting)).isEqualTo(Code.UNAVAILABLE);
+            assertThat(request(etcdServer, trusting)).isEqualTo(Code.UNAVAILABLE);
             AuditEntry refusal = trail.take();
             assertThat(refusal.action()).isEqualTo("TLS handshake");
             assertThat(refusal.from()).isEqualTo("127.0.0.1");
@@ -168,7 +168,7 @@ class TlsTest {
     }
 
     @Test
-    void json_comes_over_the_same_port_and_knows_who_has_shown_a_certificate() throws Exception {
+    void json_uses_the_same_port_and_client_certificates() throws Exception {
         TlsFiles tls = new TlsFiles(node.certificate(), node.key(), Optional.of(node.authority()));
         try (EtcdServer etcdServer = EtcdServer.start(config(tls), "test", store, FaceFixture.coordination(store))) {
             AdvancedTlsX509KeyManager key = new AdvancedTlsX509KeyManager();
@@ -178,7 +178,7 @@ class TlsTest {
             assertThat(known.post("/v3/kv/range", "{\"key\":\"aw==\"}").statusCode())
                     .isEqualTo(200);
             assertThat(store.lastCaller()).isEqualTo(new Caller.Certified("client"));
-            assertThat(ask(etcdServer, credentials())).as("with gRPC").isEqualTo(Code.OK);
+            assertThat(request(etcdServer, credentials())).as("with gRPC").isEqualTo(Code.OK);
 
             HttpClients unknown = HttpClients.secure(etcdServer.port(), trusting(new KeyManager[0]));
             assertThatThrownBy(() -> unknown.post("/v3/kv/range", "{}")).isInstanceOf(UncheckedIOException.class);
@@ -204,13 +204,13 @@ class TlsTest {
         TlsFiles tls = new TlsFiles(node.certificate(), node.key(), Optional.of(node.authority()));
         ChannelCredentials old = credentials();
         try (EtcdServer etcdServer = EtcdServer.start(config(tls), "test", store, FaceFixture.coordination(store))) {
-            assertThat(ask(etcdServer, old)).isEqualTo(Code.OK);
+            assertThat(request(etcdServer, old)).isEqualTo(Code.OK);
             issue();
             ChannelCredentials fresh = credentials();
-            Await.until("the new files are used", () -> ask(etcdServer, fresh) == Code.OK);
-            assertThat(ask(etcdServer, old)).isEqualTo(Code.UNAVAILABLE);
+            Await.until("the new files are used", () -> request(etcdServer, fresh) == Code.OK);
+            assertThat(request(etcdServer, old)).isEqualTo(Code.UNAVAILABLE);
             write("node.key", "this is no key");
-            assertThat(ask(etcdServer, fresh))
+            assertThat(request(etcdServer, fresh))
                     .as("with a file that cannot be used")
                     .isEqualTo(Code.OK);
         }
@@ -224,11 +224,11 @@ class TlsTest {
                 .build();
     }
 
-    private static Code ask(EtcdServer etcdServer, ChannelCredentials credentials) {
-        return ask("127.0.0.1", etcdServer, credentials);
+    private static Code request(EtcdServer etcdServer, ChannelCredentials credentials) {
+        return request("127.0.0.1", etcdServer, credentials);
     }
 
-    private static Code ask(String address, EtcdServer etcdServer, ChannelCredentials credentials) {
+    private static Code request(String address, EtcdServer etcdServer, ChannelCredentials credentials) {
         ManagedChannel channel = NettyChannelBuilder.forAddress(address, etcdServer.port(), credentials)
                 .overrideAuthority("127.0.0.1")
                 .build();
@@ -252,15 +252,15 @@ class TlsTest {
     }
 
     @Test
-    void what_others_can_reach_demands_tls_unless_it_is_said_otherwise() {
+    void an_exposed_port_requires_tls_unless_insecure_is_allowed() {
         Address everywhere = new Address("0.0.0.0", 0);
         IllegalArgumentException refusal =
                 catchThrowableOfType(IllegalArgumentException.class, () -> EtcdConfig.of(everywhere));
         assertThat(refusal).hasMessageContaining("0.0.0.0").hasMessageContaining("set client.tls");
         TlsFiles forAnyone = new TlsFiles(node.certificate(), node.key(), Optional.empty());
-        assertThat(config(everywhere, forAnyone).hasStrangers()).isTrue();
+        assertThat(config(everywhere, forAnyone).allowsUnauthenticated()).isTrue();
         TlsFiles forKnown = new TlsFiles(node.certificate(), node.key(), Optional.of(node.authority()));
-        assertThat(config(everywhere, forKnown).hasStrangers()).isFalse();
+        assertThat(config(everywhere, forKnown).allowsUnauthenticated()).isFalse();
     }
 
     @Test

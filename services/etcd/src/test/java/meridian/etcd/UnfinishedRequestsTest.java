@@ -17,7 +17,7 @@ class UnfinishedRequestsTest {
     private final UnfinishedRequests requests = new UnfinishedRequests(
             new EtcdLimits(
                     USUAL.requestBytes(),
-                    USUAL.answerBytes(),
+                    USUAL.responseBytes(),
                     MOST,
                     USUAL.connections(),
                     USUAL.callsPerConnection(),
@@ -35,7 +35,7 @@ class UnfinishedRequestsTest {
     }
 
     @Test
-    void the_oldest_give_way_when_all_together_are_too_large() {
+    void the_oldest_are_evicted_when_the_total_is_too_large() {
         begin("a", 40);
         UnfinishedRequests.Request second = begin("b", 40);
         begin("c", 20);
@@ -47,7 +47,7 @@ class UnfinishedRequestsTest {
     }
 
     @Test
-    void what_is_complete_takes_no_room() {
+    void a_complete_request_uses_no_budget() {
         for (int i = 0; i < 10; i++) {
             UnfinishedRequests.Request request = begin("a", 30);
             request.grow(40);
@@ -58,7 +58,7 @@ class UnfinishedRequestsTest {
     }
 
     @Test
-    void none_takes_for_ever() {
+    void a_slow_request_times_out() {
         begin("a", 1);
         ticker.advance(EtcdTimes.DEFAULT.requestMax());
         begin("b", 1);

@@ -16,11 +16,11 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** A watch stream whose answers are taken one by one. Reads what comes unless it is told to read by hand. */
+/** A watch stream whose responses are taken one by one. Reads automatically unless set to manual flow control. */
 public final class WatchClient implements AutoCloseable {
     private static final int TIMEOUT_SECONDS = 20;
 
-    private final BlockingQueue<WatchResponse> answers = new LinkedBlockingQueue<>();
+    private final BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
     private final CompletableFuture<Status> end = new CompletableFuture<>();
     private final Observer observer;
 
@@ -52,11 +52,11 @@ public final class WatchClient implements AutoCloseable {
 
     public WatchResponse next() {
         try {
-            WatchResponse answer = answers.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
-            if (answer == null) {
+            WatchResponse response = responses.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+            if (response == null) {
                 throw new AssertionError("no answer came within " + TIMEOUT_SECONDS + " s; the stream: " + end);
             }
-            return answer;
+            return response;
         } catch (InterruptedException e) {
             throw new AssertionError("interrupted", e);
         }
@@ -64,14 +64,14 @@ public final class WatchClient implements AutoCloseable {
 
     /** As above; a stream that ends with an error throws that. */
     WatchResponse nextOrEnd() {
-        Await.until("an answer or the end", () -> !answers.isEmpty() || end.isDone());
-        if (answers.isEmpty()) {
+        Await.until("an answer or the end", () -> !responses.isEmpty() || end.isDone());
+        if (responses.isEmpty()) {
             throw end().asRuntimeException();
         }
         return next();
     }
 
-    /** The next so many events, from as many answers as they come in. */
+    /** The next events, across as many responses as needed. */
     public List<Event> events(int count) {
         List<Event> events = new ArrayList<>();
         while (events.size() < count) {
@@ -81,7 +81,7 @@ public final class WatchClient implements AutoCloseable {
     }
 
     boolean hasAnswers() {
-        return !answers.isEmpty();
+        return !responses.isEmpty();
     }
 
     public Status end() {
@@ -121,8 +121,8 @@ public final class WatchClient implements AutoCloseable {
         }
 
         @Override
-        public void onNext(WatchResponse answer) {
-            answers.add(answer);
+        public void onNext(WatchResponse response) {
+            responses.add(response);
         }
 
         @Override

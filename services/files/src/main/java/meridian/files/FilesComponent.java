@@ -16,7 +16,7 @@ import meridian.files.command.FilesCommand;
 import meridian.files.s3.S3Access;
 import meridian.server.config.Fields;
 
-/** Object storage that S3 clients use. Until the first of them comes it is only a port. */
+/** S3-compatible object storage. It only listens on its port until the first client connects. */
 public final class FilesComponent implements Component<FilesConfig> {
     @Override
     public String name() {
@@ -25,7 +25,7 @@ public final class FilesComponent implements Component<FilesConfig> {
 
     @Override
     public String meaning() {
-        return "Object storage that S3 clients use.";
+        return "S3-compatible object storage.";
     }
 
     @Override

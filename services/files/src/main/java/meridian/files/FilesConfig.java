@@ -30,35 +30,38 @@ public record FilesConfig(
 
     static FilesConfig read(Fields fields) {
         return new FilesConfig(
-                Startup.read(fields, "With `never` this node has no port for S3, but keeps its share of the replicas."),
+                Startup.read(fields, "With `never` this node has no S3 listener, but still stores replicas."),
                 new PortConfig(
                         PORT.read(fields, "Where S3 clients connect. Beyond loopback it requires `files.tls`."),
                         fields.optionalGroup(
                                 "tls",
                                 tls -> TlsFiles.read(tls, Optional.empty()),
-                                "TLS for S3 clients, who show no certificate.")),
+                                "TLS for S3 clients, without client certificates.")),
                 fields.value(
-                        "domain", Kinds.TEXT, "localhost", "A host below it names a bucket, as in `photos.localhost`."),
+                        "domain",
+                        Kinds.TEXT,
+                        "localhost",
+                        "Domain for virtual-hosted-style requests, as in `photos.localhost`."),
                 fields.optional(
                                 "master-key",
                                 Kinds.FILE,
-                                "A file with 32 or more random characters, the same on all nodes. With it the secrets of access keys cannot be had from a data folder or a backup. Changing it changes them all.")
+                                "A file with 32 or more random characters, the same on all nodes. With it, secret access keys cannot be derived from a data folder or a backup. Changing it changes all of them.")
                         .map(fields.folder()::resolve),
                 fields.value(
                         "requests-max",
                         Kinds.COUNT,
                         "64",
-                        "Requests that are served at a time, each by a thread; others wait. Half of them may be unsigned, and a quarter form uploads."),
+                        "Maximum concurrent requests, one thread each; others wait. Half of them may be unsigned, and a quarter form uploads."),
                 fields.value(
                         "memory",
                         Kinds.MEMORY,
                         "10%",
-                        "What the XML and JSON bodies of requests may take together, such as those of batch deletes. Beyond it requests wait, and are then refused with `SlowDown`."),
+                        "Total memory for XML and JSON request bodies, such as those of batch deletes. Beyond it requests wait, and are then refused with `SlowDown`."),
                 fields.value(
                         "user-quota",
                         Kinds.BYTES_OR_NONE,
                         "0",
-                        "What all buckets together may hold that one user has made. 0 for no limit."),
+                        "Maximum total size of the buckets that one user has created. 0 for no limit."),
                 fields.value(
                         "upkeep",
                         Kinds.PERIOD,
@@ -68,6 +71,6 @@ public record FilesConfig(
                         "garbage-grace",
                         Kinds.PERIOD_OR_NONE,
                         "30m",
-                        "So long the bytes of a deleted object stay, for downloads that are under way."));
+                        "How long the data of a deleted object is kept for downloads in progress."));
     }
 }

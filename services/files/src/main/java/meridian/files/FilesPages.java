@@ -20,13 +20,13 @@ import meridian.access.Permission;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.command.Json;
-import meridian.component.NodeContext;
-import meridian.component.NodeLocality;
 import meridian.component.AdminAuth;
 import meridian.component.HttpException;
+import meridian.component.NodeContext;
+import meridian.component.NodeLocality;
 import meridian.files.meta.Bucket;
-import meridian.files.meta.ObjectMetadata;
 import meridian.files.meta.Listings;
+import meridian.files.meta.ObjectMetadata;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.ObjectVersion;
 import meridian.files.s3.HashedPayload;
@@ -36,12 +36,12 @@ import meridian.s3.ObjectName;
 import meridian.s3.S3Client;
 import meridian.s3.S3Error;
 import meridian.s3.SigV4;
-import meridian.server.AdminResponse;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
 import meridian.server.PortConfig;
 
-/** What the console asks, with the permissions of its user. */
+/** Console endpoints, run with the user's permissions. */
 record FilesPages(
         ObjectStore objects,
         S3Access access,
@@ -66,7 +66,7 @@ record FilesPages(
     }
 
     private interface Page {
-        ObjectNode answer(ObjectName name, AdminRequest question, Caller caller);
+        ObjectNode respond(ObjectName name, AdminRequest question, Caller caller);
     }
 
     private AdminHandler page(Page page) {
@@ -77,7 +77,7 @@ record FilesPages(
                 }
                 return AdminResponse.json(
                         AdminResponse.OK,
-                        page.answer(ObjectName.parse(question.parameter("path").orElse("")), question, caller));
+                        page.respond(ObjectName.parse(question.parameter("path").orElse("")), question, caller));
             } catch (S3Error.Raised e) {
                 throw new HttpException(e.error().status(), String.valueOf(e.getMessage()));
             }
@@ -129,11 +129,11 @@ record FilesPages(
                 .put("text", text.contains("\0") ? "" : text);
     }
 
-    /** In pieces, since bodies on this port are small. The last one makes the object, unless there is one of that name. */
+    /** Chunked, since bodies on this port are small. The last chunk creates the object, unless it already exists. */
     private ObjectNode upload(ObjectName name, AdminRequest question, Caller caller) {
         S3Access.require(access.may(caller, Permission.Action.WRITE, name));
         S3Error.InvalidArgument.unless(!name.key().isEmpty(), "An object needs a name.");
-        new Quotas(objects.buckets(), config.userQuota(), node.diskAlarm()::refusal).requireRoom(name.bucket());
+        new Quotas(objects.buckets(), config.userQuota(), node.diskAlarm()::refusal).requireCapacity(name.bucket());
         try {
             JsonNode piece = Json.read(question.body().toUtf8());
             Optional<byte[]> whole = uploads.add(
@@ -150,7 +150,7 @@ record FilesPages(
                         HashedPayload.of(whole.get()),
                         new ObjectMetadata(Map.of("content-type", S3Client.contentType(name.key())), Map.of()),
                         there -> S3Error.PreconditionFailed.unless(
-                                there.map(ObjectVersion::isMarker).orElse(true), name + " is there already."));
+                                there.map(ObjectVersion::isMarker).orElse(true), name + " already exists."));
             }
             return Json.object();
         } catch (IOException _) {
@@ -160,7 +160,7 @@ record FilesPages(
         }
     }
 
-    /** Signed with a token of the user's that ends with the link. */
+    /** Signed with a user token that expires with the link. */
     private ObjectNode share(ObjectName name, AdminRequest question, Caller caller) {
         S3Access.require(access.may(caller, Permission.Action.READ, name));
         AccessKey key = access.users().known().enabled()
@@ -185,7 +185,8 @@ record FilesPages(
                 ? port
                 : new PortConfig(
                         new Address(
-                                node.use(NodeLocality.class).host(), port.listen().port()),
+                                node.use(NodeLocality.class).host(),
+                                port.listen().port()),
                         port.tls());
         return Json.object()
                 .put(

@@ -11,7 +11,7 @@ import meridian.spaces.Spaces;
 import meridian.store.Store;
 import org.jspecify.annotations.Nullable;
 
-/** The space of the rows, which the first client makes. */
+/** The metadata space, created on the first client request. */
 final class MetadataSpace implements Spaces.Listener {
     private static final String NAME = Spaces.INTERNAL + "files";
     private static final long QUOTA_BYTES = 256L << 30;
@@ -39,7 +39,7 @@ final class MetadataSpace implements Spaces.Listener {
                 () -> S3Error.ServiceUnavailable.because("The space " + NAME + " is not open on this node yet."));
     }
 
-    /** Once it has been opened. A replica that is closed is no leader. */
+    /** Available once the space has been opened. A closed replica is not the leader. */
     Replicator.Status group() {
         return Objects.requireNonNull(lastOpened).group();
     }

@@ -21,6 +21,8 @@ import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.files.chunk.Blobs;
 import meridian.files.chunk.Volumes;
+import meridian.files.maintenance.ChunkRepair;
+import meridian.files.maintenance.Maintenance;
 import meridian.files.meta.MetaStore;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.WriterEpochs;
@@ -28,8 +30,6 @@ import meridian.files.s3.Quotas;
 import meridian.files.s3.RequestLimits;
 import meridian.files.s3.S3Access;
 import meridian.files.s3.S3Handler;
-import meridian.files.maintenance.ChunkRepair;
-import meridian.files.maintenance.Maintenance;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
 import meridian.server.AdminHandler;
@@ -39,7 +39,7 @@ import meridian.spaces.Spaces;
 import meridian.store.GroupControl;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the parts together on one node. */
+/** Wires up the object storage on one node. */
 final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Access.Users {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(20);
 
@@ -56,7 +56,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     private final LongAdder requests = new LongAdder();
     private final LongAdder failures = new LongAdder();
 
-    /** Anybody can name a key that this node does not know. */
+    /** Any client can send an access key that this node does not know. */
     private final Semaphore lookUps = new Semaphore(8);
 
     private final Thread opener = Thread.ofVirtual().name("files-open").unstarted(this::openAtStart);
@@ -111,22 +111,22 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
         }
         node.metrics()
                 .observe(upkeep::last)
-                .counter("meridian.files.requests", "Requests of S3 clients", _ -> requests.doubleValue())
+                .counter("meridian.files.requests", "S3 requests", _ -> requests.doubleValue())
                 .counter(
                         "meridian.files.failures",
-                        "Requests of S3 clients that were answered with 500 or 503",
+                        "S3 requests that failed with 500 or 503",
                         _ -> failures.doubleValue())
                 .gauge(
                         "meridian.files.bytes",
-                        "Of the chunks on this node, at the last pass of the upkeep",
+                        "Size of the chunks on this node at the last maintenance pass",
                         ChunkRepair.Report::liveBytes)
                 .gauge(
                         "meridian.files.chunks.missing",
-                        "Chunks that this node should have, and could not get",
+                        "Chunks that this node should have but could not fetch",
                         ChunkRepair.Report::missing);
     }
 
-    /** The cluster may need long for its first leader. */
+    /** Electing the cluster's first leader may take a long time. */
     private void openAtStart() {
         while (!isUsed() && !Thread.currentThread().isInterrupted()) {
             open();
@@ -153,7 +153,9 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 }));
     }
 
-    /** After a start, or without its leader, the first group's state may be old: members and users could be missing. */
+    /**
+     * After a start, or without a leader, the system group's state may be stale: members and users could be missing.
+     */
     private void requireCurrent() {
         if (first.store().age().filter(age -> age.toMinutes() < 1).isEmpty()) {
             meta.await(first.catchUp());
@@ -193,7 +195,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
         node.audit().record(entry);
     }
 
-    /** One node after the other, so that the others serve undisturbed. */
+    /** One node at a time, so that the others serve undisturbed. */
     @Override
     public Xml repair() {
         Xml result = new Xml("RepairResult");

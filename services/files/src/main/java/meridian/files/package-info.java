@@ -1,4 +1,4 @@
-/** Object storage that S3 clients use. Start with {@link meridian.files.FilesComponent}. */
+/** S3-compatible object storage. Start with {@link meridian.files.FilesComponent}. */
 @NullMarked
 package meridian.files;
 

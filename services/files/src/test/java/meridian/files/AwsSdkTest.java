@@ -43,7 +43,7 @@ import software.amazon.awssdk.transfer.s3.S3TransferManager;
 class AwsSdkTest extends WithFiles {
     private static final String BOX = "box";
 
-    @SuppressWarnings("NullAway.Init") // JUnit calls what sets it.
+    @SuppressWarnings("NullAway.Init") // Set by a JUnit callback.
     private S3Client s3;
 
     private <B extends S3BaseClientBuilder<B, ?>> B here(B builder) {
@@ -164,7 +164,7 @@ class AwsSdkTest extends WithFiles {
     }
 
     @Test
-    void lists_are_in_the_order_of_bytes_whatever_the_page() {
+    void lists_are_in_byte_order_for_any_page_size() {
         List<String> keys = List.of("a", "a b+c%", "a/", "a//x", "a/1", "a/2/<&>", "a0", "b/../1", "ｚ", "😀");
         keys.reversed().forEach(key -> put(key, key));
         for (int page : List.of(1, 3, 1000)) {
@@ -201,7 +201,7 @@ class AwsSdkTest extends WithFiles {
     }
 
     @Test
-    void of_those_who_create_a_key_at_once_one_wins() {
+    void one_of_concurrent_creates_of_a_key_wins() {
         assertThat(IntStream.range(0, 12).boxed().gather(Gatherers.mapConcurrent(12, i -> {
                     try {
                         return s3.putObject(
@@ -229,7 +229,7 @@ class AwsSdkTest extends WithFiles {
     }
 
     @Test
-    void versions_and_markers_stay_until_a_lifecycle_rule_takes_them() {
+    void versions_and_markers_stay_until_a_lifecycle_rule_expires_them() {
         put("t/k", "0");
         s3.putBucketVersioning(b -> b.bucket(BOX).versioningConfiguration(v -> v.status("Enabled")));
         String first = put("t/k", "1");
@@ -269,7 +269,7 @@ class AwsSdkTest extends WithFiles {
     }
 
     @Test
-    void a_copy_has_headers_and_tags_and_is_told_to_a_topic() {
+    void a_copy_has_headers_and_tags_and_notifies_a_topic() {
         s3.putBucketNotificationConfiguration(b -> b.bucket(BOX)
                 .notificationConfiguration(c -> c.topicConfigurations(TopicConfiguration.builder()
                         .topicArn("news")

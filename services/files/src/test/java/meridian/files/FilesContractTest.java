@@ -45,7 +45,7 @@ class FilesContractTest extends ComponentContract {
         return new Client() {
             @Override
             public void write(String key, String value) {
-                S3Client.Answer response = s3.send(
+                S3Client.Response response = s3.send(
                         "PUT",
                         new ObjectName("box", key),
                         Map.of(),
@@ -59,7 +59,7 @@ class FilesContractTest extends ComponentContract {
 
             @Override
             public Optional<String> read(String key) {
-                S3Client.Answer response =
+                S3Client.Response response =
                         s3.send("GET", new ObjectName("box", key), Map.of(), Map.of(), S3Client.NO_BODY);
                 return Optional.of(Bytes.wrap(response.bytes()).toUtf8()).filter(_ -> response.status() == 200);
             }

@@ -25,14 +25,15 @@ import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.DiskReserve;
+import meridian.base.Environment;
 import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.base.NodeId;
-import meridian.base.Environment;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Site;
 import meridian.files.chunk.Blobs;
 import meridian.files.chunk.Volumes;
+import meridian.files.maintenance.ChunkRepair;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.MetaStore;
 import meridian.files.meta.ObjectStore;
@@ -41,7 +42,6 @@ import meridian.files.s3.Quotas;
 import meridian.files.s3.RequestLimits;
 import meridian.files.s3.S3Access;
 import meridian.files.s3.S3Handler;
-import meridian.files.maintenance.ChunkRepair;
 import meridian.net.LinkStatus;
 import meridian.net.Service;
 import meridian.net.Transport;
@@ -142,7 +142,7 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
         });
     }
 
-    /** A node, which is its own link to the others. */
+    /** A node, which is also its own transport. */
     final class Machinery implements Transport {
         final NodeId id;
         final Path folder;
@@ -232,12 +232,12 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
         @Override
         public CompletableFuture<byte[]> call(NodeId peer, Service service, byte[] request, Duration timeout) {
             Machinery other = nodes.get(peer.name().charAt(1) - '0');
-            CompletableFuture<byte[]> answer = cut || other.cut
+            CompletableFuture<byte[]> response = cut || other.cut
                     ? CompletableFuture.failedFuture(new IOException("cut"))
                     : Objects.requireNonNull(other.handlers.get(service)).handle(id, request);
-            // Nothing is on its way when a test goes on.
-            answer.handle((_, _) -> true).join();
-            return answer;
+            // No request is in flight when the test continues.
+            response.handle((_, _) -> true).join();
+            return response;
         }
 
         @Override

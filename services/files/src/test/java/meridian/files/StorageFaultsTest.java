@@ -22,16 +22,16 @@ import meridian.base.KeyRange;
 import meridian.base.Machine;
 import meridian.files.FilesFixture.Machinery;
 import meridian.files.chunk.ChunkId;
+import meridian.files.maintenance.ChunkRepair;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.Digests;
-import meridian.files.meta.ObjectMetadata;
 import meridian.files.meta.Listings;
+import meridian.files.meta.ObjectMetadata;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.ObjectVersion;
 import meridian.files.meta.Payload;
 import meridian.files.meta.Upload;
 import meridian.files.meta.Uploads;
-import meridian.files.maintenance.ChunkRepair;
 import meridian.s3.ObjectName;
 import meridian.store.Transaction;
 import meridian.testkit.SeededRandomness;
@@ -41,15 +41,15 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Seeded operations and faults against a model, and the mistakes that the same checks must find. */
+/** Seeded operations and faults checked against a model, and injected bugs that the same checks must detect. */
 class StorageFaultsTest extends WithFiles {
     private static final ObjectName KEY = new ObjectName("box", "k");
-    private static final String LOST = "gives a good copy";
+    private static final String LOST = "has an intact replica";
 
     /** By key and version. */
     private final Map<List<String>, Bytes> model = new LinkedHashMap<>();
 
-    /** @param meanwhile runs when the bytes are on the disks, and have no row yet */
+    /** @param meanwhile runs when the data is on disk but has no row yet */
     private record Given(InputStream bytes, long sizeMax, Runnable meanwhile) implements Payload {
         Given(Bytes bytes, Runnable meanwhile) {
             this(new ByteArrayInputStream(bytes.array()), bytes.length(), meanwhile);
@@ -65,8 +65,8 @@ class StorageFaultsTest extends WithFiles {
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3})
     @Tag("long")
-    void what_was_acknowledged_stays_and_nothing_else_does(long seed) throws IOException {
-        SeededRandomness random = new SeededRandomness(Seeds.asked().orElse(seed));
+    void exactly_the_acknowledged_writes_survive(long seed) throws IOException {
+        SeededRandomness random = new SeededRandomness(Seeds.requested().orElse(seed));
         for (int round = 0; round < 12; round++) {
             Machinery victim = random.pick(members());
             victim.cut = random.chance(0.3);
@@ -154,7 +154,11 @@ class StorageFaultsTest extends WithFiles {
         model.put(
                 List.of(
                         name.key(),
-                        objects.put(name, new Given(body, meanwhile), ObjectMetadata.NONE, ObjectStore.Precondition.NONE)
+                        objects.put(
+                                        name,
+                                        new Given(body, meanwhile),
+                                        ObjectMetadata.NONE,
+                                        ObjectStore.Precondition.NONE)
                                 .id()),
                 body);
     }
@@ -219,7 +223,7 @@ class StorageFaultsTest extends WithFiles {
     }
 
     @Test
-    void one_copy_is_not_acknowledged() {
+    void a_single_replica_is_not_acknowledged() {
         files.nodes.get(1).cut = true;
         files.nodes.get(2).diskFails = true;
         assertThatThrownBy(() -> put(files.objects(), KEY, body(50_000), () -> {}))
@@ -233,12 +237,12 @@ class StorageFaultsTest extends WithFiles {
                     files.nodes.getFirst().losePower(() -> {});
                     upkeep();
                 }))
-                .hasMessageContaining("given up");
+                .hasMessageContaining("was aborted");
         requireModel();
     }
 
     @Test
-    void an_answer_before_the_fsync_is_found_out() throws IOException {
+    void acknowledging_before_the_fsync_is_detected() throws IOException {
         files.fsyncLies = true;
         put(files.objects(), KEY, body(50_000), () -> {});
         members().forEach(node -> node.losePower(() -> {}));
@@ -246,8 +250,8 @@ class StorageFaultsTest extends WithFiles {
     }
 
     @Test
-    void collecting_by_age_alone_is_found_out() throws IOException {
-        // So the two copies that there will be are there when it collects.
+    void collecting_by_age_alone_is_detected() throws IOException {
+        // So that both eventual replicas exist when garbage is collected.
         files.nodes.get(2).diskFails = true;
         put(files.objects(), KEY, body(50_000), () -> {
             files.epochsHidden = true;
@@ -258,8 +262,7 @@ class StorageFaultsTest extends WithFiles {
     }
 
     @Test
-    void a_part_that_is_replaced_during_completion_fails_it_and_without_the_condition_that_is_found_out()
-            throws IOException {
+    void replacing_a_part_fails_a_concurrent_completion_and_a_missing_condition_is_detected() throws IOException {
         assertThatThrownBy(() -> completeWhileReplaced(UnaryOperator.identity()))
                 .hasMessageContaining("another ETag");
         requireModel();
@@ -284,7 +287,7 @@ class StorageFaultsTest extends WithFiles {
     }
 
     @Test
-    void a_new_index_has_the_chunks_behind_a_damaged_head() throws IOException {
+    void a_rebuilt_index_has_the_chunks_after_a_corrupt_header() throws IOException {
         files.members.keySet().retainAll(Set.of(files.nodes.getFirst().id));
         put(files.objects(), KEY, body(50_000), () -> {});
         put(files.objects(), KEY, body(60_000), () -> {});

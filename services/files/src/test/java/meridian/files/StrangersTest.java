@@ -33,7 +33,7 @@ import software.amazon.awssdk.http.SdkHttpRequest;
 import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 
-/** What is changed on its way, too large, too slow, or not signed at all. */
+/** Requests that are tampered with, too large, too slow, or unsigned. */
 class StrangersTest extends WithFiles {
     private static final ObjectName KEY = new ObjectName("box", "k");
 
@@ -164,7 +164,7 @@ class StrangersTest extends WithFiles {
         }
     }
 
-    /** Sends a head, and returns when the server waits for the body. */
+    /** Sends the headers, and returns when the server waits for the body. */
     private static Socket begin(FilesFixture server, String head, int length) throws IOException {
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), server.endpoint.getPort());
         socket.getOutputStream()
@@ -203,7 +203,7 @@ class StrangersTest extends WithFiles {
     }
 
     @Test
-    void visitors_get_what_a_policy_makes_public_and_no_more() throws IOException {
+    void anonymous_clients_get_only_what_a_policy_makes_public() throws IOException {
         S3Client s3 = new S3Client(files.endpoint, AccessKey.OPEN, Optional.empty(), Duration.ZERO);
         List.of("k", "www/index.html").forEach(key -> s3.call("PUT", KEY.with(key), Map.of(), new byte[1]));
         assertThat(status(files, "GET /box/www/index.html HTTP/1.1\r\n\r\n")).isEqualTo("403");

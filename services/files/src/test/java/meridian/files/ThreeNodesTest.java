@@ -108,7 +108,7 @@ class ThreeNodesTest {
         assertThat(home.resolve("outside")).doesNotExist();
     }
 
-    private S3Client.Answer send(int node, String method, String key) {
+    private S3Client.Response send(int node, String method, String key) {
         URI endpoint = URI.create("http://127.0.0.1:" + cluster.port(node, "files"));
         return new S3Client(endpoint, AccessKey.OPEN, Optional.empty(), Duration.ZERO)
                 .send(method, new ObjectName("box", key), Map.of(), Map.of(), S3Client.NO_BODY);

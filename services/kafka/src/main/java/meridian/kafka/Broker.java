@@ -37,16 +37,16 @@ import org.slf4j.LoggerFactory;
 import scala.Tuple2;
 import scala.jdk.javaapi.CollectionConverters;
 
-/** Kafka's broker and controller. Only {@link BrokerMain} runs them, in a process that they may end. */
+/** Kafka's broker and controller. Only {@link BrokerMain} runs them, in a process that they may terminate. */
 final class Broker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Broker.class);
 
-    /** For handing over what it leads. */
+    /** Time for transferring partition leadership. */
     private static final Duration CLOSING_MAX = Duration.ofSeconds(3);
 
     private static final String SIZE = "Log.Size";
 
-    /** What a {@link Load} is made of, in its order. Kafka has hundreds more. */
+    /** The metrics of a {@link Load}, in its order. Kafka has hundreds more. */
     private static final List<String> LOAD = List.of(
             "ReplicaManager.LeaderCount",
             "ReplicaManager.PartitionCount",
@@ -62,7 +62,7 @@ final class Broker implements AutoCloseable {
 
     /**
      * @param bytes of all its replicas
-     * @param messagesIn from clients, as the next two since the broker started
+     * @param messagesIn from clients; this and the next two count since the broker started
      * @param delayed whether it has a replica of a topic for delayed messages
      */
     record Load(
@@ -79,7 +79,7 @@ final class Broker implements AutoCloseable {
         static final Load UNKNOWN = new Load(false, 0, 0, 0, 0, 0, 0, 0, 0, false);
     }
 
-    /** As Kafka's own main class puts them together, which keeps them to itself. */
+    /** Wired as in Kafka's own main class, which does not expose them. */
     private Broker(Map<String, String> settings, ClientGuard guard, Optional<SimulatedLinks> links) {
         KafkaConfig config = new KafkaConfig(settings, false);
         KafkaYammerMetrics.INSTANCE.configure(config.originals());
@@ -121,7 +121,7 @@ final class Broker implements AutoCloseable {
         links.install(server.dataPlaneRequestChannel());
     }
 
-    /** Makes an empty folder one of this broker; leaves another as it is. */
+    /** Formats an empty folder for this broker; leaves any other unchanged. */
     static void format(Map<String, String> settings, BrokerMap brokers, BrokerMap.Entry self) {
         KafkaConfig config = new KafkaConfig(settings, false);
         Formatter formatter = new Formatter()
@@ -143,7 +143,7 @@ final class Broker implements AutoCloseable {
         }
     }
 
-    /** Returns when it serves, which may take until other brokers run too. */
+    /** Returns when the broker is serving, which may require other brokers to run. */
     static Broker start(Map<String, String> settings, ClientGuard guard, Optional<SimulatedLinks> links) {
         Broker started = new Broker(settings, guard, links);
         started.controller.ifPresent(ControllerServer::startup);
@@ -162,7 +162,7 @@ final class Broker implements AutoCloseable {
                 KafkaYammerMetrics.defaultRegistry().allMetrics().entrySet()) {
             MetricName name = each.getKey();
             String of = name.getType() + "." + name.getName();
-            // Of what goes in and out there is a figure for each topic, and one for all.
+            // Traffic has one metric per topic, and a total.
             if (LOAD.contains(of) && (of.equals(SIZE) || !name.hasScope())) {
                 found.merge(of, number(each.getValue()), Long::sum);
                 delayed |= name.getMBeanName().contains(DelayRelay.DELAYED + ",");

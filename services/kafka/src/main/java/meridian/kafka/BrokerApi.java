@@ -62,7 +62,7 @@ final class BrokerApi {
 
     /**
      * @param brokers the {@link BrokerMap} as JSON
-     * @param client settings for a client of this broker that may do everything
+     * @param client settings for a superuser client of this broker
      * @param diskReserve in bytes
      */
     record Launch(

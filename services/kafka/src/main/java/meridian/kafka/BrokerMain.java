@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 public final class BrokerMain implements BrokerContext {
     private static final Duration WATCH_INTERVAL = Duration.ofSeconds(1);
 
-    /** Kafka has thousands of metrics to go through. */
+    /** Scanning Kafka's thousands of metrics is expensive. */
     private static final int ROUNDS_BETWEEN_RELAY_CHECKS = 5;
 
     /** A login blocks one of the broker's network threads. */
@@ -51,7 +51,7 @@ public final class BrokerMain implements BrokerContext {
     private volatile Access access = Access.EMPTY;
     private volatile String diskRefusal = "";
 
-    /** From this machine's clock to the node's, which follows the cluster. */
+    /** Offset from this machine's clock to the node's, which follows the cluster. */
     private volatile long clockOffsetMillis;
 
     BrokerMain(PipeRpc node) {
@@ -72,7 +72,7 @@ public final class BrokerMain implements BrokerContext {
 
     public static void main(String... arguments) {
         PrintStream out = System.out;
-        // What a library prints must not get between the messages.
+        // Library output must not corrupt the RPC stream.
         System.setOut(System.err);
         PipeRpc rpc = new PipeRpc(out);
         BrokerMain main = new BrokerMain(rpc);
@@ -99,7 +99,7 @@ public final class BrokerMain implements BrokerContext {
         Thread.ofPlatform().daemon().name("broker-watch").start(() -> watch(started, launch));
     }
 
-    /** Starts the delay relay when it is needed, and ends the process if the broker shuts itself down. */
+    /** Starts the delay relay when it is needed, and exits the process if the broker shuts itself down. */
     private void watch(Broker started, Launch launch) {
         try {
             long round = 0;
@@ -167,7 +167,7 @@ public final class BrokerMain implements BrokerContext {
         }
     }
 
-    /** A producer can fill a small reserve between two heartbeats, so the own disk is checked each time. */
+    /** A producer can fill a small reserve between two heartbeats, so the local disk is checked each time. */
     @Override
     public Optional<String> diskRefusal() {
         return Objects.requireNonNull(reserve, "set by start").available() < 0

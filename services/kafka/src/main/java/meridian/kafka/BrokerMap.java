@@ -13,25 +13,25 @@ import java.util.stream.Collectors;
 import meridian.base.Address;
 
 /**
- * The brokers of a cluster, as one key of the store has them: all nodes read there who they are for Kafka, and which of them
- * founded its quorum.
+ * The cluster's broker list, stored in one key: each node's Kafka identity, and the initial members of the controller
+ * quorum.
  *
- * @param id Kafka's name of the cluster
- * @param founded is it settled who the founders are? Who comes later joins them
- * @param brokers by the names of their nodes
+ * @param id Kafka's cluster id
+ * @param founded whether the initial members are fixed; later brokers join them
+ * @param brokers by node name
  */
 record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
-    /** Enough to lose two. Each more would only have to be asked, too. */
+    /** Tolerates two failures. More would only enlarge the quorum. */
     static final int CONTROLLERS_MAX = 5;
 
     private static final int CONTROLLERS_MIN = 3;
     private static final ObjectMapper JSON = new ObjectMapper();
 
     /**
-     * @param id Kafka's number for it, never given to another one
-     * @param directory the name of its folder, by which the quorum knows whether it still has what it voted for
-     * @param address where other brokers reach it; the next port is that of the controller
-     * @param started was there ever a broker with this folder? If the folder is empty then, it was lost
+     * @param id Kafka's node id, never reused
+     * @param directory the directory id, by which the quorum detects that a voter has lost its state
+     * @param address for other brokers; the next port is the controller's
+     * @param started whether a broker has ever run with this directory; if so, an empty one means data loss
      */
     record Entry(int id, String directory, String address, boolean founder, boolean controller, boolean started) {
         Entry withStarted() {
@@ -60,7 +60,7 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
         try {
             return JSON.readValue(json, BrokerMap.class);
         } catch (JsonProcessingException e) {
-            throw new IllegalArgumentException("this is no list of brokers: " + e.getOriginalMessage(), e);
+            throw new IllegalArgumentException("invalid broker list: " + e.getOriginalMessage(), e);
         }
     }
 
@@ -73,11 +73,11 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
     }
 
     /**
-     * What the node has to change in it; itself when all is settled.
+     * The map with this node's changes; the same map if none are needed.
      *
-     * @param directory the name that its folder would get
-     * @param voters the nodes of the cluster that vote
-     * @param patient wait for those that are not there yet?
+     * @param directory the id that its directory would get
+     * @param voters the cluster's voting nodes
+     * @param patient whether to wait for voters that have not registered yet
      */
     BrokerMap next(String node, String address, String directory, Set<String> voters, boolean patient) {
         Entry own = brokers.get(node);
@@ -131,7 +131,7 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
         return Optional.ofNullable(brokers.get(node)).orElseThrow();
     }
 
-    /** Where controllers answer, for whoever has not met any yet. */
+    /** The controllers' bootstrap addresses. */
     String controllers() {
         return brokers.values().stream()
                 .filter(Entry::controller)
@@ -139,7 +139,7 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
                 .collect(Collectors.joining(","));
     }
 
-    /** The quorum as it began, in Kafka's notation. */
+    /** The initial quorum, in Kafka's notation. */
     String founders() {
         return brokers.values().stream()
                 .filter(entry -> entry.founder() && entry.controller())
@@ -147,7 +147,7 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
                 .collect(Collectors.joining(","));
     }
 
-    /** The brokers by number, for whoever looks for a node. */
+    /** Node names by broker id. */
     Map<Integer, String> names() {
         return brokers.entrySet().stream()
                 .collect(Collectors.toMap(each -> each.getValue().id(), Map.Entry::getKey));

@@ -106,7 +106,7 @@ final class BrokerProcess implements AutoCloseable {
         broker.call(BrokerApi.FORMAT, launch).get();
     }
 
-    /** Returns when the broker serves. */
+    /** Returns when the broker is serving. */
     void start(BrokerApi.Launch launch) throws InterruptedException, ExecutionException {
         heartbeat().get();
         sendAccessNow();
@@ -192,7 +192,7 @@ final class BrokerProcess implements AutoCloseable {
         return lastLoad;
     }
 
-    /** Lets the broker hand over the partitions that it leads. An interrupt does not shorten that. */
+    /** Lets the broker transfer leadership of its partitions. An interrupt does not shorten that. */
     @Override
     public void close() {
         broker.call(BrokerApi.STOP, true)

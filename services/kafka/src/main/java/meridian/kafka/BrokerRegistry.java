@@ -17,7 +17,7 @@ record BrokerRegistry(SystemState state) {
         return state.get(KEY).map(row -> BrokerMap.parse(row.value().toUtf8()));
     }
 
-    /** @param initial is changed if there is none yet */
+    /** @param initial the map to change if none exists yet */
     BrokerMap change(Supplier<BrokerMap> initial, UnaryOperator<BrokerMap> change) {
         return state.transact(txn -> {
             Optional<BrokerMap> before =

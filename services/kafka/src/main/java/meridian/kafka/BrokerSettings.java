@@ -21,21 +21,21 @@ import meridian.kafka.security.ReloadedTls;
 import meridian.kafka.security.RoleAuthorizer;
 import meridian.net.TransportSecurity;
 
-/** Kafka's configuration of one broker: safe, small, and with Meridian to ask who may what. */
+/** Kafka configuration of one broker: safe, small, and authorized by Meridian. */
 final class BrokerSettings {
     static final String CLIENTS = "CLIENTS";
     static final String LOGINS = "LOGINS";
     static final String BROKERS = "BROKERS";
     static final String CONTROLLERS = "CONTROLLERS";
 
-    /** So many ports are for clients, and behind them are those for the brokers themselves. */
+    /** The number of client ports; the inter-broker ports follow them. */
     private static final int INTERNAL = 2;
 
     private static final int REPLICAS_MAX = 3;
     private static final String SCRAM = "org.apache.kafka.common.security.scram.ScramLoginModule required";
     private static final String PLAIN = "org.apache.kafka.common.security.plain.PlainLoginModule required";
 
-    /** For a node that has other things to do. Who has more to give says so in {@code kafka.settings}. */
+    /** Small defaults, since the node runs other services. {@code kafka.settings} overrides them. */
     private static final Map<String, String> SMALL = Map.ofEntries(
             Map.entry("num.network.threads", "2"),
             Map.entry("num.io.threads", "4"),
@@ -50,10 +50,10 @@ final class BrokerSettings {
             Map.entry("offsets.topic.num.partitions", "8"),
             Map.entry("transaction.state.log.num.partitions", "8"),
             Map.entry("share.coordinator.state.topic.num.partitions", "8"),
-            // Beside the position of delayed messages stand some notes.
+            // The delay relay stores metadata with its offsets.
             Map.entry("offset.metadata.max.bytes", "65536"));
 
-    /** What somebody may make large who sends requests. */
+    /** Limits on resources that clients can consume. */
     private static final Map<String, String> BOUNDED = Map.of(
             "socket.request.max.bytes", "16777216",
             // Before a login, and not counted among the queued bytes.
@@ -78,7 +78,7 @@ final class BrokerSettings {
     private BrokerSettings() {}
 
     /**
-     * @param host under which other nodes reach this one
+     * @param host the name by which other nodes reach this one
      * @param rack see {@link Rack}
      */
     static Map<String, String> of(
@@ -92,7 +92,7 @@ final class BrokerSettings {
         BrokerMap.Entry self = brokers.of(node);
         Map<String, String> settings = new TreeMap<>(SMALL);
         settings.putAll(BOUNDED);
-        // A message is acknowledged when it is on the disks of two.
+        // A message is acknowledged when it is on disk on two brokers.
         int replicas = Math.min(REPLICAS_MAX, brokers.brokers().size());
         String synchronous = replicas == 1 ? "1" : "2";
         settings.put("log.flush.interval.messages", "1");
@@ -103,11 +103,11 @@ final class BrokerSettings {
         settings.put("transaction.state.log.min.isr", synchronous);
         settings.put("share.coordinator.state.topic.replication.factor", Integer.toString(replicas));
         settings.put("share.coordinator.state.topic.min.isr", synchronous);
-        // Those of a queue are called after it.
+        // A queue's dead-letter topic is named after the queue.
         settings.put("errors.deadletterqueue.topic.name.prefix", "");
         settings.put("replica.selector.class", "org.apache.kafka.common.replica.RackAwareReplicaSelector");
 
-        // So long a transaction waits at least if the one before is not quite through; delayed messages feel it.
+        // A transaction's minimum wait if the previous one is still completing; it adds latency to delayed messages.
         settings.put("add.partitions.to.txn.retry.backoff.ms", "3");
         config.tieredStorage().ifPresent(location -> {
             String metadata = "rlmm.config.remote.log.metadata.";
@@ -115,7 +115,7 @@ final class BrokerSettings {
             settings.put(metadata + "topic.num.partitions", "8");
             settings.put(metadata + "topic.replication.factor", Integer.toString(replicas));
             settings.put(metadata + "topic.min.isr", synchronous);
-            // After this time Kafka would end the process.
+            // After this time Kafka would exit the process.
             settings.put(metadata + "initialization.retry.max.timeout.ms", Long.toString(Long.MAX_VALUE));
             client(self.id(), forBrokers(config, host).toString(), security)
                     .forEach((name, value) -> settings.put(metadata + "common.client." + name, value.toString()));
@@ -128,33 +128,34 @@ final class BrokerSettings {
         settings.put("log.dirs", folder.toString());
         settings.put("controller.quorum.bootstrap.servers", brokers.controllers());
         settings.put("controller.quorum.auto.join.enable", Boolean.toString(self.controller()));
-        // The others may take their time.
+        // The other brokers may start much later.
         settings.put("initial.broker.registration.timeout.ms", Integer.toString(Integer.MAX_VALUE));
         listen(settings, config, host, self.controller());
         protect(settings, config, security);
         return settings;
     }
 
-    /** Where other brokers reach this one; the next port is that of the controller. */
+    /** The inter-broker address; the next port is the controller's. */
     static Address forBrokers(KafkaComponentConfig config, String host) {
         Address first = config.port().listen();
         return new Address(isWildcard(first.host()) ? host : first.host(), first.port() + INTERNAL);
     }
 
-    private static void listen(Map<String, String> settings, KafkaComponentConfig config, String host, boolean controller) {
+    private static void listen(
+            Map<String, String> settings, KafkaComponentConfig config, String host, boolean controller) {
         Address first = config.port().listen();
         String internal = forBrokers(config, host).host();
         String advertised = config.advertised().orElse(internal);
         List<String> names = List.of(CLIENTS, LOGINS, BROKERS, CONTROLLERS);
         List<String> listeners = new ArrayList<>();
-        List<String> told = new ArrayList<>();
+        List<String> reported = new ArrayList<>();
         for (int i = 0; i < names.size() - (controller ? 0 : 1); i++) {
             String name = names.get(i) + "://";
             listeners.add(name + new Address(first.host(), first.port() + i));
-            told.add(name + new Address(i < INTERNAL ? advertised : internal, first.port() + i));
+            reported.add(name + new Address(i < INTERNAL ? advertised : internal, first.port() + i));
         }
         settings.put("listeners", String.join(",", listeners));
-        settings.put("advertised.listeners", String.join(",", told));
+        settings.put("advertised.listeners", String.join(",", reported));
         settings.put("inter.broker.listener.name", BROKERS);
         settings.put("controller.listener.names", CONTROLLERS);
     }
@@ -197,7 +198,7 @@ final class BrokerSettings {
         settings.put("sasl.mechanism.controller.protocol", security.mechanism());
     }
 
-    /** For a client within the node, which may do everything. */
+    /** Settings for the node's internal superuser client. */
     static Map<String, Object> client(int broker, String address, Security security) {
         // SimulatedLinks reads the id. JMX would need a different one for each client.
         Map<String, Object> settings = new HashMap<>(
@@ -226,7 +227,7 @@ final class BrokerSettings {
         return "listener.name." + listener.toLowerCase(Locale.ROOT) + "." + setting;
     }
 
-    /** Brokers tell each other a password, which must not be the one that nodes only prove to know. */
+    /** Brokers send each other a password, which must differ from the secret that nodes only prove to know. */
     private static String derived(Bytes secret) {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");

@@ -46,7 +46,7 @@ public final class BrokerTraining {
                 BrokerProcess.command(HEAP_BYTES, List.of("-XX:AOTCacheOutput=" + draft), BrokerTraining.class));
         command.add(folder.toString());
         disk.delete(folder);
-        disk.makeFolders(folder);
+        disk.createFolders(folder);
         try {
             Process process = new ProcessBuilder(command).inheritIO().start();
             if (!process.waitFor(TIMEOUT) || process.exitValue() != 0) {

@@ -18,10 +18,10 @@ import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
-/** How much the consumer groups have still to read. The node that leads the store asks for all of them. */
+/** Consumer lag per group. The store's leader queries it for all groups. */
 final class ConsumerLag {
 
-    /** Each is a line of metrics. */
+    /** Each group is one time series. */
     private static final int GROUPS_MAX = 1_000;
 
     private ConsumerLag() {}

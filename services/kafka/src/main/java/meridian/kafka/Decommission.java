@@ -41,7 +41,7 @@ final class Decommission {
     /** A member that is replaced by its next incarnation is missing for a moment, and keeps its broker. */
     private static final Duration REPLACEMENT_MAX = Duration.ofSeconds(30);
 
-    /** More at a time would take the network from clients. */
+    /** More concurrent moves would starve clients of bandwidth. */
     private static final int MOVES_MAX = 20;
 
     private final Cluster cluster;
@@ -51,7 +51,7 @@ final class Decommission {
     private final Map<String, Long> missingSince = new HashMap<>();
     private final Set<String> drained = ConcurrentHashMap.newKeySet();
 
-    /** @param connection settings for a client that may do everything */
+    /** @param connection settings for a superuser client */
     Decommission(NodeContext node, Map<String, Object> connection) {
         this.cluster = node.cluster();
         this.ticker = node.ports().ticker();
@@ -125,7 +125,7 @@ final class Decommission {
                     .toList();
             if (!topics.isEmpty()) {
                 throw new Refusal(node + " is down, and has the only replica of a partition of " + Formats.list(topics)
-                        + ". Start it, or give that data up with --now.");
+                        + ". Start it, or discard that data with --now.");
             }
         }
     }

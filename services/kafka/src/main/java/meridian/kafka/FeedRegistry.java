@@ -21,11 +21,11 @@ import meridian.kafka.feed.Feeds;
 import meridian.kafka.feed.LocalFeedStore;
 import meridian.server.Refusal;
 import meridian.spaces.Spaces;
-import meridian.store.KeyRangeWatcher;
 import meridian.store.Outbox;
 import meridian.store.Store;
+import meridian.store.watch.KeyRangeWatcher;
 
-/** The feeds of all Raft spaces, as the node knows them: the change feeds in the system state, and the outboxes. */
+/** Registry of the feeds of all Raft spaces: the change feeds in the system state, and the outboxes. */
 final class FeedRegistry implements Spaces.Listener, AutoCloseable {
     /** Followed by {@code TOPIC} or {@code TOPIC/SPACE}. The value is the prefix of the keys. */
     static final String CHANGES = "changes/";
@@ -120,7 +120,7 @@ final class FeedRegistry implements Spaces.Listener, AutoCloseable {
 
     private JsonNode create(JsonNode request) {
         if (!request.path("topic").asText().matches(TOPIC_NAME)) {
-            throw new Refusal("A topic's name has up to 249 letters, digits, dots, dashes and underscores.");
+            throw new Refusal("A topic name has up to 249 letters, digits, dots, dashes and underscores.");
         }
         if (!spaces.containsKey(request.path("space").asText())) {
             throw new Refusal("There is no Raft space " + request.path("space").asText()

@@ -17,8 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Listens where the broker would, until somebody of this machine connects. Others have to say so on purpose: a stranger who
- * tries out ports starts no broker.
+ * Listens on the broker's ports until a local client connects. Remote use must be enabled explicitly, so that a port
+ * scan starts no broker.
  */
 final class FirstUse implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FirstUse.class);
@@ -47,7 +47,7 @@ final class FirstUse implements AutoCloseable {
         }
     }
 
-    /** Kafka's clients try again when a connection ends. */
+    /** Kafka clients reconnect when a connection is closed. */
     private final class Trigger extends ChannelInboundHandlerAdapter {
         /** Only a Kafka request or a TLS handshake counts: neither a port scan nor an HTTP request from a web page. */
         @Override
@@ -64,8 +64,7 @@ final class FirstUse implements AutoCloseable {
                 listener.run();
             } else {
                 LOG.info(
-                        "{} would be the first to use Kafka here, and is of another machine: set kafka.startup to always, or"
-                                + " connect from this one",
+                        "Remote client {} cannot trigger the first start of Kafka: set kafka.startup to always, or connect from this machine",
                         channel.remoteAddress());
             }
         }

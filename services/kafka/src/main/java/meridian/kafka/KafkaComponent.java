@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.command.HelpTopic;
 import meridian.component.Chart;
 import meridian.component.Component;
 import meridian.component.ConsolePage;
@@ -18,7 +19,7 @@ import meridian.kafka.command.KafkaCommands;
 import meridian.kafka.security.RoleAuthorizer;
 import meridian.server.config.Fields;
 
-/** A durable log and queues that Kafka clients use. Its section is {@code kafka}, since {@code log} is what a node writes down. */
+/** Kafka-compatible log and queues. Its section is {@code kafka}, since {@code log} configures the node's logging. */
 public final class KafkaComponent implements Component<KafkaComponentConfig> {
     @Override
     public String name() {
@@ -27,7 +28,7 @@ public final class KafkaComponent implements Component<KafkaComponentConfig> {
 
     @Override
     public String meaning() {
-        return "A durable log and queues, by Apache Kafka's own broker in a process beside the node.";
+        return "Topics and queues, served by Apache Kafka's broker in a child process.";
     }
 
     @Override
@@ -38,6 +39,11 @@ public final class KafkaComponent implements Component<KafkaComponentConfig> {
     @Override
     public List<CommandEntry> commands(CommandContext context) {
         return KafkaCommands.all(context);
+    }
+
+    @Override
+    public HelpTopic helpTopic() {
+        return HelpTopic.MESSAGING;
     }
 
     @Override
@@ -53,7 +59,7 @@ public final class KafkaComponent implements Component<KafkaComponentConfig> {
     @Override
     public Optional<ConsolePage> page() {
         return Optional.of(new ConsolePage(
-                "topics",
+                "kafka",
                 "Kafka",
                 RoleAuthorizer.KINDS,
                 nodes -> new ConsolePage.Headline(
@@ -82,7 +88,7 @@ public final class KafkaComponent implements Component<KafkaComponentConfig> {
         }
     }
 
-    /** Packages can be made without Kafka. */
+    /** Packages can be built without Kafka. */
     private static boolean isInstalled() {
         try {
             Class.forName("kafka.server.KafkaRaftServer", false, KafkaComponent.class.getClassLoader());

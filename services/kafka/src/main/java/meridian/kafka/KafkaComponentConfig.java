@@ -15,8 +15,8 @@ import meridian.server.config.Kinds;
  * The section {@code kafka}.
  *
  * @param memory the heap of the broker's process, in bytes
- * @param port for clients; the three behind it are for those who log in, for brokers, and for controllers
- * @param settings what goes to the broker as it is
+ * @param port for clients; the next three are for SASL clients, brokers and controllers
+ * @param settings passed to the broker unchanged
  */
 public record KafkaComponentConfig(
         Startup startup,
@@ -34,15 +34,13 @@ public record KafkaComponentConfig(
     }
 
     static KafkaComponentConfig read(Fields fields) {
-        Startup startup =
-                Startup.read(fields, "Until then it costs nothing. The first client must be on the machine of a node.");
+        Startup startup = Startup.read(
+                fields, "It uses no resources until it starts. The first client must be on a node's machine.");
         fields.retired("process");
         long memory = fields.value("memory", Kinds.MEMORY, "100%", "The maximum heap of the broker's process.");
         Address listen = PORTS.read(
                 fields,
-                "Where Kafka clients connect. The next port is for those who log in with a password or a token (SASL"
-                        + " PLAIN), and the two after that for the brokers themselves. Beyond loopback it requires"
-                        + " `kafka.tls`.");
+                "Where Kafka clients connect. The next port is for logins with a password or a token (SASL PLAIN), and the two after that are for inter-broker traffic. Beyond loopback it requires `kafka.tls`.");
         Optional<TlsFiles> tls = fields.optionalGroup("tls", KafkaComponentConfig::readTls, "TLS for Kafka clients.");
         return new KafkaComponentConfig(
                 startup,
@@ -52,7 +50,7 @@ public record KafkaComponentConfig(
                         "advertised-host",
                         Kinds.TEXT.orNothing(),
                         "",
-                        "The name or address under which clients reach this node. Empty: that of `kafka.listen`."),
+                        "The host name or address advertised to clients. Empty: that of `kafka.listen`."),
                 fields.optionalGroup(
                         "tiered-storage",
                         StorageLocation::read,
@@ -61,11 +59,11 @@ public record KafkaComponentConfig(
                         "public-group-names",
                         Kinds.YES_OR_NO,
                         "false",
-                        "Whether `/metrics`, which needs no login, names consumer groups while access control is on. Otherwise it has only the greatest lag, as that of group `*`."),
+                        "Whether `/metrics`, which needs no login, names consumer groups while access control is on. Otherwise it reports only the maximum lag, as group `*`."),
                 fields.namedValues(
                         "settings",
                         Kinds.TEXT,
-                        "Settings of Kafka's own, such as `log.retention.hours`, as its documentation has them."));
+                        "Kafka broker settings, such as `log.retention.hours`, as in Kafka's documentation."));
     }
 
     private static TlsFiles readTls(Fields fields) {
@@ -74,7 +72,6 @@ public record KafkaComponentConfig(
                 fields.optional(
                         "authorities",
                         Kinds.FILE,
-                        "PEM file with the authorities that sign the certificates of clients, which have to show one on the"
-                                + " first port."));
+                        "PEM file with the CAs for client certificates, which the first port then requires."));
     }
 }

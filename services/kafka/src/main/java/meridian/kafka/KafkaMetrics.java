@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.function.Supplier;
 import meridian.server.Metrics;
 
-/** What Prometheus is told of Kafka on this node. */
+/** Prometheus metrics of Kafka on this node. */
 final class KafkaMetrics {
     private KafkaMetrics() {}
 
@@ -19,19 +19,19 @@ final class KafkaMetrics {
                 .gauge("meridian.kafka.partitions.led", "Partitions that this node leads", Broker.Load::leaders)
                 .gauge(
                         "meridian.kafka.partitions.under.replicated",
-                        "Partitions led here of which a replica is missing or late",
+                        "Under-replicated partitions that this node leads",
                         Broker.Load::underReplicated)
                 .gauge(
                         "meridian.kafka.partitions.under.min.isr",
-                        "Partitions led here that take no messages, since too few replicas are there",
+                        "Partitions that this node leads and that refuse writes because too few replicas are in sync",
                         Broker.Load::underMinIsr)
                 .gauge("meridian.kafka.size.bytes", "Size of all messages on this node", Broker.Load::bytes)
-                .counter("meridian.kafka.messages.in", "Messages that clients sent here", Broker.Load::messagesIn)
-                .counter("meridian.kafka.bytes.in", "Bytes that clients sent here", Broker.Load::bytesIn)
-                .counter("meridian.kafka.bytes.out", "Bytes that clients fetched here", Broker.Load::bytesOut);
+                .counter("meridian.kafka.messages.in", "Messages produced to this node", Broker.Load::messagesIn)
+                .counter("meridian.kafka.bytes.in", "Bytes produced to this node", Broker.Load::bytesIn)
+                .counter("meridian.kafka.bytes.out", "Bytes fetched from this node", Broker.Load::bytesOut);
         metrics.gauges(
                 "meridian_kafka_group_lag_messages",
-                "Messages that a consumer group has not read yet, in all topics that it reads; told by the node that leads",
+                "Lag of a consumer group in messages, over all its topics; reported by the leader",
                 "group",
                 lags);
     }

@@ -22,9 +22,9 @@ import meridian.base.Bytes;
 import meridian.component.AdminAuth;
 import meridian.component.HttpException;
 import meridian.kafka.feed.Feeds;
-import meridian.server.AdminResponse;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
 import meridian.store.Reply;
 import meridian.store.Store;
 import org.apache.kafka.clients.admin.Admin;
@@ -44,13 +44,13 @@ import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.jspecify.annotations.Nullable;
 
-/** Topics and groups for the console, as far as the user may see them. A look does not start Kafka. */
+/** Console endpoints for the topics and groups that the user may see. A request does not start Kafka. */
 final class KafkaPages implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
     private static final int TOPICS_MAX = 1_000;
     private static final int GROUPS_MAX = 300;
 
-    /** Of more partitions nobody waits for all offsets. */
+    /** Listing the offsets of more partitions would take too long. */
     private static final int PARTITIONS_MAX = 5_000;
 
     private final Store store;
@@ -58,7 +58,7 @@ final class KafkaPages implements AutoCloseable {
     private final Supplier<Optional<Map<String, Object>>> connection;
     private @Nullable Admin admin;
 
-    /** @param connection how the node itself reaches its broker; nothing while none runs */
+    /** @param connection the node's client settings for its broker; empty while none runs */
     KafkaPages(Store store, AdminAuth guard, Supplier<Optional<Map<String, Object>>> connection) {
         this.store = store;
         this.guard = guard;
@@ -73,7 +73,7 @@ final class KafkaPages implements AutoCloseable {
                 "GET /group", guard.forUsers(this::group));
     }
 
-    /** The first look connects, and later ones use the same connection. */
+    /** The first request connects, and later ones reuse the connection. */
     private synchronized Admin admin() {
         Map<String, Object> settings = connection
                 .get()
@@ -84,20 +84,20 @@ final class KafkaPages implements AutoCloseable {
         return admin;
     }
 
-    private static <T> T get(@Nullable KafkaFuture<T> asked) {
+    private static <T> T get(@Nullable KafkaFuture<T> requested) {
         try {
-            return Objects.requireNonNull(asked, "asked for").get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return Objects.requireNonNull(requested, "asked for").get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             boolean isUnknown = e.getCause() instanceof UnknownTopicOrPartitionException
                     || e.getCause() instanceof GroupIdNotFoundException;
             throw new HttpException(
                     isUnknown ? AdminResponse.NOT_FOUND : AdminResponse.UNAVAILABLE,
-                    "Kafka says: "
+                    "Kafka error: "
                             + Optional.<Throwable>ofNullable(e.getCause())
                                     .orElse(e)
                                     .getMessage());
         } catch (TimeoutException _) {
-            throw new HttpException(AdminResponse.UNAVAILABLE, "Kafka did not answer in time.");
+            throw new HttpException(AdminResponse.UNAVAILABLE, "The request to Kafka timed out.");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
@@ -119,7 +119,7 @@ final class KafkaPages implements AutoCloseable {
     private static String name(AdminRequest question) {
         return question.parameter("name")
                 .filter(name -> !name.isEmpty())
-                .orElseThrow(() -> new HttpException(AdminResponse.BAD_REQUEST, "Say which one by its name."));
+                .orElseThrow(() -> new HttpException(AdminResponse.BAD_REQUEST, "A name is required."));
     }
 
     private AdminResponse topics(Caller caller) {
@@ -154,7 +154,7 @@ final class KafkaPages implements AutoCloseable {
                 .count();
     }
 
-    /** How many each topic holds. Partitions without a leader would keep all of them waiting. */
+    /** Message count per topic. Leaderless partitions would delay the whole request. */
     private static Map<String, Long> messages(Admin kafka, Collection<TopicDescription> topics) {
         List<TopicPartition> partitions = topics.stream()
                 .flatMap(topic -> topic.partitions().stream()
@@ -262,7 +262,7 @@ final class KafkaPages implements AutoCloseable {
                 .sum();
     }
 
-    /** How far each group has read; where it has committed nothing, there is nothing. */
+    /** Committed offsets of each group; partitions without a commit are absent. */
     private static Map<String, Map<TopicPartition, OffsetAndMetadata>> positions(Admin kafka, List<String> groups) {
         Map<String, Map<TopicPartition, OffsetAndMetadata>> found = new HashMap<>();
         if (!groups.isEmpty()) {

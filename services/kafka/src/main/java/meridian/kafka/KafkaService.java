@@ -18,10 +18,10 @@ import java.util.function.UnaryOperator;
 import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.cluster.SystemState;
+import meridian.component.AdminAuth;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeContext;
 import meridian.component.NodeLocality;
-import meridian.component.AdminAuth;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
@@ -40,7 +40,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Kafka on this node. From its first use on, it agrees with the other nodes on the brokers, and has this node's supervised. */
+/**
+ * Kafka on this node. From its first use, it agrees on the broker list with the other nodes, and supervises the local
+ * broker.
+ */
 final class KafkaService implements RunningComponent, Supervisor.Program {
     private static final Logger LOG = LoggerFactory.getLogger(KafkaService.class);
     private static final String FORMATTED = "meta.properties";
@@ -81,8 +84,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         this.door = new FirstUse(node, config.port(), used::countDown);
         this.feeds = new FeedRegistry(node, used::countDown);
         this.unwatch = node.state().watch("", () -> stateChanged(node.state()));
-        this.pages =
-                new KafkaPages(node.store(), new AdminAuth(node), () -> running().map(RunningBroker::client));
+        this.pages = new KafkaPages(
+                node.store(), new AdminAuth(node), () -> running().map(RunningBroker::client));
     }
 
     private Optional<RunningBroker> running() {
@@ -155,7 +158,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         return BrokerProcess.command(config.memory());
     }
 
-    /** Agrees with the other nodes on who the brokers are. */
+    /** Agrees on the broker list with the other nodes. */
     private BrokerMap settle() throws InterruptedException {
         long begin = node.ports().ticker().nanos();
         while (true) {
@@ -231,10 +234,11 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         BrokerProcess started = new BrokerProcess(process, node, feeds);
         launched = started;
         if (!isFormatted(brokers)) {
-            node.ports().disk().makeFolders(folder);
+            node.ports().disk().createFolders(folder);
             started.format(launch);
         }
-        // Before it votes for the first time: a founder that lost its folder afterwards must not found again.
+        // Recorded before its first vote: an initial member that later loses its folder must not bootstrap the quorum
+        // again.
         while (!brokers.of(place.id()).started()
                 && attempt(() -> registry.change(map -> map.change(place.id(), BrokerMap.Entry::withStarted)))
                         .isEmpty()) {
@@ -317,7 +321,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                         ? isQuorumChanging() ? ComponentStatus.State.SYNCING : ComponentStatus.State.READY
                         : ComponentStatus.State.DEGRADED,
                 listen + ": leads " + now.leaders() + " of " + now.partitions() + " partitions, "
-                        + now.underReplicated() + " lack a replica" + (down.isEmpty() ? "" : "; unreachable: " + down));
+                        + now.underReplicated() + " under-replicated"
+                        + (down.isEmpty() ? "" : "; unreachable: " + down));
         return !Rack.isOutdated(rack, node.cluster().self(), node.cluster().members())
                 ? status
                 : status.with(Problem.warning(

@@ -27,7 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.Bytes;
 
-/** Remote procedure calls between two processes over pipes, with one line of JSON for each request and response. */
+/** Remote procedure calls between two processes over pipes, with one line of JSON per request and response. */
 final class PipeRpc {
     private static final ObjectMapper JSON = new ObjectMapper()
             .setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
@@ -69,7 +69,7 @@ final class PipeRpc {
         });
     }
 
-    /** Does not block, also if the other process has stopped reading. */
+    /** Does not block, even if the other process has stopped reading. */
     <Q, R> CompletableFuture<R> call(Method<Q, R> method, Q request) {
         long id = ids.incrementAndGet();
         CompletableFuture<JsonNode> response = new CompletableFuture<>();
@@ -100,7 +100,7 @@ final class PipeRpc {
                 }
             }
         } catch (IOException _) {
-            // The other process has ended.
+            // The other process has exited.
         } finally {
             ended = true;
             pending.values()
@@ -128,7 +128,7 @@ final class PipeRpc {
         }
     }
 
-    /** Returns false if the other process has ended. */
+    /** Returns false if the other process has exited. */
     private synchronized boolean write(JsonNode message) {
         try {
             out.write(JSON.writeValueAsBytes(message));

@@ -13,9 +13,9 @@ import meridian.cluster.Site;
 import org.apache.kafka.common.TopicPartition;
 
 /**
- * Plans the reassignment of partitions.
+ * Partition reassignment planner.
  *
- * @param sites of the brokers that may get some, by their numbers
+ * @param sites of the candidate brokers, by id
  * @param replicas the brokers of each partition, the preferred leader first
  */
 record ReassignmentPlan(Map<Integer, Site> sites, Map<TopicPartition, List<Integer>> replicas) {

@@ -11,11 +11,11 @@ import meridian.raft.Role;
 import meridian.server.Supervisor;
 import org.apache.kafka.clients.admin.Admin;
 
-/** A broker that serves, and the jobs that the node runs beside it. */
+/** A running broker, and the jobs that the node runs beside it. */
 final class RunningBroker implements Supervisor.Instance {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Kafka has thousands of metrics to go through. */
+    /** Scanning Kafka's thousands of metrics is expensive. */
     private static final Duration LOAD_INTERVAL = Duration.ofSeconds(5);
 
     private static final Duration LAG_INTERVAL = Duration.ofSeconds(15);
@@ -32,7 +32,7 @@ final class RunningBroker implements Supervisor.Instance {
     private volatile Map<String, Double> lags = Map.of();
     private Feeds.Wanted feeds = Feeds.Wanted.NONE;
 
-    /** @param client settings for a client of this broker that may do everything */
+    /** @param client settings for a superuser client of this broker */
     RunningBroker(
             BrokerProcess process,
             NodeContext node,

@@ -19,14 +19,17 @@ import org.apache.kafka.server.log.remote.storage.RemoteStorageException;
 import org.apache.kafka.server.log.remote.storage.RemoteStorageManager;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps old segments of topics in a bucket (KIP-405). Kafka makes it by its name, and decides what goes there and when. */
+/**
+ * Tiered storage in a bucket (KIP-405). Kafka instantiates it by class name, and decides which segments to copy and
+ * when.
+ */
 public final class TieredStorage implements RemoteStorageManager {
     private static final String PREFIX = "rsm.config.";
     private static final String LOG = "log";
 
     private volatile @Nullable StorageLocation location;
 
-    /** As a broker's settings, since that may run in another process. */
+    /** Encoded as broker settings, since the broker may run in another process. */
     static Map<String, String> settings(StorageLocation location) {
         Map<String, String> settings = new HashMap<>();
         settings.put("remote.log.storage.system.enable", "true");

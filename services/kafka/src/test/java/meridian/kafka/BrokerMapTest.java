@@ -16,7 +16,7 @@ class BrokerMapTest {
     }
 
     @Test
-    void all_voters_found_the_quorum_together() {
+    void all_voters_bootstrap_the_quorum_together() {
         BrokerMap two = join(join(empty, "n1"), "n2");
         assertThat(join(two, "n1")).as("waits for the third").isEqualTo(two);
 
@@ -37,7 +37,7 @@ class BrokerMapTest {
     }
 
     @Test
-    void who_comes_later_joins_the_founders() {
+    void a_later_broker_joins_the_initial_members() {
         BrokerMap founded = join(join(empty, "n1"), "n2").next("n1", "n1:9094", "", VOTERS, false);
 
         BrokerMap.Entry late = join(founded, "n3").of("n3");
@@ -59,7 +59,7 @@ class BrokerMapTest {
     }
 
     @Test
-    void a_node_that_moved_says_so_and_keeps_its_number() {
+    void a_moved_node_updates_its_address_and_keeps_its_id() {
         BrokerMap moved = join(join(empty, "n1"), "n2").next("n1", "elsewhere:9094", "new", VOTERS, true);
 
         assertThat(moved.of("n1").address()).isEqualTo("elsewhere:9094");
@@ -68,7 +68,7 @@ class BrokerMapTest {
     }
 
     @Test
-    void it_is_read_as_it_was_written() {
+    void it_survives_a_round_trip() {
         BrokerMap map = join(join(empty, "n1"), "n2").change("n1", BrokerMap.Entry::withStarted);
 
         assertThat(BrokerMap.parse(map.toJson())).isEqualTo(map);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What happens to Kafka's process does not reach the node. */
+/** Failures of Kafka's process do not affect the node. */
 @Tag("process")
 @Isolated("finds the broker among the children of this process")
 @Timeout(180)
@@ -68,7 +68,7 @@ class BrokerProcessTest {
     }
 
     @Test
-    void a_stopped_broker_is_reported_while_the_store_goes_on() throws Exception {
+    void a_stopped_broker_is_reported_while_the_store_continues() throws Exception {
         signal("STOP");
         try {
             commands.until("status", "kafka .* does not respond");

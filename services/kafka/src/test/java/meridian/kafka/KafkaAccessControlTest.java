@@ -136,7 +136,7 @@ class KafkaAccessControlTest {
         }
     }
 
-    /** Returns a connection from that address, or nothing if its SASL PLAIN login has failed. */
+    /** Returns a connection from that address, or empty if its SASL PLAIN login failed. */
     private Optional<Socket> logIn(String from, String user, String secret) throws IOException {
         Socket client = new Socket(InetAddress.getLoopbackAddress(), port + 1, InetAddress.getByName(from), 0);
         call(client, ApiKeys.SASL_HANDSHAKE, new SaslHandshakeRequestData().setMechanism("PLAIN"));
@@ -160,7 +160,7 @@ class KafkaAccessControlTest {
     }
 
     @Test
-    void a_connection_ends_with_its_token() throws IOException {
+    void a_connection_is_closed_when_its_token_becomes_invalid() throws IOException {
         String token = commands.done("token create --user anna").strip();
         try (Socket client = logIn("127.0.0.1", "anna", token).orElseThrow()) {
             commands.done("token revoke " + AccessKey.of(token).id() + " --user anna");

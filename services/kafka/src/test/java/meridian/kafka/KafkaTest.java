@@ -271,7 +271,7 @@ class KafkaTest {
         assertThat(commands.done("topic watch prices --from-beginning --count 1 --output json"))
                 .contains("price/pears");
         assertThat(commands.done("changes list")).containsPattern("prices +price/ +shop");
-        assertThat(ask("groups").toString()).doesNotContain("meridian-outbox", "meridian-changes");
+        assertThat(request("groups").toString()).doesNotContain("meridian-outbox", "meridian-changes");
         assertThat(commands.fails("changes create prices --from-keys p --space nowhere"))
                 .contains("no Raft space nowhere");
     }
@@ -314,11 +314,12 @@ class KafkaTest {
     void the_console_shows_topics_and_groups() {
         commands.done("topic consume first --group billing");
 
-        assertThat(ask("topics").at("/topics").toString()).contains("{\"name\":\"first\",\"partitions\":1");
-        assertThat(ask("topic?name=first").at("/settings/0/key").asText()).isEqualTo("retention.ms");
-        assertThat(ask("topic?name=first").at("/partitions/0/end").asLong()).isPositive();
-        assertThat(ask("groups").at("/groups").findValuesAsText("name")).contains("billing");
-        assertThat(ask("group?name=billing").at("/partitions/0/topic").asText()).isEqualTo("first");
+        assertThat(request("topics").at("/topics").toString()).contains("{\"name\":\"first\",\"partitions\":1");
+        assertThat(request("topic?name=first").at("/settings/0/key").asText()).isEqualTo("retention.ms");
+        assertThat(request("topic?name=first").at("/partitions/0/end").asLong()).isPositive();
+        assertThat(request("groups").at("/groups").findValuesAsText("name")).contains("billing");
+        assertThat(request("group?name=billing").at("/partitions/0/topic").asText())
+                .isEqualTo("first");
     }
 
     /** A program that has taken the brokers' port would learn a password that is sent as it is. */
@@ -421,7 +422,7 @@ class KafkaTest {
         return error != null && error.getCause() instanceof KafkaStorageException;
     }
 
-    private JsonNode ask(String page) {
+    private JsonNode request(String page) {
         return HttpJson.get(
                         "http://127.0.0.1:" + cluster.port(0, "metrics") + "/api/kafka/" + page, Duration.ofSeconds(20))
                 .orElseThrow();

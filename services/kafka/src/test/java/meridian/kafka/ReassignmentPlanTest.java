@@ -14,7 +14,7 @@ class ReassignmentPlanTest {
     private static final TopicPartition SECOND = new TopicPartition("orders", 1);
 
     @Test
-    void who_has_few_replicas_takes_the_place_of_who_leaves() {
+    void the_broker_with_the_fewest_replicas_replaces_the_leaving_one() {
         ReassignmentPlan placement = new ReassignmentPlan(
                 sites(Map.of(1, "a", 2, "a", 4, "a", 5, "a")),
                 Map.of(SECOND, List.of(1, 3, 4), new TopicPartition("bills", 0), List.of(1, 2)));
@@ -29,7 +29,7 @@ class ReassignmentPlanTest {
     }
 
     @Test
-    void where_nobody_can_the_others_remain_and_the_only_one_does_not_go() {
+    void without_a_replacement_other_replicas_remain_and_a_sole_replica_is_kept() {
         ReassignmentPlan placement =
                 new ReassignmentPlan(sites(Map.of(1, "a")), Map.of(FIRST, List.of(1, 3), SECOND, List.of(3)));
         assertThat(placement.without(3)).containsEntry(FIRST, List.of(1)).containsEntry(SECOND, List.of(1));

@@ -1,23 +1,23 @@
 package meridian.time;
 
 /**
- * How our own clock runs from one moment on: at a rate, and while it is off, a little faster or slower until it is not.
- * It never runs backwards. A clock that is known to be wrong hurries; one that is merely not in the middle does not.
+ * Clock discipline: from one moment on, our clock runs at a rate and slews until its offset is zero. It never runs
+ * backwards. It slews fast if it is known to be wrong, and slowly if it is merely off-centre.
  *
  * @param tick the moment
- * @param time what it showed then
- * @param rate how much faster it runs than the monotonic clock, as a part of that
- * @param gap how far it was off then: positive when it was behind
- * @param pace how much of the elapsed time goes into closing the gap
+ * @param time its reading then
+ * @param rate its frequency offset from the monotonic clock, as a fraction
+ * @param gap its offset then: positive if it was behind
+ * @param pace the slew rate, as a fraction of the elapsed time
  */
 record ClockDiscipline(long tick, long time, double rate, long gap, double pace) {
     private static final double PACE_GENTLE = 500e-6;
     private static final double PACE_HURRIED = 0.5;
 
-    /** Farther behind than this, it steps: forward is a direction in which clocks may. */
+    /** If it is further behind than this, it steps forward. */
     private static final long STEP_FROM = 1_000_000_000L;
 
-    /** A clock that shows this, and is not off. */
+    /** A clock with this reading and no offset. */
     static ClockDiscipline from(long tick, long time) {
         return new ClockDiscipline(tick, time, 0, 0, PACE_GENTLE);
     }
@@ -29,7 +29,7 @@ record ClockDiscipline(long tick, long time, double rate, long gap, double pace)
     }
 
     /**
-     * The course from the span's moment on.
+     * The discipline from the interval's moment on.
      *
      * @param target where the clock should be
      */

@@ -11,29 +11,29 @@ import meridian.base.NodeId;
 import meridian.time.socket.StampClock;
 
 /**
- * What the nodes of a cluster have for the time when no server tells it: what the clocks of most of their machines say.
- * Nobody knows how wrong that is, but a machine whose clock is far from it need not believe itself.
+ * Fallback time of a cluster without time servers: the majority of its machines' clocks. Its error is unknown, but a
+ * machine whose clock is far from it can be outvoted.
  */
 final class CommonTime {
-    /** A clock that was not heard of for so long does not count. */
+    /** A sample older than this is ignored. */
     private static final long FRESH = Duration.ofSeconds(30).toNanos();
 
     private final long apartMax;
     private final Map<NodeId, PeerClock> clocks = new HashMap<>();
     private Set<NodeId> peers = Set.of();
 
-    /** @param apartMax how far from each other the clocks of machines may be that are both called right */
+    /** @param apartMax the maximum difference between two clocks that both count as correct */
     CommonTime(Duration apartMax) {
         this.apartMax = apartMax.toNanos();
     }
 
-    /** Which other nodes there are. */
+    /** Sets the other nodes. */
     void met(Set<NodeId> others) {
         peers = Set.copyOf(others);
         clocks.keySet().retainAll(peers);
     }
 
-    void heard(PeerClock clock) {
+    void received(PeerClock clock) {
         if (peers.contains(clock.peer())) {
             clocks.put(clock.peer(), clock);
         }
@@ -47,35 +47,35 @@ final class CommonTime {
         return peers;
     }
 
-    /** Most of all nodes have to agree, so that those on both sides of a cut never follow different times. */
+    /** A majority of all nodes must agree, so that the sides of a partition never follow different times. */
     Optional<Agreement> agreed(StampClock.Reading own) {
         if (peers.isEmpty()) {
             return Optional.empty();
         }
-        TimeInterval ours = ours(own);
+        TimeInterval local = local(own);
         List<TimeInterval> spans = new ArrayList<>();
-        spans.add(ours);
+        spans.add(local);
         peers.forEach(peer -> span(peer, own.tick()).ifPresent(spans::add));
         int quorum = (peers.size() + 1) / 2 + 1;
         return Selection.agreed(spans, quorum)
                 .map(span -> new Agreement(
                         span,
-                        ours.meet(span).isPresent(),
+                        local.meet(span).isPresent(),
                         (int) spans.stream()
                                 .filter(each -> each.meet(span).isPresent())
                                 .count(),
                         peers.size() + 1));
     }
 
-    TimeInterval ours(StampClock.Reading own) {
+    TimeInterval local(StampClock.Reading own) {
         return new TimeInterval(own.tick(), own.wall(), own.wall()).widened(apartMax / 2);
     }
 
-    /** What a node's clock says of this moment, with half of what two clocks may be apart on each side. */
+    /** A node's clock at this moment, widened on each side by half the allowed difference. */
     Optional<TimeInterval> span(NodeId peer, long tick) {
         return Optional.ofNullable(clocks.get(peer))
-                .filter(clock -> tick - clock.heard() <= FRESH)
-                .map(clock -> clock.span(apartMax / 2).at(Math.max(tick, clock.heard())));
+                .filter(clock -> tick - clock.received() <= FRESH)
+                .map(clock -> clock.span(apartMax / 2).at(Math.max(tick, clock.received())));
     }
 
     TimeStatus.PeerStatus status(NodeId peer, Optional<Agreement> agreement, TrueTime.Moment moment) {
@@ -90,8 +90,8 @@ final class CommonTime {
     }
 
     /**
-     * @param span the times on which most clocks agree
-     * @param withUs is our machine's clock one of them?
+     * @param span the interval on which most clocks agree
+     * @param withUs whether our machine's clock is one of them
      */
     record Agreement(TimeInterval span, boolean withUs, int agreeing, int nodes) {
         private static final double NANOS_PER_SECOND = 1e9;

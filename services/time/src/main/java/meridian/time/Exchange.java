@@ -3,72 +3,72 @@ package meridian.time;
 import java.nio.ByteBuffer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import meridian.time.ntp.NtpRequest;
+import meridian.time.ntp.NtpPacket;
 
 /**
- * A question and its answer: when we asked and heard, on our monotonic clock; when the server had the question and sent
- * the answer, on its clock, in nanoseconds since the Unix epoch.
+ * The four timestamps of an NTP exchange: request sent and response received, on our monotonic clock; request received
+ * and response sent, on the server's clock, in Unix nanoseconds.
  *
- * @param readingError how much later than said we may have asked, or earlier heard
+ * @param readingError how much later the request may have left, or earlier the response arrived
  */
-public record Exchange(long asked, long received, long sent, long heard, long readingError, Upstream upstream) {
+public record Exchange(long requested, long received, long sent, long observed, long readingError, Upstream upstream) {
 
-    /** The same, when it has come out at what time the answer left. */
+    /** A copy with the precise transmit timestamp. */
     public Exchange sentAt(long time) {
-        return new Exchange(asked, received, time, heard, readingError, upstream);
+        return new Exchange(requested, received, time, observed, readingError, upstream);
     }
 
-    /** Did the server hold the question no longer than we waited, as far as the clocks can tell? */
+    /** Whether the server's processing time fits in our round trip, within the clocks' precision. */
     public boolean isPossible() {
-        long elapsed = heard - asked;
+        long elapsed = observed - requested;
         return elapsed >= 0
                 && sent - received <= elapsed + TimeInterval.drift(elapsed) + 2 * (readingError + upstream.reading());
     }
 
-    /** The way there and back. Clocks that are read coarsely can make a very short one look negative. */
+    /** The round-trip delay. Coarse clocks can make a very short one look negative. */
     public long delay() {
-        return Math.max(0, heard - asked - (sent - received));
+        return Math.max(0, observed - requested - (sent - received));
     }
 
     /**
-     * Between which times the true time lay when we heard. The server's clock showed {@code sent} or more by then, since
-     * the answer had left; and it showed {@code received} or less when we asked, since the question had not arrived. How
-     * wrong the server itself may be comes on top.
+     * The interval of the true time when the response arrived. The server's clock was at least {@code sent} by then,
+     * since the response had left; and at most {@code received} when we sent, since the request had not arrived. The
+     * server's own error is added.
      */
     public TimeInterval span() {
-        long elapsed = heard - asked;
+        long elapsed = observed - requested;
         long earliest = sent;
         long latest = received + elapsed + TimeInterval.drift(elapsed);
         long middle = earliest + (latest - earliest) / 2;
-        return new TimeInterval(heard, Math.min(earliest, middle), Math.max(latest, middle))
+        return new TimeInterval(observed, Math.min(earliest, middle), Math.max(latest, middle))
                 .widened(upstream.distance() + readingError);
     }
 
     /**
-     * What a server says about itself.
+     * A server's header fields.
      *
-     * @param rootDelay the way from it to the clock that all goes back to, and back
-     * @param rootDispersion how wrong it may be beyond that way
-     * @param reference whom it has its time from, as NTP says it
+     * @param rootDelay the round-trip delay to the reference clock
+     * @param rootDispersion its error beyond that delay
+     * @param reference NTP's reference id
      */
     public record Upstream(int stratum, Leap leap, long rootDelay, long rootDispersion, int precision, int reference) {
         private static final int PRECISION_LEAST = -30;
 
-        /** How far its time may be from the true one. */
+        /** The root distance. */
         public long distance() {
             return rootDelay / 2 + rootDispersion + reading();
         }
 
-        /** How fine it reads its clock: NTP gives the exponent of a power of two, in seconds. */
+        /** Its precision: NTP gives a power-of-two exponent, in seconds. */
         private long reading() {
             int exponent = Math.clamp(precision, PRECISION_LEAST, 0);
             return (long) Math.ceil(Math.scalb(1e9, exponent));
         }
 
-        /** A clock of stratum 1 has letters for what it follows, the others say the address of their server. */
+        /** The reference id: letters at stratum 1, otherwise the address of its server. */
         public String referenceText() {
             if (stratum == 1) {
-                return NtpRequest.letters(reference);
+                return NtpPacket.letters(reference);
             }
             byte[] address =
                     ByteBuffer.allocate(Integer.BYTES).putInt(reference).array();

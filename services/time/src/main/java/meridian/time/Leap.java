@@ -2,7 +2,7 @@ package meridian.time;
 
 import java.time.Duration;
 
-/** What NTP's leap indicator says. */
+/** NTP's leap indicator. */
 public enum Leap {
     NONE(0, "none"),
     SECOND_INSERTED(1, "a second will be inserted"),
@@ -30,13 +30,13 @@ public enum Leap {
     }
 
     /**
-     * What is known at a later moment, if this was announced before. From the end of a day on, in which the leap may have
-     * been, the time may be a second less or more: until servers tell, nobody here knows whether it was.
+     * Widens a later interval for an announced leap second. After the end of a day that may have had it, the time may
+     * be off by a second until servers confirm it.
      *
-     * @param aged what is known at the later moment if there was none
+     * @param aged the later interval without a leap second
      */
     TimeInterval over(TimeInterval before, TimeInterval aged) {
-        // A second that is left out is the last one of the day.
+        // A deleted second is the last one of the day.
         long missing = this == SECOND_DELETED ? SECOND : 0;
         boolean isOver = Math.floorDiv(before.earliest() + missing, DAY) != Math.floorDiv(aged.latest() + missing, DAY);
         if (!isOver || this == NONE || this == UNSYNCHRONISED) {

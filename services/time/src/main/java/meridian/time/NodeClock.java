@@ -6,8 +6,8 @@ import meridian.base.Clock;
 import meridian.base.Ticker;
 
 /**
- * The clock that a node keeps, with what is known of the time behind it. Whoever reads it sees one course of it, and not
- * the moment in which it changes: so nobody is shown an earlier time than somebody else before.
+ * A node's clock and its current time estimate. Readers never see an update in progress, so readings are monotonic
+ * across threads.
  */
 final class NodeClock {
     private final Clock machine;
@@ -25,7 +25,7 @@ final class NodeClock {
         return knowledge;
     }
 
-    /** What it shows: the machine's time until somebody has told a better one, and from then on never less. */
+    /** The machine's time until the first synchronisation, and monotonic from then on. */
     long unixNanos() {
         long stamp = courses.tryOptimisticRead();
         ClockDiscipline discipline = knowledge.discipline();
@@ -36,26 +36,25 @@ final class NodeClock {
         return courses.validate(stamp) ? time : lookPatiently().time();
     }
 
-    Look poll() {
+    Sample poll() {
         long stamp = courses.tryOptimisticRead();
-        Look look = new Look(knowledge, ticker.nanos(), machine.unixNanos());
-        return courses.validate(stamp) ? look : lookPatiently();
+        Sample sample = new Sample(knowledge, ticker.nanos(), machine.unixNanos());
+        return courses.validate(stamp) ? sample : lookPatiently();
     }
 
-    private Look lookPatiently() {
+    private Sample lookPatiently() {
         long stamp = courses.readLock();
         try {
-            return new Look(knowledge, ticker.nanos(), machine.unixNanos());
+            return new Sample(knowledge, ticker.nanos(), machine.unixNanos());
         } finally {
             courses.unlockRead(stamp);
         }
     }
 
     /**
-     * What is known from now on. Whoever looked before did so while the old course held.
+     * Publishes a new estimate. Earlier reads used the old discipline.
      *
-     * @param next what follows, with the old course, or one that goes on where that is at this moment of the monotonic
-     *     clock
+     * @param next the new estimate, with the old discipline or one that continues it at this monotonic time
      */
     void know(LongFunction<TimeEstimate> next) {
         long stamp = courses.writeLock();
@@ -66,9 +65,9 @@ final class NodeClock {
         }
     }
 
-    /** Knowledge and both clocks of the machine, read together. */
-    record Look(TimeEstimate known, long tick, long wall) {
-        /** By how much the distance of the two clocks has grown since we began to gather what is known. */
+    /** The estimate and both machine clocks, read together. */
+    record Sample(TimeEstimate known, long tick, long wall) {
+        /** How much the offset between the two clocks has grown since the estimate's epoch. */
         long slept() {
             return wall - tick - known.reading().distance();
         }

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What is known about the time at one moment, in nanoseconds since the Unix epoch.
+ * The time and its error bounds at one moment, in Unix nanoseconds.
  *
- * @param time what our clock shows
- * @param earliest the true time is not before this; without a bound it is {@code Long.MIN_VALUE}
- * @param latest the true time is not after this; without a bound it is {@code Long.MAX_VALUE}
+ * @param time our clock's reading
+ * @param earliest the true time is not before this; {@code Long.MIN_VALUE} without a bound
+ * @param latest the true time is not after this; {@code Long.MAX_VALUE} without a bound
  */
 public record Now(State state, long time, long earliest, long latest) {
     static Now unknown(State state, long time) {
@@ -19,25 +19,25 @@ public record Now(State state, long time, long earliest, long latest) {
         return latest != Long.MAX_VALUE;
     }
 
-    /** By how much our clock may be wrong, if anybody knows. */
+    /** The error bound of our clock, if known. */
     public Optional<Duration> bound() {
         return isBounded() ? Optional.of(Duration.ofNanos(Math.max(time - earliest, latest - time))) : Optional.empty();
     }
 
-    /** How far the knowledge of the time goes. */
+    /** The synchronisation state. */
     public enum State {
-        /** Servers agreed a short while ago. */
+        /** Servers agreed recently. */
         SYNCHRONISED,
-        /** They did once, and the bound grows since. */
+        /** They agreed earlier, and the bound has been growing since. */
         HOLDOVER,
         /**
-         * No server tells the time, but the clocks of most nodes' machines agree, and ours follows them. How wrong they
-         * are together, nobody knows.
+         * No server provides the time, but most nodes' machine clocks agree, and ours follows them. Their common error
+         * is unknown.
          */
         COMMON,
-        /** Nobody has told the time yet, or so long ago that the bound is useless. */
+        /** Never synchronised, or so long ago that the bound is useless. */
         FREE_RUNNING,
-        /** The machine slept or its clock was set, so that what was known does not hold any more. */
+        /** The machine was suspended or its clock was stepped, which invalidated the estimate. */
         DISRUPTED
     }
 }

@@ -3,16 +3,16 @@ package meridian.time;
 import meridian.base.NodeId;
 
 /**
- * What another node's machine has for the time.
+ * A sample of another node's machine clock.
  *
- * @param asked when we asked for it, on our monotonic clock
- * @param shown what its clock showed after that, in nanoseconds since the Unix epoch
- * @param heard when we heard of it, on our monotonic clock
+ * @param requested when we sent the request, on our monotonic clock
+ * @param shown its reading, in Unix nanoseconds
+ * @param received when the response arrived, on our monotonic clock
  */
-public record PeerClock(NodeId peer, long asked, long shown, long heard) {
-    /** Between which two times the true time was when we heard, if that clock is right to so much. */
+public record PeerClock(NodeId peer, long requested, long shown, long received) {
+    /** The interval of the true time when the response arrived, given that clock's accuracy. */
     TimeInterval span(long right) {
-        long elapsed = heard - asked;
-        return new TimeInterval(heard, shown, shown + elapsed + TimeInterval.drift(elapsed)).widened(right);
+        long elapsed = received - requested;
+        return new TimeInterval(received, shown, shown + elapsed + TimeInterval.drift(elapsed)).widened(right);
     }
 }

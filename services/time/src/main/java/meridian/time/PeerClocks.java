@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets the nodes compare the clocks of their machines over the links between them. Each tells the clock of its machine and
- * not the one it keeps itself, so that nobody follows what only goes round in a circle.
+ * Compares the nodes' machine clocks over the cluster links. Each reports its machine's clock rather than its
+ * disciplined one, to avoid timing loops.
  */
 final class PeerClocks implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(1);
@@ -61,17 +61,17 @@ final class PeerClocks implements AutoCloseable {
         rounds.schedule(() -> round(Math.min(number + 1, FIRST_ROUNDS)), interval.toMillis(), TimeUnit.MILLISECONDS);
         Set<NodeId> peers = transport.links().stream().map(LinkStatus::peer).collect(Collectors.toUnmodifiableSet());
         time.met(peers);
-        peers.forEach(this::ask);
+        peers.forEach(this::request);
     }
 
-    private void ask(NodeId peer) {
-        long asked = ticker.nanos();
+    private void request(NodeId peer) {
+        long requested = ticker.nanos();
         transport
                 .call(peer, TELL_CLOCK, new byte[0], TIMEOUT)
-                .thenApply(reply -> new PeerClock(peer, asked, new ByteReader(reply).u64(), ticker.nanos()))
-                .thenAcceptAsync(time::heard, rounds)
+                .thenApply(reply -> new PeerClock(peer, requested, new ByteReader(reply).u64(), ticker.nanos()))
+                .thenAcceptAsync(time::received, rounds)
                 .exceptionally(failure -> {
-                    LOG.debug("{} did not tell its clock", peer, failure);
+                    LOG.debug("Failed to read the clock of {}", peer, failure);
                     return null;
                 });
     }

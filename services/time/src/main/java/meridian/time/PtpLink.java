@@ -12,8 +12,8 @@ import java.util.Locale;
 import java.util.Optional;
 import meridian.base.Randomness;
 import meridian.time.ptp.PtpPort;
-import meridian.time.ptp.Stamp;
 import meridian.time.ptp.PtpTransport;
+import meridian.time.ptp.Stamp;
 import meridian.time.socket.EventSocket;
 import meridian.time.socket.Kernel;
 import meridian.time.socket.KernelEventSocket;
@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Connects a port of PTP to the network: one thread for the messages that are stamped and for what is due, one for the
- * others. Both are of the platform, since calls of the kernel would hold a virtual one's carrier.
+ * Connects a PTP port to the network: one thread for event messages and timers, one for general messages. Both are
+ * platform threads, since native calls would pin a virtual thread's carrier.
  */
 final class PtpLink implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(PtpLink.class);
@@ -66,7 +66,7 @@ final class PtpLink implements AutoCloseable {
                 clocks.ticker().nanos());
     }
 
-    /** @throws UncheckedIOException when there is no such network card, or its ports are taken */
+    /** @throws UncheckedIOException if the interface does not exist, or its ports are in use */
     static PtpLink open(
             TimeConfig.Ptp config, Optional<Kernel> kernel, TrueTime time, StampClock clocks, Randomness randomness) {
         try {
@@ -89,8 +89,8 @@ final class PtpLink implements AutoCloseable {
         DatagramSocket general = network.join(network.generalPort());
         general.setSoTimeout(SOCKET_TIMEOUT_MILLIS);
         PtpLink link = new PtpLink(network, config, time, clocks, events, general, randomness);
-        Thread.ofPlatform().daemon().name("time-ptp-events").start(link::hearEvents);
-        Thread.ofPlatform().daemon().name("time-ptp-general").start(link::hearGeneral);
+        Thread.ofPlatform().daemon().name("time-ptp-events").start(link::receiveEvents);
+        Thread.ofPlatform().daemon().name("time-ptp-general").start(link::receiveGeneral);
         return link;
     }
 
@@ -101,7 +101,7 @@ final class PtpLink implements AutoCloseable {
                 : new PlainEventSocket(network, clocks.ticker());
     }
 
-    private void hearEvents() {
+    private void receiveEvents() {
         try (events) {
             while (!isClosed) {
                 events.await(POLL_INTERVAL);
@@ -109,7 +109,7 @@ final class PtpLink implements AutoCloseable {
                     for (Optional<EventSocket.Arrival> came = events.receive();
                             came.isPresent();
                             came = events.receive()) {
-                        port.hear(
+                        port.onMessage(
                                 came.get().packet(),
                                 came.get().from(),
                                 came.get().stamp());
@@ -118,23 +118,23 @@ final class PtpLink implements AutoCloseable {
                 }
             }
         } catch (IOException e) {
-            log.error("PTP is not heard any more on {}", network.card().getName(), e);
+            log.error("Stopped receiving PTP on {}", network.card().getName(), e);
         }
     }
 
-    private void hearGeneral() {
+    private void receiveGeneral() {
         DatagramPacket packet = new DatagramPacket(new byte[TimeSocket.PACKET_MAX], TimeSocket.PACKET_MAX);
         while (!isClosed) {
             try {
                 general.receive(packet);
                 Stamp came = new Stamp(clocks.ticker().nanos(), 0, false);
                 synchronized (port) {
-                    port.hear(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()), packet.getAddress(), came);
+                    port.onMessage(ByteBuffer.wrap(packet.getData(), 0, packet.getLength()), packet.getAddress(), came);
                 }
             } catch (SocketTimeoutException e) {
-                // Nobody said anything.
+                // Receive timeout.
             } catch (IOException e) {
-                log.debug("A packet cannot be read on {}", network.card().getName(), e);
+                log.debug("Failed to read a packet on {}", network.card().getName(), e);
             }
         }
         general.close();
@@ -152,20 +152,20 @@ final class PtpLink implements AutoCloseable {
         }
     }
 
-    /** Its threads end a moment later. */
+    /** Its threads exit shortly afterwards. */
     @Override
     public void close() {
         isClosed = true;
     }
 
-    /** Both ports of the network. What cannot be sent is lost, as it might have been on the way. */
+    /** The event and general ports. A send failure counts as packet loss. */
     private final class Sockets implements PtpTransport {
         @Override
         public Stamp sendStamped(byte[] packet, InetAddress to) {
             try {
                 return events.send(packet, to);
             } catch (IOException e) {
-                log.debug("A packet cannot be sent on {}", network.card().getName(), e);
+                log.debug("Failed to send a packet on {}", network.card().getName(), e);
                 return new Stamp(clocks.ticker().nanos(), 0, false);
             }
         }
@@ -175,7 +175,7 @@ final class PtpLink implements AutoCloseable {
             try {
                 general.send(network.general(packet, to));
             } catch (IOException e) {
-                log.debug("A packet cannot be sent on {}", network.card().getName(), e);
+                log.debug("Failed to send a packet on {}", network.card().getName(), e);
             }
         }
     }

@@ -12,10 +12,7 @@ import meridian.base.Randomness;
 import meridian.time.ptp.PortIdentity;
 import meridian.time.ptp.PtpTransport;
 
-/**
- * Where PTP's clocks find each other: a group of addresses behind one network card, which no router passes on, and two
- * ports of it.
- */
+/** PTP's network: a link-local multicast group on one interface, and its two ports. */
 public record PtpNetwork(NetworkInterface card, int eventPort, int generalPort) {
     static final int EVENT_PORT = 319;
     static final int GENERAL_PORT = 320;
@@ -23,7 +20,7 @@ public record PtpNetwork(NetworkInterface card, int eventPort, int generalPort) 
 
     private static final byte[] ANYWHERE = new byte[4];
 
-    /** @throws IOException when there is no such network card */
+    /** @throws IOException if the interface does not exist */
     static PtpNetwork behind(String card) throws IOException {
         NetworkInterface found = NetworkInterface.getByName(card);
         if (found == null) {
@@ -38,7 +35,7 @@ public record PtpNetwork(NetworkInterface card, int eventPort, int generalPort) 
         return new PtpNetwork(found, EVENT_PORT, GENERAL_PORT);
     }
 
-    /** What a card without a number of its own is called is a matter of chance. */
+    /** An interface without a MAC address gets a random identity. */
     PortIdentity identity(Randomness randomness) throws SocketException {
         byte[] mac = card.getHardwareAddress();
         return mac == null ? new PortIdentity(randomness.nextLong(), 1) : PortIdentity.ofCard(mac);
@@ -48,7 +45,7 @@ public record PtpNetwork(NetworkInterface card, int eventPort, int generalPort) 
         return new InetSocketAddress(PtpTransport.ALL, eventPort);
     }
 
-    /** A socket that hears what is said to all on a port. */
+    /** A socket that receives the multicast on a port. */
     public DatagramSocket join(int port) throws IOException {
         DatagramSocket socket = new DatagramSocket(null);
         try {

@@ -4,21 +4,21 @@ import java.time.Duration;
 import java.util.Optional;
 import meridian.time.ntp.Reply;
 import meridian.time.ptp.Announce;
-import meridian.time.ptp.MeasurementListener;
 import meridian.time.ptp.DelayMeasurement;
+import meridian.time.ptp.MeasurementListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tells what PTP found as an exchange of question and answer, with which all else is done as with NTP's: as if the clock's
- * message had come at the moment at which our request left.
+ * Converts PTP measurements to exchanges, which are then processed like NTP's: as if the Sync had arrived when our
+ * Delay_Req left.
  *
- * @param accuracy how wrong a clock is taken to be that does not say so itself
+ * @param accuracy assumed for a clock that does not announce its own
  */
 record PtpSource(TrueTime time, Optional<Duration> accuracy) implements MeasurementListener {
     private static final Logger log = LoggerFactory.getLogger(PtpSource.class);
 
-    /** PTP counts in nanoseconds: NTP's exponent for that. */
+    /** NTP's precision exponent for PTP's nanoseconds. */
     private static final int PRECISION = -30;
 
     @Override
@@ -31,19 +31,19 @@ record PtpSource(TrueTime time, Optional<Duration> accuracy) implements Measurem
     public void measured(DelayMeasurement passage) {
         Optional<Duration> bound = passage.master().bound().or(() -> accuracy);
         if (bound.isEmpty()) {
-            missed("it does not say how wrong it may be: set time.ptp-accuracy to what you know about it");
+            missed("it does not announce its accuracy: set time.ptp-accuracy to what you know about it");
             return;
         }
         Exchange exchange = exchange(passage, bound.get());
-        boolean kernel = passage.heard().ofKernel() && passage.left().ofKernel();
-        hear(
+        boolean kernel = passage.observed().ofKernel() && passage.left().ofKernel();
+        receive(
                 exchange.isPossible()
-                        ? new Reply.Answer(exchange, kernel)
-                        : new Reply.Useless("by what it says, a message took less than no time"));
+                        ? new Reply.Response(exchange, kernel)
+                        : new Reply.Useless("its timestamps give a negative delay"));
     }
 
     private static Exchange exchange(DelayMeasurement passage, Duration bound) {
-        long gap = Math.max(0, passage.left().tick() - passage.heard().tick());
+        long gap = Math.max(0, passage.left().tick() - passage.observed().tick());
         Exchange.Upstream upstream = new Exchange.Upstream(
                 passage.master().steps() + 1, leap(passage.master()), 0, bound.toNanos(), PRECISION, 0);
         return new Exchange(
@@ -51,7 +51,7 @@ record PtpSource(TrueTime time, Optional<Duration> accuracy) implements Measurem
                 passage.received(),
                 passage.sent() + gap - TimeInterval.drift(gap),
                 passage.left().tick(),
-                Math.max(passage.heard().error(), passage.left().error()),
+                Math.max(passage.observed().error(), passage.left().error()),
                 upstream);
     }
 
@@ -64,15 +64,15 @@ record PtpSource(TrueTime time, Optional<Duration> accuracy) implements Measurem
 
     @Override
     public void missed(String reason) {
-        hear(new Reply.Useless(reason));
+        receive(new Reply.Useless(reason));
     }
 
     @Override
     public void left(String reason) {
-        hear(new Reply.Gone(reason));
+        receive(new Reply.Gone(reason));
     }
 
-    private void hear(Reply reply) {
-        time.ptp().ifPresent(source -> time.heard(source, null, reply));
+    private void receive(Reply reply) {
+        time.ptp().ifPresent(source -> time.received(source, null, reply));
     }
 }

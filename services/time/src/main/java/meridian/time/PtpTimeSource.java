@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import meridian.time.ptp.OwnTime;
 
-/** Our time as it is told over PTP: only what servers say about it counts, so that nobody is told his own. */
+/** Our time as served over PTP. It uses only NTP servers, to avoid timing loops. */
 record PtpTimeSource(TrueTime time) implements OwnTime {
     @Override
     public Optional<Duration> boundIn(Duration later) {

@@ -3,26 +3,25 @@ package meridian.time;
 import java.time.Duration;
 
 /**
- * How fast the true time goes by the monotonic clock, as far as that is known: somewhere between two rates, which were
- * measured over a while.
+ * Bounds on the frequency of the true time relative to the monotonic clock, measured over a period.
  *
- * @param since the moment of the monotonic clock at which the while began
- * @param least by how much the true time is at least faster, as a part of one; slower when negative
- * @param most by how much it is at most faster
+ * @param since the monotonic time at which the period began
+ * @param least the minimum by which the true time is faster, as a fraction; slower if negative
+ * @param most the maximum
  */
 record Rate(long since, double least, double most) {
-    /** A quartz is never wrong by more. */
+    /** The maximum frequency error of a quartz. */
     private static final double LIMIT = 50e-6;
 
     /**
-     * How much the rate changes within a nanosecond at most: 0.02 ppm within a second. A quartz at its worst, 1 ppm for a
-     * degree, in a machine that gets warmer by a degree a minute, stays below.
+     * The maximum frequency wander per nanosecond: 0.02 ppm per second. A worst-case quartz (1 ppm per degree) that
+     * warms by a degree a minute stays below.
      */
     private static final double WANDER = 0.02e-6 / Duration.ofSeconds(1).toNanos();
 
     static final Rate UNKNOWN = new Rate(0, -LIMIT, LIMIT);
 
-    /** By two moments at which it was known where the true time is. */
+    /** From two intervals of the true time. */
     static Rate between(TimeInterval earlier, TimeInterval later) {
         double elapsed = later.tick() - earlier.tick();
         return new Rate(
@@ -31,15 +30,15 @@ record Rate(long since, double least, double most) {
                 (later.latest() - earlier.earliest()) / elapsed - 1);
     }
 
-    /** How little is known at a moment, as a part of one. */
-    double vagueness(long tick) {
+    /** The frequency uncertainty at a moment, as a fraction. */
+    double uncertainty(long tick) {
         return most - least + 2 * WANDER * (tick - since);
     }
 
-    /** The same knowledge at a later moment: it has grown older, so it says less. */
+    /** The interval at a later moment, widened by the frequency uncertainty. */
     TimeInterval age(TimeInterval span, long later) {
         long elapsed = later - span.tick();
-        // Somewhere in the while the rate was the measured one, and it has not changed by more since.
+        // The measured rate held at some point in the period, and has wandered by no more than this since.
         double wander = span.tick() - since >= 0 ? WANDER * (later - since) : 2 * LIMIT;
         double slow = Math.max(least - wander, -LIMIT);
         double fast = Math.min(most + wander, LIMIT);

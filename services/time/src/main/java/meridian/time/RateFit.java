@@ -7,8 +7,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * By how much the monotonic clock goes wrong, and where in the span the true time most likely is: a straight line through
- * what was agreed last, in which narrow spans weigh more and outliers nothing.
+ * Estimates the monotonic clock's frequency error and the most likely true time: a linear regression over recent
+ * intervals that weights narrow ones more and ignores outliers.
  */
 final class RateFit {
     private static final int POINTS_MAX = 32;
@@ -37,8 +37,8 @@ final class RateFit {
         return line.rate();
     }
 
-    /** The most likely time at the moment of the newest span, and within it. */
-    long likeliest() {
+    /** The most likely time at the moment of the newest interval, and within it. */
+    long bestEstimate() {
         TimeInterval newest = points.getLast();
         long guess = newest.middle() + Math.round(line.atNewest());
         return Math.clamp(guess, newest.earliest(), newest.latest());
@@ -79,7 +79,7 @@ final class RateFit {
         return value * value;
     }
 
-    /** @param off how far the true time was from where the newest says it was, had the clock run evenly */
+    /** @param off the true time's offset from the newest interval, projected at the nominal rate */
     private record Point(double tick, double off, double weight) {}
 
     private record Line(double rate, double atNewest) {

@@ -6,17 +6,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What servers say together, when some of them may be wrong (after Marzullo, "Maintaining the time in a distributed
- * system", 1984).
+ * Source selection that tolerates falsetickers (after Marzullo, "Maintaining the time in a distributed system", 1984).
  */
 public final class Selection {
     private Selection() {}
 
     /**
-     * The span that covers every time on which a majority agrees. As long as a majority tells the truth, the true time is
-     * such a time, whatever the others say. Empty when no majority agrees, or fewer than {@code least}.
+     * The interval that covers every time on which a majority agrees. It contains the true time as long as a majority
+     * is correct. Empty if no majority agrees, or fewer than {@code least}.
      *
-     * @param spans one per server, all of the same moment
+     * @param spans one per server, all at the same moment
      */
     public static Optional<TimeInterval> agreed(List<TimeInterval> spans, int least) {
         int majority = Math.max(spans.size() / 2 + 1, least);
@@ -35,7 +34,7 @@ public final class Selection {
         return from <= to ? Optional.of(new TimeInterval(spans.getFirst().tick(), from, to)) : Optional.empty();
     }
 
-    /** In order of time; what begins comes before what ends at the same time, since the ends belong to the spans. */
+    /** In time order; starts come before ends at the same time, since the intervals are closed. */
     private static List<Edge> edges(List<TimeInterval> spans) {
         List<Edge> edges = new ArrayList<>(spans.size() * 2);
         for (TimeInterval span : spans) {

@@ -7,7 +7,7 @@ import meridian.time.ntp.ReferenceInfo;
 import meridian.time.ntp.Reply;
 import org.jspecify.annotations.Nullable;
 
-/** What we know of one server, or of the clock that PTP follows. */
+/** State of one time source: an NTP server, or the PTP master. */
 public final class Source {
     private static final int REACH_BITS = 0xff;
 
@@ -20,8 +20,8 @@ public final class Source {
     private String error;
 
     /**
-     * @param name for whoever looks at the status
-     * @param isOfPool does the name stand for many servers, of which this is one?
+     * @param name for the status
+     * @param isOfPool whether the name is a pool, of which this is one server
      * @param error why it cannot be used yet
      */
     Source(String name, boolean isOfPool, String error) {
@@ -34,18 +34,18 @@ public final class Source {
         return name;
     }
 
-    /** Of a pool it is of interest which server it was. */
+    /** For a pool, includes the actual server. */
     private String shown() {
         return isOfPool && answeredFrom != null ? name + " " + answeredFrom.getHostAddress() : name;
     }
 
-    void take(@Nullable InetAddress from, Reply.Answer answer, Rate rate) {
+    void take(@Nullable InetAddress from, Reply.Response response, Rate rate) {
         reach = ((reach << 1) | 1) & REACH_BITS;
         answeredFrom = from;
-        kernelStamps = answer.kernelStamps();
+        kernelStamps = response.kernelStamps();
         error = "";
-        answer.earlier().ifPresent(exchange -> memory.complete(exchange, rate));
-        memory.add(answer.exchange(), rate);
+        response.earlier().ifPresent(exchange -> memory.complete(exchange, rate));
+        memory.add(response.exchange(), rate);
     }
 
     void miss(String reason) {
@@ -58,7 +58,7 @@ public final class Source {
         memory.forget();
     }
 
-    /** In which the true time is by this server, if it answered any of the last eight questions. */
+    /** This server's interval of the true time, if it responded to any of the last eight requests. */
     Optional<TimeInterval> span(long tick, Rate rate) {
         return reach == 0 ? Optional.empty() : memory.span(tick, rate);
     }
@@ -67,7 +67,7 @@ public final class Source {
         return memory.latest().map(latest -> latest.upstream().leap());
     }
 
-    /** What is passed on to those who ask us. */
+    /** The reference data passed on to our clients. */
     Optional<ReferenceInfo> lineage() {
         return memory.latest().map(latest -> ReferenceInfo.below(latest, answeredFrom));
     }
@@ -78,10 +78,10 @@ public final class Source {
         return new TimeStatus.SourceStatus(
                 shown(),
                 mark,
-                latest.map(answer -> answer.upstream().stratum()).orElse(0),
+                latest.map(response -> response.upstream().stratum()).orElse(0),
                 reach,
                 poll,
-                latest.map(answer -> Duration.ofNanos(moment.tick() - answer.heard())),
+                latest.map(response -> Duration.ofNanos(moment.tick() - response.observed())),
                 now.map(span -> Duration.ofNanos(span.middle() - moment.time())),
                 memory.leastDelay().map(Duration::ofNanos),
                 memory.jitter().map(Duration::ofNanos),

@@ -6,59 +6,59 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The last answers of one server. What all of them say together is at least as narrow as the best of them, which is what
- * NTP's filter by the shortest delay is after, and it shows when the server contradicts itself.
+ * The recent samples of one server. Their intersection is at least as narrow as the best sample, which NTP's
+ * minimum-delay filter would pick, and it reveals when the server contradicts itself.
  */
 public final class SourceMemory {
     /** As many as NTP's filter has stages. */
-    static final int ANSWERS_MAX = 8;
+    static final int RESPONSES_MAX = 8;
 
-    private final Deque<Exchange> answers = new ArrayDeque<>(ANSWERS_MAX);
+    private final Deque<Exchange> responses = new ArrayDeque<>(RESPONSES_MAX);
     private @Nullable TimeInterval span;
 
-    /** Takes in an answer; what is known of before is given up if this contradicts it. */
-    public void add(Exchange answer) {
-        add(answer, Rate.UNKNOWN);
+    /** Adds a sample; earlier ones are dropped if it contradicts them. */
+    public void add(Exchange response) {
+        add(response, Rate.UNKNOWN);
     }
 
-    /** @param rate at which what is known of before has aged */
-    public void add(Exchange answer, Rate rate) {
-        keep(answer, agreed(answer, rate));
+    /** @param rate at which earlier samples have aged */
+    public void add(Exchange response, Rate rate) {
+        keep(response, agreed(response, rate));
     }
 
-    /** Takes in that more is known about an answer. If it is not the last one any more, it is too old to say anything. */
-    void complete(Exchange answer, Rate rate) {
-        Exchange latest = answers.peekLast();
-        if (latest != null && latest.asked() == answer.asked()) {
-            Optional<TimeInterval> agreed = agreed(answer, rate);
-            answers.removeLast();
-            keep(answer, agreed);
+    /** Refines a sample with its precise timestamp. Ignored unless it is still the last one. */
+    void complete(Exchange response, Rate rate) {
+        Exchange latest = responses.peekLast();
+        if (latest != null && latest.requested() == response.requested()) {
+            Optional<TimeInterval> agreed = agreed(response, rate);
+            responses.removeLast();
+            keep(response, agreed);
         }
     }
 
-    private void keep(Exchange answer, Optional<TimeInterval> agreed) {
+    private void keep(Exchange response, Optional<TimeInterval> agreed) {
         if (agreed.isEmpty()) {
-            answers.clear();
+            responses.clear();
         }
-        if (answers.size() == ANSWERS_MAX) {
-            answers.removeFirst();
+        if (responses.size() == RESPONSES_MAX) {
+            responses.removeFirst();
         }
-        answers.addLast(answer);
-        span = agreed.orElseGet(answer::span);
+        responses.addLast(response);
+        span = agreed.orElseGet(response::span);
     }
 
-    /** What is known together with an answer; nothing when that contradicts it. */
-    private Optional<TimeInterval> agreed(Exchange answer, Rate rate) {
-        TimeInterval fresh = answer.span();
+    /** The intersection with a sample; empty if they contradict each other. */
+    private Optional<TimeInterval> agreed(Exchange response, Rate rate) {
+        TimeInterval fresh = response.span();
         if (span == null) {
             return Optional.of(fresh);
         }
         long tick = Math.max(span.tick(), fresh.tick());
-        return aged(span, tick, rate).meet(aged(fresh, answer.upstream().leap(), tick, rate));
+        return aged(span, tick, rate).meet(aged(fresh, response.upstream().leap(), tick, rate));
     }
 
     private TimeInterval aged(TimeInterval known, long tick, Rate rate) {
-        Exchange latest = answers.peekLast();
+        Exchange latest = responses.peekLast();
         return aged(known, latest == null ? Leap.NONE : latest.upstream().leap(), tick, rate);
     }
 
@@ -66,39 +66,39 @@ public final class SourceMemory {
         return leap.over(known, rate.age(known, tick));
     }
 
-    /** In which the true time is by now, by this server. */
+    /** This server's current interval of the true time. */
     public Optional<TimeInterval> span(long tick, Rate rate) {
         return Optional.ofNullable(span).map(known -> aged(known, tick, rate));
     }
 
     void forget() {
-        answers.clear();
+        responses.clear();
         span = null;
     }
 
-    /** In which the true time lay, by this server, when it last answered. */
+    /** This server's interval of the true time at its last response. */
     public Optional<TimeInterval> span() {
         return Optional.ofNullable(span);
     }
 
     public Optional<Exchange> latest() {
-        return Optional.ofNullable(answers.peekLast());
+        return Optional.ofNullable(responses.peekLast());
     }
 
     public Optional<Long> leastDelay() {
-        return answers.stream().map(Exchange::delay).min(Long::compare);
+        return responses.stream().map(Exchange::delay).min(Long::compare);
     }
 
-    /** How much, on average, the middle of an answer is off the newest one's, both at the moment of that. */
+    /** The average offset of the samples' midpoints from the newest one's, at the moment of that. */
     Optional<Long> jitter() {
-        Exchange newest = answers.peekLast();
-        if (newest == null || answers.size() < 2) {
+        Exchange newest = responses.peekLast();
+        if (newest == null || responses.size() < 2) {
             return Optional.empty();
         }
         long reference = newest.span().middle();
-        double squares = answers.stream()
-                .limit(answers.size() - 1)
-                .mapToDouble(answer -> answer.span().at(newest.heard()).middle() - reference)
+        double squares = responses.stream()
+                .limit(responses.size() - 1)
+                .mapToDouble(response -> response.span().at(newest.observed()).middle() - reference)
                 .map(difference -> difference * difference)
                 .average()
                 .orElse(0);

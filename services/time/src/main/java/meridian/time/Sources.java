@@ -13,7 +13,7 @@ import meridian.time.ntp.ReferenceInfo;
 import meridian.time.ntp.Reply;
 import org.jspecify.annotations.Nullable;
 
-/** All that tell us the time: servers, and the clock that PTP follows. Knows what they say together. */
+/** All time sources, NTP servers and the PTP master, and their combined interval. */
 final class Sources {
     private final List<Source> servers;
     private final Optional<Source> ptp;
@@ -24,8 +24,8 @@ final class Sources {
     Sources(TimeConfig config) {
         this.servers = config.servers().stream()
                 .flatMap(server -> Stream.generate(
-                                () -> new Source(name(server), server.pool().isPresent(), "not asked yet"))
-                        .limit(server.asked()))
+                                () -> new Source(name(server), server.pool().isPresent(), "not polled yet"))
+                        .limit(server.requested()))
                 .toList();
         this.ptp = config.ptp().map(port -> new Source("ptp " + port.card(), false, "no clock announces itself"));
         this.quorum = config.quorum();
@@ -35,7 +35,7 @@ final class Sources {
         return server.address() + (server.nts() ? " nts" : server.pool().isPresent() ? " pool" : "");
     }
 
-    /** One of each server that is asked, in the order of the configuration. */
+    /** One per polled server, in configuration order. */
     List<Source> servers() {
         return servers;
     }
@@ -48,8 +48,8 @@ final class Sources {
         return Stream.concat(servers.stream(), ptp.stream());
     }
 
-    void take(Source source, @Nullable InetAddress from, Reply.Answer answer) {
-        source.take(from, answer, rate);
+    void take(Source source, @Nullable InetAddress from, Reply.Response response) {
+        source.take(from, response, rate);
     }
 
     void forget() {
@@ -57,21 +57,21 @@ final class Sources {
         forgetRate();
     }
 
-    /** How fast the monotonic clock ran says nothing about how fast it runs now. */
+    /** The monotonic clock's past frequency no longer predicts its current one. */
     void forgetRate() {
         truths.forget();
         rate = Rate.UNKNOWN;
     }
 
-    /** Learns from where the true time is now how fast it goes. */
+    /** Updates the frequency estimate from the current interval. */
     Rate measure(TimeInterval truth) {
         rate = truths.add(truth);
         return rate;
     }
 
     /**
-     * Where the true time is by all that is known. PTP's clock is one voice: it makes the span narrower where servers
-     * agree with it, and is outvoted where two of them agree on another time.
+     * The combined interval of all sources. The PTP master has one vote: it narrows the interval if servers agree with
+     * it, and is outvoted if two of them agree on another time.
      */
     Optional<TimeInterval> agreed(long tick) {
         Optional<TimeInterval> byServers = byServers(tick);
@@ -83,7 +83,7 @@ final class Sources {
         return byBoth.isEmpty() && agreeing(byServers.get()).size() > 1 ? byServers : byBoth;
     }
 
-    /** The same, if only servers are believed. */
+    /** The same, from NTP servers only. */
     Optional<TimeInterval> byServers(long tick) {
         List<TimeInterval> spans = servers.stream()
                 .flatMap(source -> source.span(tick, rate).stream())
@@ -105,14 +105,17 @@ final class Sources {
         return source.span(truth.tick(), rate).flatMap(truth::meet).isPresent();
     }
 
-    /** The one that knows the time best, of those that agree. */
+    /** The most accurate of the agreeing sources. */
     private Optional<Source> best(TimeInterval truth) {
         return agreeing(truth).stream()
                 .min(Comparator.comparingLong(
                         source -> source.span(truth.tick(), rate).orElseThrow().width()));
     }
 
-    /** What is passed on: the way to the one that knows the time best, and a leap if most of those that agree announce it. */
+    /**
+     * The reference data that we serve: that of the best source, and a leap second if most agreeing sources announce
+     * it.
+     */
     Optional<ReferenceInfo> lineage(TimeInterval truth) {
         return best(truth).flatMap(Source::lineage).map(lineage -> lineage.with(leap(truth)));
     }
@@ -128,23 +131,23 @@ final class Sources {
     }
 
     String agreement(TimeInterval truth) {
-        long answering = answering(truth.tick());
-        return answering == 1
+        long responding = responding(truth.tick());
+        return responding == 1
                 ? "the one " + noun() + " that answers is believed"
-                : agreeing(truth).size() + " of " + answering + " " + noun() + "s that answer agree";
+                : agreeing(truth).size() + " of " + responding + " " + noun() + "s that answer agree";
     }
 
     String disagreement(long tick) {
-        long answering = answering(tick);
-        if (answering == 0) {
+        long responding = responding(tick);
+        if (responding == 0) {
             return "no " + noun() + " answers";
         }
-        return answering < quorum
-                ? "only " + answering + " of the " + quorum + " servers that have to agree answer"
-                : "of " + answering + " " + noun() + "s that answer too few agree";
+        return responding < quorum
+                ? "only " + responding + " of the " + quorum + " servers that have to agree answer"
+                : "of " + responding + " " + noun() + "s that answer too few agree";
     }
 
-    private long answering(long tick) {
+    private long responding(long tick) {
         return all().filter(source -> source.span(tick, rate).isPresent()).count();
     }
 
@@ -152,7 +155,7 @@ final class Sources {
         return ptp.isPresent() ? "source" : "server";
     }
 
-    /** @param polls how often each one tells */
+    /** @param polls each source's polling interval */
     List<TimeStatus.SourceStatus> status(List<Duration> polls, Optional<TimeInterval> truth, TrueTime.Moment moment) {
         List<TimeStatus.SourceStatus> statuses = new ArrayList<>();
         Iterator<Duration> pauses = polls.iterator();

@@ -7,20 +7,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Whether somebody steers the machine's clock: then the monotonic one is bent by it, and how fast it ran a while ago says
- * nothing about how fast it runs now.
+ * Detects whether another program steers the machine's clock. That also slews the monotonic clock, so its past
+ * frequency does not predict its current one.
  */
 @FunctionalInterface
 public interface Steering {
-    /** Nobody says that nobody does. */
+    /** Steering cannot be ruled out. */
     Steering UNKNOWN = () -> false;
 
     Steering NONE = () -> true;
 
-    /** Does nobody steer it, nor has since this was asked last? */
+    /** Whether the clock has been unsteered since the last call. */
     boolean isAbsent();
 
-    /** As the kernel says. Who steers the clock tells it so, and by how much. */
+    /** Based on the kernel's clock discipline state. */
     static Steering of(Optional<Kernel> kernel) {
         return kernel.<Steering>map(ByKernel::new).orElse(UNKNOWN);
     }
@@ -44,7 +44,7 @@ public interface Steering {
                 last = now;
                 return same && now.isNobodys();
             } catch (IOException e) {
-                log.debug("The kernel does not say who steers the clock", e);
+                log.debug("Failed to read the kernel's clock discipline", e);
                 return false;
             }
         }

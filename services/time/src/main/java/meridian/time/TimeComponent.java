@@ -10,11 +10,12 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.base.Clock;
 import meridian.base.Disk;
-import meridian.base.NodeId;
 import meridian.base.Environment;
+import meridian.base.NodeId;
 import meridian.base.Ticker;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.command.HelpTopic;
 import meridian.component.Chart;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
@@ -22,8 +23,8 @@ import meridian.component.ConsolePage;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
-import meridian.server.AdminResponse;
 import meridian.server.AdminHandler;
+import meridian.server.AdminResponse;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
@@ -33,11 +34,11 @@ import meridian.time.ntp.SharedKeys;
 import meridian.time.nts.Authorities;
 import meridian.time.nts.Secrets;
 
-/** What time it is, and how wrong that may be. Offers the node its clock. */
+/** Time synchronisation with error bounds. Provides the node's clock. */
 public final class TimeComponent implements Component<TimeComponent.Config> {
     /**
-     * @param keyFile where the secrets are that it shares with servers and clients
-     * @param authorities where the certificates are of those whose word is taken for who a server with NTS is
+     * @param keyFile the symmetric keys shared with servers and clients
+     * @param authorities the CA certificates for NTS servers
      */
     public record Config(TimeConfig time, Optional<Path> keyFile, Optional<Path> authorities) {}
 
@@ -48,7 +49,7 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
 
     @Override
     public String meaning() {
-        return "What time it is.";
+        return "Time synchronisation.";
     }
 
     @Override
@@ -58,18 +59,16 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
                 "key-file",
                 Kinds.FILE.orNothing(),
                 "",
-                "The secrets shared with servers and clients, in lines such as `7 AES128 HEX:…` as chrony has them. Only the"
-                        + " node's user should be able to read it.");
+                "Symmetric keys shared with servers and clients, in chrony's format such as `7 AES128 HEX:…`. Only the node's user should be able to read it.");
         Optional<Path> authorities = fields.value(
                 "nts-authorities",
                 Kinds.FILE.orNothing(),
                 "",
-                "The certificates (PEM) of those whose word is taken for who a server with NTS is. Empty: those that Java comes"
-                        + " with.");
+                "CA certificates (PEM) for NTS servers. Empty: Java's default trust store.");
         return new Config(time, keyFile.map(fields.folder()::resolve), authorities.map(fields.folder()::resolve));
     }
 
-    /** The timestamps of log and store are made of the time. */
+    /** The timestamps of log and store depend on this clock. */
     @Override
     public boolean startsBeforeStore() {
         return true;
@@ -135,6 +134,11 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
         return TimeCommands.all(context);
     }
 
+    @Override
+    public HelpTopic helpTopic() {
+        return HelpTopic.CLUSTER;
+    }
+
     private record Running(Timekeeper time, PeerClocks peers, NodeId node, Ticker ticker, long startNanos)
             implements RunningComponent {
         /** The first responses of the time servers take a while. */
@@ -155,7 +159,8 @@ public final class TimeComponent implements Component<TimeComponent.Config> {
         @Override
         public Map<String, AdminHandler> pages() {
             return Map.of(
-                    "GET /history", AdminHandler.of(() -> AdminResponse.json(AdminResponse.OK, TimeJson.of(time.history()))));
+                    "GET /history",
+                    AdminHandler.of(() -> AdminResponse.json(AdminResponse.OK, TimeJson.of(time.history()))));
         }
 
         @Override

@@ -17,15 +17,15 @@ import meridian.server.config.Kinds;
 import meridian.time.ptp.PtpSettings;
 
 /**
- * Whom to ask for the time, and whom to answer.
+ * Time sources and serving.
  *
- * @param servers the NTP servers to ask; without any, the machine's clock is all there is
- * @param sourcesMin how many servers have to agree before their time is taken; 0 for more than half of those named, so
- *     that fewer than half may lie
- * @param peersApartMax how far the clocks of the nodes' machines may be apart and both be called right, while no server
- *     tells the time
- * @param ptp the clocks of a network to listen to, or to tell the time
- * @param boundMax beyond this the time counts as not known
+ * @param servers the NTP servers; without any, only the machine's clock is used
+ * @param sourcesMin how many servers must agree; 0 for a majority of those configured, which tolerates a minority of
+ *     falsetickers
+ * @param peersApartMax the maximum difference between two machine clocks that both count as correct, while no server
+ *     provides the time
+ * @param ptp PTP receiving and transmitting
+ * @param boundMax above this error bound the time counts as unknown
  */
 public record TimeConfig(
         List<Server> servers,
@@ -55,21 +55,20 @@ public record TimeConfig(
     public TimeConfig {
         servers = List.copyOf(servers);
         Checks checks = new Checks();
-        int asked = asked(servers);
+        int requested = requested(servers);
         checks.unless(
-                asked <= SERVERS_MOST,
-                "time.servers: " + asked + " servers are too many: name at most " + SERVERS_MOST);
+                requested <= SERVERS_MOST,
+                "time.servers: " + requested + " servers are too many: name at most " + SERVERS_MOST);
         checks.unless(
-                servers.isEmpty() || sourcesMin <= asked,
-                "time.sources-min: " + sourcesMin + " servers cannot agree where time.servers names " + asked);
+                servers.isEmpty() || sourcesMin <= requested,
+                "time.sources-min: " + sourcesMin + " servers cannot agree where time.servers names " + requested);
         checks.unless(
                 !servers.isEmpty() || ptp.isPresent() || serving.listen().isEmpty(),
-                "time.listen: without time.servers or time.ptp-interface there is no time to tell: name servers, or do"
-                        + " not listen");
+                "time.listen: without time.servers or time.ptp-interface there is no time to serve: name servers, or do not listen");
         checks.unless(
                 !servers.isEmpty()
                         || ptp.filter(port -> port.settings().transmits()).isEmpty(),
-                "time.ptp-transmit: without time.servers there is no time to tell: name servers, or only receive");
+                "time.ptp-transmit: without time.servers there is no time to transmit: name servers, or only receive");
         checks.unless(
                 !boundMax.isNegative() && !boundMax.isZero(),
                 "time.bound-max: " + boundMax.toMillis() + " ms leaves no time that could be known: raise it");
@@ -79,67 +78,59 @@ public record TimeConfig(
         checks.done();
     }
 
-    /** The section {@code time}, but for files with secrets. */
+    /** The section {@code time}, except for the key files. */
     static TimeConfig read(Fields fields) {
         List<Server> servers = fields.values(
                 "servers",
                 SERVER,
                 "",
-                "NTP servers to take the time from, on port 123 unless said otherwise. Name one, or three and more: then one"
-                        + " that is wrong is outvoted. With `nts` behind it, a server has to prove its answers by NTS, and"
-                        + " the port is that of its keys, 4460 unless said otherwise; with `key` and a number, by a shared"
-                        + " secret. With `pool` and a number, the name stands for many servers, of which so many are asked,"
-                        + " 4 unless said otherwise. Empty: nobody knows how wrong the clocks are.");
+                "NTP servers, on port 123 by default. Name one, or at least three, so that a falseticker is outvoted. With the suffix `nts`, a server is authenticated by NTS, and the port is that of NTS-KE, 4460 by default; with `key` and a number, by a symmetric key. With `pool` and a number, the name is a pool, of which that many servers are used, 4 by default. Empty: the clock error is unknown.");
         return new TimeConfig(
                 servers,
                 fields.value(
                         "sources-min",
                         Kinds.COUNT_OR_NONE,
                         "0",
-                        "How many servers have to agree on the time before it is believed. 0: more than half of those named. Less"
-                                + " than that lets a minority of wrong servers be believed while the others do not answer."),
+                        "How many servers must agree on the time. 0: a majority of those configured. A lower value lets a minority of wrong servers win while the others do not respond."),
                 new Polling(
                         fields.value(
                                 "poll-min",
                                 Kinds.PERIOD,
                                 "64s",
-                                "How often a server is asked, once it has been asked a few times in a row. Servers of others should not be"
-                                        + " asked more often than that."),
+                                "The minimum polling interval, after the initial burst. Third-party servers should not be polled more often than that."),
                         fields.value(
                                 "poll-max",
                                 Kinds.PERIOD,
                                 "256s",
-                                "How often a server is asked that has answered well for a while."),
-                        fields.value("patience", Kinds.PERIOD, "1s", "How long a server may take to answer.")),
+                                "The maximum polling interval, used once a server has been stable for a while."),
+                        fields.value("patience", Kinds.PERIOD, "1s", "Timeout for a server's response.")),
                 readPtp(fields),
                 fields.value(
                         "bound-max",
                         Kinds.PERIOD,
                         "1s",
-                        "When the time may be wrong by more than this it counts as not known, and the node does not pass it on."),
+                        "Above this error bound the time counts as unknown, and the node does not serve it."),
                 fields.value(
                         "peers-apart-max",
                         Kinds.PERIOD,
                         "500ms",
-                        "While no server tells the time, nodes compare the clocks of their machines. One that is farther than this from"
-                                + " those of most is not followed by its node; the same on all nodes."),
+                        "While no server provides the time, nodes compare their machines' clocks. A node does not follow its machine's clock if that is further than this from the majority. The same on all nodes."),
                 new Serving(
                         fields.value(
                                 "listen",
                                 Kinds.ADDRESS.orNothing(),
                                 "",
-                                "Where others may ask this node for the time, by NTP over UDP. NTP knows no TLS and no login, so `time.allowed`"
-                                        + " says who is answered. Port 123 needs root or CAP_NET_BIND_SERVICE."),
+                                "Where this node serves NTP over UDP. NTP has no TLS or login, so `time.allowed` controls access. Port 123 needs root or CAP_NET_BIND_SERVICE."),
                         fields.values(
                                 "allowed",
                                 Kinds.NETWORK,
                                 "127.0.0.0/8, ::1/128",
-                                "Whose questions for the time are answered; those of others are passed over in silence."),
+                                "Clients that may query the time; other requests are dropped silently."),
                         fields.value(
                                 "answers-per-second",
                                 Kinds.COUNT,
                                 "100",
-                                "How many answers one client gets. Beyond it, it is told once a second to ask less often.")));
+                                "The response rate limit per client. Beyond it, the client gets one RATE kiss-o'-death per second.")));
     }
 
     private static Optional<Ptp> readPtp(Fields fields) {
@@ -147,59 +138,54 @@ public record TimeConfig(
                 "ptp-interface",
                 Kinds.NAME.orNothing(),
                 "",
-                "The network interface, such as eth0, on which to talk PTP. Ports 319 and 320 need root or"
-                        + " CAP_NET_BIND_SERVICE. Empty: no PTP.");
+                "The network interface for PTP, such as eth0. Ports 319 and 320 need root or CAP_NET_BIND_SERVICE. Empty: no PTP.");
         PtpSettings settings = new PtpSettings(
-                fields.value("ptp-domain", BYTE, "0", "The PTP domain: clocks of others are passed over."),
+                fields.value("ptp-domain", BYTE, "0", "The PTP domain; clocks of other domains are ignored."),
                 fields.value(
                         "ptp-transmit",
                         Kinds.YES_OR_NO,
                         "false",
-                        "Whether the node may tell others the time over PTP, when `time.servers` say what time it is and no better clock"
-                                + " announces itself."),
+                        "Whether the node may become PTP master, when it is synchronised to `time.servers` and no better clock is announced."),
                 fields.value(
                         "ptp-priority1",
                         BYTE,
                         "128",
-                        "The lower, the rather is this node's clock followed, whatever clocks say about themselves."),
+                        "PTP priority1: a lower value wins, regardless of clock quality."),
                 fields.value(
                         "ptp-priority2",
                         BYTE,
                         "128",
-                        "The lower, the rather is this node's clock followed among those that say the same about themselves."),
+                        "PTP priority2: a lower value wins among clocks of equal quality."),
                 fields.value(
                         "ptp-utc-offset",
                         Kinds.COUNT_OR_NONE,
                         "37",
-                        "By how many seconds atomic time is ahead of UTC: what a transmitting node tells, and what counts where a"
-                                + " PTP clock does not know. 37 since 2017."),
+                        "The TAI-UTC offset in seconds: announced by a transmitting node, and used if a PTP clock does not know it. 37 since 2017."),
                 fields.values(
                         "ptp-masters",
                         ADDRESS4,
                         "",
-                        "PTP clocks to ask one by one (unicast negotiation), where what is sent to all does not get through."),
+                        "PTP masters for unicast negotiation, where multicast is unavailable."),
                 fields.values(
                         "ptp-allowed",
                         Kinds.NETWORK,
                         "",
-                        "Which PTP clocks may ask this node for its time one by one. For up to five minutes it sends to whoever asks, so"
-                                + " name nobody whose address others can use. Empty: none."));
+                        "PTP clocks that may request unicast transmission from this node. It sends to a requester for up to five minutes, so list no address that can be spoofed. Empty: none."));
         Optional<Duration> accuracy = fields.value(
                 "ptp-accuracy",
                 Kinds.DURATION.orNothing(),
                 "",
-                "How wrong a PTP clock is taken to be that does not say so itself, which many do not. Empty: such a clock is"
-                        + " not believed.");
+                "The accuracy assumed for a PTP clock that does not announce its own, as many do not. Empty: such a clock is not used.");
         return card.map(name -> new Ptp(name, settings, accuracy));
     }
 
     /**
-     * A server to ask.
+     * A configured server.
      *
-     * @param address where it answers, or with NTS where it gives keys
-     * @param key the number of the key that it shares with us
-     * @param nts does it prove its answers by NTS?
-     * @param pool how many of a pool to ask, if the name stands for many servers
+     * @param address its NTP address, or with NTS its NTS-KE address
+     * @param key the id of its symmetric key
+     * @param nts whether it is authenticated by NTS
+     * @param pool how many servers to use, if the name is a pool
      */
     public record Server(Address address, Optional<Integer> key, boolean nts, OptionalInt pool) {
         private static final int POOL_USUAL = 4;
@@ -210,15 +196,12 @@ public record TimeConfig(
             return new Server(address, Optional.empty(), false, OptionalInt.empty());
         }
 
-        /** How many servers are asked that go by this name. */
-        public int asked() {
+        /** How many servers are polled under this name. */
+        public int requested() {
             return pool.orElse(1);
         }
 
-        /**
-         * Reads a host, with a port if it is another than usual, and with {@code key 7}, {@code nts} or {@code pool 4} if
-         * that is so.
-         */
+        /** Parses a host with an optional port, and an optional {@code key 7}, {@code nts} or {@code pool 4}. */
         public static Server parse(String text) {
             Matcher written = WRITTEN.matcher(text);
             if (!written.matches()) {
@@ -237,22 +220,23 @@ public record TimeConfig(
         }
     }
 
-    private static int asked(List<Server> servers) {
-        return servers.stream().mapToInt(Server::asked).sum();
+    private static int requested(List<Server> servers) {
+        return servers.stream().mapToInt(Server::requested).sum();
     }
 
     /** How many servers have to agree. */
     int quorum() {
-        return sourcesMin == 0 ? asked(servers) / 2 + 1 : sourcesMin;
+        return sourcesMin == 0 ? requested(servers) / 2 + 1 : sourcesMin;
     }
 
-    /** Asks nobody and answers nobody. */
+    /** Neither client nor server. */
     public static TimeConfig off() {
-        return asking(List.of(), new Polling(Duration.ofSeconds(64), Duration.ofSeconds(256), Duration.ofSeconds(1)));
+        return requesting(
+                List.of(), new Polling(Duration.ofSeconds(64), Duration.ofSeconds(256), Duration.ofSeconds(1)));
     }
 
-    /** Asks servers, and answers nobody. */
-    public static TimeConfig asking(List<Server> servers, Polling polling) {
+    /** Client only. */
+    public static TimeConfig requesting(List<Server> servers, Polling polling) {
         return new TimeConfig(
                 servers,
                 0,
@@ -264,22 +248,22 @@ public record TimeConfig(
     }
 
     /**
-     * How often to ask.
+     * Polling settings.
      *
-     * @param min the pause between two questions to a server, at first
-     * @param max the pause once the server has answered well for a while
-     * @param timeout how long to wait for an answer
+     * @param min the initial polling interval
+     * @param max the interval once the server has been stable for a while
+     * @param timeout for a response
      */
     public record Polling(Duration min, Duration max, Duration timeout) {
         public Polling {
             Checks checks = new Checks();
             checks.unless(
                     min.compareTo(POLL_LEAST) >= 0,
-                    "time.poll-min: " + min.toMillis() + " ms is more often than a server should be asked: use 1s or"
-                            + " more, and 64s or more for a server that is not yours");
+                    "time.poll-min: " + min.toMillis()
+                            + " ms is too short a polling interval: use 1s or more, and 64s or more for a server that is not yours");
             checks.unless(
                     max.compareTo(POLL_MOST) <= 0,
-                    "time.poll-max: " + max.toSeconds() + " s is longer than NTP knows: use 36h or less");
+                    "time.poll-max: " + max.toSeconds() + " s is longer than NTP supports: use 36h or less");
             checks.unless(
                     min.compareTo(max) <= 0,
                     "time.poll-min: " + min.toSeconds() + " s exceeds time.poll-max of " + max.toSeconds()
@@ -293,21 +277,21 @@ public record TimeConfig(
     }
 
     /**
-     * What to do over PTP.
+     * PTP settings.
      *
-     * @param card the network interface behind which the clocks are
-     * @param accuracy how wrong a clock is taken to be that does not say so itself
+     * @param card the network interface
+     * @param accuracy assumed for a clock that does not announce its own
      */
     public record Ptp(String card, PtpSettings settings, Optional<Duration> accuracy) {}
 
     /**
-     * Whom to answer.
+     * NTP server settings.
      *
-     * @param listen where to answer; nowhere when empty
-     * @param allowed whose questions are answered
-     * @param answersPerSecond how many answers one client gets
+     * @param listen the listen address; disabled if empty
+     * @param allowed the clients that are served
+     * @param responsesPerSecond the rate limit per client
      */
-    public record Serving(Optional<Address> listen, List<Network> allowed, int answersPerSecond) {
+    public record Serving(Optional<Address> listen, List<Network> allowed, int responsesPerSecond) {
         public Serving {
             allowed = List.copyOf(allowed);
         }

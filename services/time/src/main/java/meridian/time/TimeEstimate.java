@@ -6,15 +6,15 @@ import meridian.time.socket.StampClock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is known of the time, as of one moment.
+ * The time estimate as of one moment.
  *
- * @param state whether and how
- * @param reason why it is so, in a few words
- * @param truth where the true time is, if that is known
- * @param rate how fast it goes from there
- * @param reading of both clocks when we began to gather what is known
- * @param discipline of our own clock, once a server has told the time or most nodes agree on it
- * @param isOutvoted is the machine's clock not followed, since most nodes' clocks say another time?
+ * @param state the synchronisation state
+ * @param reason a short explanation of the state
+ * @param truth the interval of the true time, if known
+ * @param rate its frequency bounds
+ * @param reading of both clocks at the estimate's epoch
+ * @param discipline of our clock, once a server or a majority of nodes has provided the time
+ * @param isOutvoted whether the machine's clock is ignored because most nodes disagree with it
  */
 record TimeEstimate(
         Now.State state,
@@ -40,7 +40,7 @@ record TimeEstimate(
         return new TimeEstimate(state, reason, null, Rate.UNKNOWN, reading, discipline, null, isOutvoted);
     }
 
-    /** Where the true time is at a moment, if that is known. */
+    /** The interval of the true time at a moment, if known. */
     Optional<TimeInterval> at(long tick) {
         return Optional.ofNullable(truth).map(span -> {
             TimeInterval aged = rate.age(span, Math.max(tick, span.tick()));
@@ -48,12 +48,12 @@ record TimeEstimate(
         });
     }
 
-    /** The same, but nobody knows how fast the time goes. */
+    /** A copy without the frequency estimate. */
     TimeEstimate withoutRate() {
         return new TimeEstimate(state, reason, truth, Rate.UNKNOWN, reading, discipline, lineage, isOutvoted);
     }
 
-    /** The same, with nobody to confirm it any more. */
+    /** A copy that no source confirms any more. */
     TimeEstimate aged(String why) {
         return new TimeEstimate(Now.State.HOLDOVER, why, truth, rate, reading, discipline, lineage, isOutvoted);
     }

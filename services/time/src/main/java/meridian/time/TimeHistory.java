@@ -9,7 +9,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import meridian.time.socket.StampClock;
 
-/** What was known of the time during the last day, so that it can be drawn. */
+/** The last day's offsets and bounds, for plots. */
 final class TimeHistory implements AutoCloseable {
     private static final Duration STEP = Duration.ofSeconds(5);
     private static final int MOST = (int) Duration.ofDays(1).dividedBy(STEP);

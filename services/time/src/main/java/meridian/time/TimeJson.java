@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** How the time is kept, for {@code meridian time} and whoever else reads the status page. What is not known is null. */
+/** The time status as JSON, for {@code meridian time} and the status page. Unknown values are null. */
 final class TimeJson {
     private static final ObjectMapper JSON = new ObjectMapper();
     private static final double NANOS_PER_SECOND = 1e9;
@@ -36,7 +36,7 @@ final class TimeJson {
         return page;
     }
 
-    /** What {@code meridian time plot} draws: the moment, the offset, and the bound where one was known, in seconds. */
+    /** The points for {@code meridian time plot}: time, offset, and the bound if known, in seconds. */
     static ObjectNode of(List<TimePoint> history) {
         ObjectNode page = JSON.createObjectNode();
         ArrayNode points = page.putArray("points");
@@ -56,7 +56,7 @@ final class TimeJson {
                 .put("stratum", source.stratum())
                 .put("reach", source.reach())
                 .put("pollSeconds", seconds(Optional.of(source.poll())))
-                .put("sinceAnswerSeconds", seconds(source.sinceAnswer()))
+                .put("sinceAnswerSeconds", seconds(source.sinceResponse()))
                 .put("offsetSeconds", seconds(source.offset()))
                 .put("delaySeconds", seconds(source.delay()))
                 .put("jitterSeconds", seconds(source.jitter()))
@@ -86,7 +86,7 @@ final class TimeJson {
     private static ObjectNode of(TimeStatus.ServerCounts served) {
         return JSON.createObjectNode()
                 .put("listen", served.listen().toString())
-                .put("answered", served.answered())
+                .put("answered", served.responded())
                 .put("refused", served.refused())
                 .put("dropped", served.dropped());
     }

@@ -2,10 +2,10 @@ package meridian.time;
 
 import java.time.Duration;
 import java.util.function.ToDoubleFunction;
-import meridian.server.Metrics;
 import meridian.server.MetricSource;
+import meridian.server.Metrics;
 
-/** What Prometheus is told about the time. */
+/** Prometheus metrics of time synchronisation. */
 final class TimeMetrics {
     private static final double NANOS_PER_SECOND = 1e9;
 
@@ -23,7 +23,7 @@ final class TimeMetrics {
                         now -> now.now().state() == Now.State.SYNCHRONISED ? 1 : 0)
                 .gauge(
                         "meridian.time.sources",
-                        "Servers that are asked for the time",
+                        "Time servers that are polled",
                         now -> now.sources().size())
                 .gauge(
                         "meridian.time.sources.agreeing",
@@ -33,42 +33,41 @@ final class TimeMetrics {
                                 .count())
                 .gauge(
                         "meridian.time.sources.lying",
-                        "Servers whose time cannot be true if that of the others is",
+                        "Falsetickers: servers that contradict the majority",
                         now -> now.sources().stream()
                                 .filter(source -> source.mark() == TimeStatus.Mark.LIES)
                                 .count())
-                .gauge("meridian.time.rate.ppm", "How wrong the machine's clock runs by itself", TimeStatus::ratePpm)
+                .gauge("meridian.time.rate.ppm", "Frequency error of the machine's clock", TimeStatus::ratePpm)
                 .gauge(
                         "meridian.time.outvoted",
                         "1 while the machine's clock is so far from those of most nodes that it is not followed",
                         now -> now.outvoted() ? 1 : 0)
                 .gauge(
                         "meridian.time.nodes.apart",
-                        "Other nodes whose machines' clocks are not with those of most nodes",
+                        "Other nodes whose machine clocks disagree with the majority",
                         now -> now.peers().stream()
                                 .filter(peer -> !peer.agrees())
                                 .count());
         if (time.status().served().isPresent()) {
-            served(
-                    status,
-                    "meridian.time.answered",
-                    "Questions for the time that were answered",
-                    TimeStatus.ServerCounts::answered);
+            served(status, "meridian.time.answered", "NTP requests served", TimeStatus.ServerCounts::responded);
             served(
                     status,
                     "meridian.time.refused",
-                    "Clients told to ask for the time less often",
+                    "NTP requests refused by the rate limit",
                     TimeStatus.ServerCounts::refused);
             served(
                     status,
                     "meridian.time.dropped",
-                    "Packets on the port for the time without an answer",
+                    "Packets dropped on the NTP port",
                     TimeStatus.ServerCounts::dropped);
         }
     }
 
     private static void served(
-            MetricSource<TimeStatus> status, String name, String help, ToDoubleFunction<TimeStatus.ServerCounts> value) {
+            MetricSource<TimeStatus> status,
+            String name,
+            String help,
+            ToDoubleFunction<TimeStatus.ServerCounts> value) {
         status.counter(name, help, now -> now.served().map(value::applyAsDouble).orElse(Double.NaN));
     }
 

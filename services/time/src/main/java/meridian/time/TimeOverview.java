@@ -8,7 +8,7 @@ import meridian.component.ConsolePage;
 import meridian.component.Formats;
 import meridian.component.Problem;
 
-/** What {@code doctor} and the console say about clocks, from the documents of {@link TimeJson}. */
+/** Clock findings for {@code doctor} and the console, from the documents of {@link TimeJson}. */
 final class TimeOverview {
     static final double MILLIS_PER_SECOND = 1e3;
 

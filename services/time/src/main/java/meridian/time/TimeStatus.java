@@ -7,14 +7,14 @@ import meridian.base.Address;
 import meridian.base.NodeId;
 
 /**
- * How the time is kept, for whoever looks at the node.
+ * The synchronisation status of a node.
  *
- * @param reason why the state is what it is, in a sentence
- * @param outvoted is the machine's clock so far from those of most nodes that it is not followed?
- * @param ratePpm by how much the machine's clock goes wrong by itself, as far as that is measured
- * @param peers the clocks of the other nodes' machines
- * @param ptp what is done over PTP, if anything is
- * @param served the answers given to others, if any are
+ * @param reason a sentence that explains the state
+ * @param outvoted whether the machine's clock is ignored because most nodes disagree with it
+ * @param ratePpm the measured frequency error of the machine's clock
+ * @param peers the other nodes' machine clocks
+ * @param ptp the PTP status, if enabled
+ * @param served the NTP server's counters, if enabled
  */
 public record TimeStatus(
         Now now,
@@ -30,15 +30,15 @@ public record TimeStatus(
         peers = List.copyOf(peers);
     }
 
-    /** What the selection made of a server. */
+    /** A source's selection state. */
     public enum Mark {
-        /** It agrees with the others, and is the one whose time is passed on. */
+        /** It agrees with the others, and is the selected reference. */
         CHOSEN('*'),
         /** It agrees with the others. */
         AGREES('+'),
-        /** Its time cannot be true if that of the others is. */
+        /** A falseticker. */
         LIES('x'),
-        /** It does not answer, or not usably. */
+        /** It is unreachable or unusable. */
         UNUSABLE('?');
 
         private final char sign;
@@ -57,16 +57,16 @@ public record TimeStatus(
     }
 
     /**
-     * A server that is asked, or the clock that PTP follows.
+     * An NTP server, or the PTP master.
      *
-     * @param reach which of the last eight questions were answered, the newest in the lowest bit
-     * @param poll the pause between two questions
-     * @param sinceAnswer how long ago it answered
-     * @param offset how far its time is from our clock's, at its last answer
-     * @param delay the shortest way there and back among its last answers
-     * @param jitter how much the offsets of its last answers differ
-     * @param bound how wrong its time may be
-     * @param kernelStamps does the kernel say when packets left and came, or only we?
+     * @param reach the reachability of the last eight requests, the newest in the lowest bit
+     * @param poll the polling interval
+     * @param sinceResponse the time since its last response
+     * @param offset from our clock, at its last response
+     * @param delay the minimum round-trip delay of its recent samples
+     * @param jitter the variation of its recent offsets
+     * @param bound its error bound
+     * @param kernelStamps whether kernel timestamps are used
      * @param error why it cannot be used
      */
     public record SourceStatus(
@@ -75,7 +75,7 @@ public record TimeStatus(
             int stratum,
             int reach,
             Duration poll,
-            Optional<Duration> sinceAnswer,
+            Optional<Duration> sinceResponse,
             Optional<Duration> offset,
             Optional<Duration> delay,
             Optional<Duration> jitter,
@@ -84,21 +84,21 @@ public record TimeStatus(
             String error) {}
 
     /**
-     * The clock of another node's machine.
+     * Another node's machine clock.
      *
-     * @param offset how far it is from our clock; empty when it was not heard of lately
-     * @param bound by how much that may be wrong, for the way between us
-     * @param agrees is it one of those on which most agree? Always so while nobody asks
+     * @param offset from our clock; empty without a recent sample
+     * @param bound the offset's error due to the network delay
+     * @param agrees whether it is in the majority; always true while the clocks are not compared
      */
     public record PeerStatus(NodeId node, Optional<Duration> offset, Optional<Duration> bound, boolean agrees) {}
 
     /**
-     * The port of PTP.
+     * The PTP port.
      *
-     * @param card the network interface it is on
-     * @param state what it does, in a word
-     * @param master the port that is followed, if one is
-     * @param steps how many clocks the grandmaster is away
+     * @param card its network interface
+     * @param state its port state
+     * @param master the port that it follows, if any
+     * @param steps steps removed from the grandmaster
      */
     public record PtpStatus(
             String card,
@@ -109,11 +109,11 @@ public record TimeStatus(
             int steps) {}
 
     /**
-     * What the server did.
+     * NTP server counters.
      *
-     * @param answered questions answered with a time, or with the word that there is none
-     * @param refused questions answered with the demand to ask less often
-     * @param dropped packets that got no answer: not allowed, not a question, or far too many
+     * @param responded requests answered with a time, or as unsynchronised
+     * @param refused requests answered with a RATE kiss-o'-death
+     * @param dropped packets without a response: not allowed, not a request, or far over the rate limit
      */
-    public record ServerCounts(Address listen, long answered, long refused, long dropped) {}
+    public record ServerCounts(Address listen, long responded, long refused, long dropped) {}
 }

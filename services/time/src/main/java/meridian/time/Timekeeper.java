@@ -16,8 +16,8 @@ import meridian.base.Ticker;
 import meridian.base.Timestamp;
 import meridian.time.ntp.Contact;
 import meridian.time.ntp.Contacts;
-import meridian.time.ntp.NtpResponder;
 import meridian.time.ntp.NtpClient;
+import meridian.time.ntp.NtpResponder;
 import meridian.time.ntp.NtpServer;
 import meridian.time.ntp.PollInterval;
 import meridian.time.ntp.Poller;
@@ -26,9 +26,9 @@ import meridian.time.socket.Kernel;
 import meridian.time.socket.StampClock;
 import meridian.time.socket.TimeSockets;
 
-/** The room's front door: asks the configured servers for the time, answers others, and tells the time to the node. */
+/** The module's entry point: polls the configured servers, serves clients, and provides the node's time. */
 public final class Timekeeper implements AutoCloseable {
-    /** While nobody knows the time, it is seen so often whether somebody does. */
+    /** How often to check for synchronisation while the time is unknown. */
     private static final Duration POLL_FOR_TIME = Duration.ofMillis(50);
 
     private final TrueTime time;
@@ -60,9 +60,9 @@ public final class Timekeeper implements AutoCloseable {
     }
 
     /**
-     * @param secrets by which packets are proved, where a server or a client wants that
-     * @throws UncheckedIOException when it cannot listen where it should
-     * @throws IllegalArgumentException when a server's key is not among the keys
+     * @param secrets for authenticating packets
+     * @throws UncheckedIOException if it cannot listen
+     * @throws IllegalArgumentException if a server's key is missing
      */
     public static Timekeeper open(
             TimeConfig config, Secrets secrets, Clock machine, Ticker ticker, Randomness randomness) {
@@ -93,8 +93,8 @@ public final class Timekeeper implements AutoCloseable {
             } catch (IOException e) {
                 sockets.close();
                 throw new UncheckedIOException(
-                        "time.listen: cannot answer for the time on " + listen + ": " + e.getMessage()
-                                + ". Choose another address, or stop who listens there.",
+                        "time.listen: cannot serve NTP on " + listen + ": " + e.getMessage()
+                                + ". Choose another address, or stop the process that listens there.",
                         e);
             }
         });
@@ -117,26 +117,26 @@ public final class Timekeeper implements AutoCloseable {
     }
 
     /**
-     * What the node's timestamps are made of: the machine's time until a server has told a better one or most nodes agree
-     * on one, and never backwards from then on.
+     * The source of the node's timestamps: the machine's time until a server or a majority of nodes provides a better
+     * one, and monotonic from then on.
      */
     public Clock clock() {
         return clock;
     }
 
-    /** Between which two times the true time is. */
+    /** The current time with its error bounds. */
     public Now now() {
         return time.now();
     }
 
-    /** Says which other nodes there are: their clocks count as long as no server tells the time. */
+    /** Sets the other nodes, whose clocks count while no server provides the time. */
     public void met(Set<NodeId> peers) {
         time.met(peers);
     }
 
-    /** Takes in what another node's machine has for the time. */
-    public void heard(PeerClock clock) {
-        time.heard(clock);
+    /** Records a sample of another node's machine clock. */
+    public void received(PeerClock clock) {
+        time.received(clock);
     }
 
     public TimeStatus status() {
@@ -146,16 +146,16 @@ public final class Timekeeper implements AutoCloseable {
                 Stream.concat(ofServers, ofPtp).toList(), ptp.map(PtpLink::status), server.map(NtpServer::counts));
     }
 
-    /** What was known of the time during the last day, the oldest first. */
+    /** The last day's history, oldest first. */
     public List<TimePoint> history() {
         return history.points();
     }
 
     /**
-     * Waits until the true time is past a timestamp for sure. Whoever does so before telling others about what has it makes
-     * sure that all that they begin then, on any node that knows the time, gets later timestamps.
+     * Commit wait: blocks until the true time is certainly past a timestamp. If a caller does so before publishing a
+     * result, anything that starts afterwards on any synchronised node gets a later timestamp.
      *
-     * @return false if that is not so within the patience, or nobody knows the time
+     * @return false on timeout, or if the time is unknown
      */
     public boolean awaitPast(Timestamp timestamp, Duration timeout) throws InterruptedException {
         long wanted = TimeUnit.MILLISECONDS.toNanos(timestamp.unixMillis() + 1);

@@ -9,8 +9,8 @@ import java.util.Set;
 import meridian.base.Clock;
 import meridian.base.NodeId;
 import meridian.base.Ticker;
-import meridian.time.ntp.ReferenceInfo;
 import meridian.time.ntp.NtpPacket;
+import meridian.time.ntp.ReferenceInfo;
 import meridian.time.ntp.Reply;
 import meridian.time.socket.StampClock;
 import org.jspecify.annotations.Nullable;
@@ -19,14 +19,14 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /**
- * Takes in what servers answer, and tells what time it is. All that is known goes by the monotonic clock, which does not
- * count while a machine sleeps; so the machine's own clock is read along, and when the distance of the two changes,
- * nothing is known any more until servers have answered again.
+ * Combines server responses into the current time and its bounds. The estimate is based on the monotonic clock, which
+ * stops during suspend; so the machine's clock is read too, and when their offset changes, the estimate is discarded
+ * until servers respond again.
  */
 public final class TrueTime {
     private static final Logger log = LoggerFactory.getLogger(TrueTime.class);
 
-    /** No machine sleeps for less, and clocks that are steered together do not part by as much. */
+    /** No suspend is shorter, and clocks that are steered together diverge by less. */
     private static final long DISRUPTION_FROM = 1_000_000;
 
     private static final double PPM = 1e6;
@@ -49,42 +49,42 @@ public final class TrueTime {
         this.sources = new Sources(config);
         this.common = new CommonTime(config.peersApartMax());
         TimeEstimate nothing =
-                TimeEstimate.none(Now.State.FREE_RUNNING, "no server has told the time yet", clocks.read(), null);
+                TimeEstimate.none(Now.State.FREE_RUNNING, "no server has provided the time yet", clocks.read(), null);
         this.own = new NodeClock(machine, ticker, nothing);
     }
 
-    /** One of each server that is asked, in the order of the configuration. */
+    /** One per polled server, in configuration order. */
     public List<Source> servers() {
         return sources.servers();
     }
 
-    /** The clock that PTP follows. */
+    /** The PTP master. */
     Optional<Source> ptp() {
         return sources.ptp();
     }
 
     public Now now() {
-        NodeClock.Look look = own.poll();
-        TimeEstimate known = look.known();
-        long slept = look.slept();
+        NodeClock.Sample sample = own.poll();
+        TimeEstimate known = sample.known();
+        long slept = sample.slept();
         if (Math.abs(slept) > DISRUPTION_FROM && isDisrupted(known)) {
             disrupt(known);
             return now();
         }
         if (known.truth() == null) {
-            return Now.unknown(known.state(), look.time());
+            return Now.unknown(known.state(), sample.time());
         }
-        TimeInterval span = known.at(look.tick()).orElseThrow();
-        Now now = new Now(known.state(), look.time(), span.earliest(), span.latest() + late(look));
-        return isTooVague(now) ? Now.unknown(Now.State.FREE_RUNNING, look.time()) : now;
+        TimeInterval span = known.at(sample.tick()).orElseThrow();
+        Now now = new Now(known.state(), sample.time(), span.earliest(), span.latest() + late(sample));
+        return isTooVague(now) ? Now.unknown(Now.State.FREE_RUNNING, sample.time()) : now;
     }
 
-    /** The machine may have been still between the two readings, or have slept for less than is noticed. */
-    private static long late(NodeClock.Look look) {
-        return Math.max(0, look.slept() - look.known().reading().error());
+    /** The machine may have paused between the two readings, or been suspended too briefly to detect. */
+    private static long late(NodeClock.Sample sample) {
+        return Math.max(0, sample.slept() - sample.known().reading().error());
     }
 
-    /** What our clock shows: the machine's time until somebody has told a better one, and from then on never less. */
+    /** The machine's time until the first synchronisation, and monotonic from then on. */
     public long unixNanos() {
         return own.unixNanos();
     }
@@ -93,7 +93,7 @@ public final class TrueTime {
         return now.bound().map(bound -> bound.compareTo(config.boundMax()) > 0).orElse(true);
     }
 
-    /** Looks again, with care: the thread may only have waited for a processor between two readings. */
+    /** Checks again more carefully: the thread may only have been descheduled between two readings. */
     private boolean isDisrupted(TimeEstimate known) {
         StampClock.Reading reading = clocks.read();
         long apart = Math.abs(reading.distance() - known.reading().distance());
@@ -108,7 +108,7 @@ public final class TrueTime {
         double seconds = (reading.distance() - known.reading().distance()) / 1e9;
         String reason = String.format("the machine slept, or its clock was set: it moved by %+.3f s", seconds);
         log.atLevel(known.truth() == null ? Level.INFO : Level.WARN)
-                .log("What time it is, is not known until a server or most nodes tell: {}", reason);
+                .log("The time is unknown until a server or a majority of nodes provides it: {}", reason);
         sources.forget();
         common.forget();
         fit.forget();
@@ -116,15 +116,15 @@ public final class TrueTime {
         own.know(tick -> TimeEstimate.none(state, reason, reading, known.discipline()));
     }
 
-    /** What all that is known began with: another one means that everything was forgotten. */
+    /** The reading at which the estimate began; a different one means that it was reset. */
     public StampClock.Reading epoch() {
         return own.knowledge().reading();
     }
 
-    /** Sees whether what is known still holds. To be called every second or so. */
+    /** Checks that the estimate is still valid. Call it about every second. */
     public synchronized void watch() {
         now();
-        // A sleep that is too short to forget everything for would be taken for a clock that runs slow.
+        // A suspend too short to reset the estimate would be mistaken for a slow clock.
         if (!steering.isAbsent() || !clocks.read().isOfOneClock(epoch())) {
             sources.forgetRate();
             TimeEstimate known = own.knowledge();
@@ -132,19 +132,19 @@ public final class TrueTime {
         }
     }
 
-    /** Takes in what became of a question. */
-    public synchronized void heard(Source source, @Nullable InetAddress from, Reply reply) {
+    /** Records the result of a request. */
+    public synchronized void received(Source source, @Nullable InetAddress from, Reply reply) {
         watch();
-        if (reply instanceof Reply.Answer answer
-                && isOfThisEpoch(answer.exchange().asked())) {
-            sources.take(source, from, answer);
-            sources.agreed(ticker.nanos()).ifPresentOrElse(this::believe, this::holdOver);
+        if (reply instanceof Reply.Response response
+                && isOfThisEpoch(response.exchange().requested())) {
+            sources.take(source, from, response);
+            sources.agreed(ticker.nanos()).ifPresentOrElse(this::accept, this::holdOver);
             return;
         }
         source.miss(
-                reply instanceof Reply.Answer
-                        ? "it was asked before the machine slept or its clock was set"
-                        : reply.complaint());
+                reply instanceof Reply.Response
+                        ? "the request was sent before the machine slept or its clock was set"
+                        : reply.errorMessage());
         if (reply.isLast()) {
             source.forget();
         }
@@ -153,35 +153,35 @@ public final class TrueTime {
         }
     }
 
-    /** Does what it says contradict what most others do? */
+    /** Whether it is a falseticker. */
     public synchronized boolean isOutvoted(Source source) {
         return sources.isOutvoted(source, ticker.nanos());
     }
 
-    /** What it said counts no more, since it is another one now. */
+    /** Discards its samples, since it is now a different server. */
     public synchronized void forget(Source source) {
         source.forget();
     }
 
-    private boolean isOfThisEpoch(long asked) {
-        return asked - own.knowledge().reading().tick() > 0;
+    private boolean isOfThisEpoch(long requested) {
+        return requested - own.knowledge().reading().tick() > 0;
     }
 
-    /** Says which other nodes there are, and goes by what is known of their clocks. */
+    /** Sets the other nodes, and re-evaluates their clocks. */
     synchronized void met(Set<NodeId> peers) {
         common.met(peers);
         follow();
     }
 
-    public synchronized void heard(PeerClock clock) {
+    public synchronized void received(PeerClock clock) {
         now();
-        if (isOfThisEpoch(clock.asked())) {
-            common.heard(clock);
+        if (isOfThisEpoch(clock.requested())) {
+            common.received(clock);
             follow();
         }
     }
 
-    /** Goes with most of the nodes, as long as no server tells the time. */
+    /** Follows the majority of nodes while no server provides the time. */
     private void follow() {
         if (own.knowledge().truth() == null) {
             StampClock.Reading reading = clocks.read();
@@ -194,63 +194,64 @@ public final class TrueTime {
         TimeInterval span = agreement.span();
         String reason = agreement.text(reading);
         if (agreement.withUs() == known.isOutvoted()) {
-            log.warn("The time is that of most nodes: {}", reason);
+            log.warn("Following the time of the majority of nodes: {}", reason);
         }
         long target = agreement.withUs() ? Math.clamp(reading.wall(), span.earliest(), span.latest()) : span.middle();
         own.know(tick -> TimeEstimate.common(
                 Now.State.COMMON, reason, known.reading(), steered(known, span, target, 0, tick), !agreement.withUs()));
     }
 
-    /** The course from a moment on, towards what was found to be the time a little before. */
-    private static ClockDiscipline steered(TimeEstimate known, TimeInterval truth, long target, double rate, long tick) {
+    /** The discipline from a moment on, towards a slightly earlier estimate. */
+    private static ClockDiscipline steered(
+            TimeEstimate known, TimeInterval truth, long target, double rate, long tick) {
         TimeInterval later = truth.at(Math.max(tick, truth.tick()));
         long moved = target + later.tick() - truth.tick();
         ClockDiscipline discipline = known.discipline();
         return discipline == null ? ClockDiscipline.from(later.tick(), moved) : discipline.steered(later, moved, rate);
     }
 
-    /** Without most of the nodes a machine's clock is followed that was right when they were there. */
+    /** Without a majority, follows the machine's clock if that agreed with the last majority. */
     private void goAlone(StampClock.Reading reading) {
         TimeEstimate known = own.knowledge();
         ClockDiscipline discipline = known.discipline();
         if (discipline == null || known.state() == Now.State.DISRUPTED) {
             return;
         }
-        String reason = "no server tells the time, and too few nodes can be reached or agree";
-        TimeInterval ours = common.ours(reading);
+        String reason = "no server provides the time, and too few nodes can be reached or agree";
+        TimeInterval local = common.local(reading);
         own.know(tick -> TimeEstimate.common(
                 Now.State.FREE_RUNNING,
                 reason,
                 known.reading(),
-                known.isOutvoted() ? discipline : steered(known, ours, reading.wall(), 0, tick),
+                known.isOutvoted() ? discipline : steered(known, local, reading.wall(), 0, tick),
                 known.isOutvoted()));
     }
 
-    /** By how much our clock may be wrong after a while if only servers are believed; nothing when they do not agree. */
+    /** Our error bound after a period, from NTP servers only; empty if they do not agree. */
     synchronized Optional<Duration> boundByServers(Duration later) {
         now();
-        NodeClock.Look look = own.poll();
-        long tick = look.tick() + later.toNanos();
-        long time = look.time() + later.toNanos();
+        NodeClock.Sample sample = own.poll();
+        long tick = sample.tick() + later.toNanos();
+        long time = sample.time() + later.toNanos();
         return sources.byServers(tick)
-                .map(span -> new Now(Now.State.SYNCHRONISED, time, span.earliest(), span.latest() + late(look)))
+                .map(span -> new Now(Now.State.SYNCHRONISED, time, span.earliest(), span.latest() + late(sample)))
                 .filter(now -> !isTooVague(now))
                 .flatMap(Now::bound);
     }
 
-    /** What our clock showed, or will show if nothing is heard, at a moment of the monotonic one. */
+    /** Our clock's reading at a monotonic time, extrapolated if necessary. */
     public long unixNanosAt(long tick) {
-        NodeClock.Look look = own.poll();
-        ClockDiscipline discipline = look.known().discipline();
-        return discipline == null ? look.time() + tick - look.tick() : discipline.at(tick);
+        NodeClock.Sample sample = own.poll();
+        ClockDiscipline discipline = sample.known().discipline();
+        return discipline == null ? sample.time() + tick - sample.tick() : discipline.at(tick);
     }
 
-    private void believe(TimeInterval truth) {
+    private void accept(TimeInterval truth) {
         TimeEstimate known = own.knowledge();
         fit.add(truth);
-        long target = fit.likeliest();
+        long target = fit.bestEstimate();
         if (known.state() != Now.State.SYNCHRONISED) {
-            log.info("The time is known to {} µs", truth.width() / 2_000);
+            log.info("Time synchronised to within {} µs", truth.width() / 2_000);
         }
         String reason = sources.agreement(truth);
         Rate measured = sources.measure(truth);
@@ -271,7 +272,7 @@ public final class TrueTime {
         String reason = sources.disagreement(ticker.nanos());
         if (known.truth() != null) {
             if (known.state() == Now.State.SYNCHRONISED) {
-                log.warn("The time is known less well from now on: {}", reason);
+                log.warn("Time synchronisation degraded: {}", reason);
             }
             own.know(tick -> known.aged(reason));
         } else if (known.state() != Now.State.COMMON) {
@@ -279,7 +280,7 @@ public final class TrueTime {
         }
     }
 
-    /** Where our time comes from, once it is known. */
+    /** Our time's reference, once synchronised. */
     public Optional<Provenance> provenance() {
         TimeEstimate known = own.knowledge();
         return known.truth() == null || known.lineage() == null || known.discipline() == null
@@ -309,12 +310,12 @@ public final class TrueTime {
                 .toList();
     }
 
-    /** What the monotonic clock and ours show together. */
+    /** A simultaneous reading of the monotonic clock and ours. */
     record Moment(long tick, long time) {}
 
     /** @param updated when, on our clock, servers last agreed */
     public record Provenance(ReferenceInfo lineage, long updated) {
-        /** NTP counts no more than so many servers one behind the other. */
+        /** Whether it is within NTP's maximum stratum. */
         public boolean isNearEnough() {
             return lineage.stratum() <= NtpPacket.STRATUM_MAX;
         }

@@ -1,6 +1,6 @@
 /**
- * What time it is, and how wrong that may be. Asks servers over NTP, keeps the span in which the true time must lie, and
- * answers others. Never sets or steers the machine's clock.
+ * Time with error bounds. Polls NTP servers, maintains the interval that contains the true time, and serves clients.
+ * Never sets or steers the machine's clock.
  */
 @NullMarked
 package meridian.time;

@@ -11,8 +11,9 @@ class ClockDisciplineTest {
     private static final long MILLI = 1_000_000L;
 
     @Test
-    void a_gap_within_what_is_known_closes_gently() {
-        ClockDiscipline discipline = ClockDiscipline.from(0, 0).steered(new TimeInterval(0, -2 * MILLI, 2 * MILLI), MILLI, 0);
+    void an_offset_within_the_bound_is_slewed_slowly() {
+        ClockDiscipline discipline =
+                ClockDiscipline.from(0, 0).steered(new TimeInterval(0, -2 * MILLI, 2 * MILLI), MILLI, 0);
         assertThat(discipline.at(0)).isZero();
         assertThat(discipline.at(SECOND)).isBetween(SECOND + MILLI / 2 - 1, SECOND + MILLI / 2);
         assertThat(discipline.at(2 * SECOND)).isEqualTo(2 * SECOND + MILLI);
@@ -20,7 +21,7 @@ class ClockDisciplineTest {
     }
 
     @Test
-    void a_clock_that_is_known_to_be_wrong_hurries() {
+    void a_clock_that_is_known_to_be_wrong_slews_fast() {
         ClockDiscipline behind =
                 ClockDiscipline.from(0, 0).steered(new TimeInterval(0, 90 * MILLI, 110 * MILLI), 100 * MILLI, 0);
         assertThat(behind.at(200 * MILLI)).isEqualTo(300 * MILLI);
@@ -32,8 +33,8 @@ class ClockDisciplineTest {
 
     @Test
     void far_behind_it_steps_and_far_ahead_it_waits() {
-        ClockDiscipline behind =
-                ClockDiscipline.from(0, 0).steered(new TimeInterval(0, 3_600 * SECOND, 3_601 * SECOND), 3_600 * SECOND, 0);
+        ClockDiscipline behind = ClockDiscipline.from(0, 0)
+                .steered(new TimeInterval(0, 3_600 * SECOND, 3_601 * SECOND), 3_600 * SECOND, 0);
         assertThat(behind.at(0)).isEqualTo(3_600 * SECOND);
         ClockDiscipline ahead = ClockDiscipline.from(0, 3_600 * SECOND).steered(new TimeInterval(0, 0, SECOND), 0, 0);
         assertThat(ahead.at(SECOND)).isEqualTo(3_600 * SECOND + SECOND / 2);

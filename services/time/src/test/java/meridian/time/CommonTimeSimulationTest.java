@@ -13,7 +13,7 @@ import meridian.testkit.Property;
 import meridian.testkit.SeededRandomness;
 import org.junit.jupiter.api.Test;
 
-/** Nodes that no server tells the time, of which a minority has a clock that is minutes to hours off. */
+/** Nodes without time servers, a minority of whose clocks are minutes to hours off. */
 class CommonTimeSimulationTest {
     private static final int WORLDS = 200;
     private static final int ROUNDS = 200;
@@ -39,7 +39,7 @@ class CommonTimeSimulationTest {
     }
 
     @Test
-    void a_clock_that_is_set_moves_nobody() {
+    void a_stepped_clock_affects_no_node() {
         Property.forAll(WORLDS, (randomness, size) -> new Cluster(randomness.fork(), true), cluster -> {
             cluster.live(ROUNDS / 4);
             for (int i = 0; i < 3; i++) {
@@ -53,7 +53,7 @@ class CommonTimeSimulationTest {
     }
 
     @Test
-    void without_the_others_it_goes_on_by_itself() {
+    void an_isolated_node_continues_by_itself() {
         Property.forAll(WORLDS, (randomness, size) -> new Cluster(randomness.fork(), true), cluster -> {
             cluster.live(ROUNDS / 4);
             cluster.reachable = false;
@@ -118,13 +118,13 @@ class CommonTimeSimulationTest {
         }
 
         private void compare(NodeId peer) {
-            long asked = world.ticker().nanos();
+            long requested = world.ticker().nanos();
             world.advance(world.randomness.between(50_000, 100_000_000));
             long shown = world.truth() + offs.get(peers.indexOf(peer));
             world.advance(world.randomness.between(50_000, 100_000_000));
             if (reachable && world.randomness.chance(0.9)) {
-                world.time.heard(
-                        new PeerClock(peer, asked, shown, world.ticker().nanos()));
+                world.time.received(
+                        new PeerClock(peer, requested, shown, world.ticker().nanos()));
             }
         }
 

@@ -17,7 +17,7 @@ class CommonTimeTest {
     private final CommonTime common = new CommonTime(Duration.ofMillis(500));
 
     @Test
-    void a_node_alone_has_nobody_to_agree_with() {
+    void a_single_node_has_no_agreement() {
         assertThat(common.agreed(own(0, 0))).isEmpty();
         common.met(Set.of(N2, N3));
         assertThat(common.agreed(own(0, 0))).as("nobody was heard").isEmpty();
@@ -26,39 +26,39 @@ class CommonTimeTest {
     @Test
     void most_of_all_nodes_have_to_agree() {
         common.met(Set.of(N2, N3));
-        common.heard(clock(N2, 0, 100));
+        common.received(clock(N2, 0, 100));
         CommonTime.Agreement agreement = common.agreed(own(0, 0)).orElseThrow();
         assertThat(agreement.withUs()).isTrue();
         assertThat(agreement.agreeing()).isEqualTo(2);
         assertThat(agreement.nodes()).isEqualTo(3);
-        common.heard(clock(N2, 0, HOUR));
+        common.received(clock(N2, 0, HOUR));
         assertThat(common.agreed(own(0, 0))).as("each has another time").isEmpty();
     }
 
     @Test
     void a_machine_that_is_far_off_is_outvoted() {
         common.met(Set.of(N2, N3));
-        common.heard(clock(N2, 0, HOUR));
-        common.heard(clock(N3, 0, HOUR + SECOND / 10));
+        common.received(clock(N2, 0, HOUR));
+        common.received(clock(N3, 0, HOUR + SECOND / 10));
         CommonTime.Agreement agreement = common.agreed(own(0, 0)).orElseThrow();
         assertThat(agreement.withUs()).isFalse();
         assertThat(agreement.span().middle()).isBetween(HOUR, HOUR + SECOND / 10);
     }
 
     @Test
-    void a_clock_not_heard_of_for_long_does_not_count() {
+    void a_stale_clock_does_not_count() {
         common.met(Set.of(N2));
-        common.heard(clock(N2, 0, 0));
+        common.received(clock(N2, 0, 0));
         assertThat(common.agreed(own(29 * SECOND, 29 * SECOND))).isPresent();
         assertThat(common.agreed(own(31 * SECOND, 31 * SECOND))).isEmpty();
     }
 
     @Test
-    void who_left_does_not_count() {
+    void a_removed_node_does_not_count() {
         common.met(Set.of(N2, N3));
-        common.heard(clock(N2, 0, 0));
+        common.received(clock(N2, 0, 0));
         common.met(Set.of(N3));
-        common.heard(clock(N2, 0, 0));
+        common.received(clock(N2, 0, 0));
         assertThat(common.agreed(own(0, 0))).isEmpty();
     }
 
@@ -66,7 +66,7 @@ class CommonTimeTest {
         return new StampClock.Reading(tick, wall, 0);
     }
 
-    private static PeerClock clock(NodeId peer, long heard, long shown) {
-        return new PeerClock(peer, heard - 1_000, shown, heard);
+    private static PeerClock clock(NodeId peer, long received, long shown) {
+        return new PeerClock(peer, received - 1_000, shown, received);
     }
 }

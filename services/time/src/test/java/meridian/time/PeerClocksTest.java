@@ -53,7 +53,7 @@ class PeerClocksTest {
     }
 
     @Test
-    void a_node_alone_believes_its_machine() {
+    void a_single_node_follows_its_machine() {
         Timekeeper alone = node("n1", ahead(Duration.ofHours(1)));
         assertThat(off(alone)).isGreaterThan(NEAR);
         assertThat(alone.now().state()).isEqualTo(Now.State.FREE_RUNNING);

@@ -35,11 +35,11 @@ class PtpLinkTest {
     @ParameterizedTest
     @Timeout(60)
     @ValueSource(booleans = {false, true})
-    void one_tells_the_other_the_time(boolean kernelStamps) throws IOException {
+    void a_receiver_synchronises_to_a_master(boolean kernelStamps) throws IOException {
         Optional<Kernel> kernel = kernelStamps ? Kernel.load() : Optional.empty();
         TrueTime known = time(true);
         TrueTime unknown = time(false);
-        answer(known);
+        respond(known);
         try (PtpLink transmitter = open(known, true, kernel);
                 PtpLink receiver = open(unknown, false, kernel)) {
             while (!receiver.status().state().equals("receiving")
@@ -57,7 +57,7 @@ class PtpLinkTest {
     }
 
     @Test
-    void a_card_that_is_not_there_is_named_with_those_that_are() {
+    void an_unknown_interface_is_reported_with_the_existing_ones() {
         assertThatThrownBy(() -> PtpLink.open(
                         config(false, "none0").ptp().orElseThrow(),
                         Optional.empty(),
@@ -96,17 +96,18 @@ class PtpLinkTest {
     }
 
     private static TimeConfig config(boolean knows, String card) {
-        TimeConfig asking = knows ? World.askingOne() : TimeConfig.off();
+        TimeConfig requesting = knows ? World.askingOne() : TimeConfig.off();
         PtpSettings settings = new PtpSettings(0, knows, 128, 128, 37);
-        return World.withPtp(asking, new TimeConfig.Ptp(card, settings, Optional.empty()));
+        return World.withPtp(requesting, new TimeConfig.Ptp(card, settings, Optional.empty()));
     }
 
     /** A server that says what the machine's clock does. */
-    private static void answer(TrueTime time) {
-        long asked = Machine.ticker().nanos();
-        long told = Machine.clock().unixNanos();
+    private static void respond(TrueTime time) {
+        long requested = Machine.ticker().nanos();
+        long reported = Machine.clock().unixNanos();
         Exchange.Upstream upstream = new Exchange.Upstream(2, Leap.NONE, 0, 1_000, -30, 1);
-        Exchange exchange = new Exchange(asked, told, told, Machine.ticker().nanos(), 0, upstream);
-        time.heard(time.servers().getFirst(), InetAddress.getLoopbackAddress(), new Reply.Answer(exchange, false));
+        Exchange exchange =
+                new Exchange(requested, reported, reported, Machine.ticker().nanos(), 0, upstream);
+        time.received(time.servers().getFirst(), InetAddress.getLoopbackAddress(), new Reply.Response(exchange, false));
     }
 }

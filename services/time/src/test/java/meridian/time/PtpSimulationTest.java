@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Machines that tell each other the time over PTP know it within their bounds at every moment, whoever of them dies. */
+/** Machines synchronised over PTP stay within their bounds at all times, whichever of them fails. */
 @Execution(ExecutionMode.CONCURRENT)
 class PtpSimulationTest {
     private static final int WORLDS = 100;
@@ -25,7 +25,7 @@ class PtpSimulationTest {
     private static final Duration CALM = Duration.ofSeconds(40);
 
     @Test
-    void the_best_clock_tells_all_others() {
+    void the_best_clock_becomes_master() {
         Property.forAll(WORLDS, PtpSimulationTest::world, world -> {
             settle(world);
         });

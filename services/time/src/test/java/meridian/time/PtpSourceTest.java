@@ -14,12 +14,12 @@ import meridian.time.ntp.Reply;
 import meridian.time.ptp.PortIdentity;
 import meridian.time.ptp.PtpPort;
 import meridian.time.ptp.PtpSettings;
-import meridian.time.ptp.Stamp;
 import meridian.time.ptp.PtpTransport;
+import meridian.time.ptp.Stamp;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
 
-/** What becomes of the time that PTP brings, on the bytes that a clock sends. */
+/** Processing of PTP time, tested with the bytes that a master sends. */
 class PtpSourceTest {
     private static final long SECOND = 1_000_000_000L;
     private static final long MILLI = 1_000_000L;
@@ -34,8 +34,8 @@ class PtpSourceTest {
     private PtpPort port = port();
 
     @Test
-    void the_clock_that_is_followed_tells_the_time_within_what_it_says_and_the_way_to_it() {
-        tell(WITHIN_A_MICROSECOND, 5 * SECOND);
+    void the_bound_is_the_masters_accuracy_plus_the_delay() {
+        report(WITHIN_A_MICROSECOND, 5 * SECOND);
         Now now = time.now();
         assertThat(now.state()).isEqualTo(Now.State.SYNCHRONISED);
         long truth = World.BEGIN + machine.tick + 5 * SECOND;
@@ -48,40 +48,40 @@ class PtpSourceTest {
     }
 
     @Test
-    void a_clock_that_does_not_say_how_wrong_it_is_is_not_believed() {
-        tell(UNKNOWN, 5 * SECOND);
+    void a_master_without_an_announced_accuracy_is_not_used() {
+        report(UNKNOWN, 5 * SECOND);
         assertThat(time.now().isBounded()).isFalse();
         assertThat(status().sources().getFirst().error()).contains("time.ptp-accuracy");
     }
 
     @Test
-    void unless_the_settings_say_it() {
+    void a_configured_accuracy_makes_such_a_master_usable() {
         accuracy = Optional.of(Duration.ofMillis(1));
         time = time(0);
         port = port();
-        tell(UNKNOWN, 5 * SECOND);
+        report(UNKNOWN, 5 * SECOND);
         assertThat(time.now().bound().orElseThrow()).isBetween(Duration.ofMillis(1), Duration.ofMillis(2));
     }
 
     @Test
-    void it_makes_narrower_what_servers_say() {
+    void ptp_narrows_the_interval_of_ntp_servers() {
         time = time(1);
         port = port();
-        answer(0, 5 * SECOND);
+        respond(0, 5 * SECOND);
         assertThat(time.now().bound().orElseThrow()).isGreaterThan(Duration.ofMillis(9));
-        tell(WITHIN_A_MICROSECOND, 5 * SECOND + 2 * MILLI);
+        report(WITHIN_A_MICROSECOND, 5 * SECOND + 2 * MILLI);
         long middle = time.now().earliest() / 2 + time.now().latest() / 2;
         assertThat(middle).isCloseTo(World.BEGIN + machine.tick + 5 * SECOND + 2 * MILLI, within(MILLI));
         assertThat(status().reason()).isEqualTo("2 of 2 sources that answer agree");
     }
 
     @Test
-    void two_servers_that_agree_know_better_than_a_clock_that_lies() {
+    void two_agreeing_servers_outvote_a_wrong_master() {
         time = time(2);
         port = port();
-        answer(0, 5 * SECOND);
-        answer(1, 5 * SECOND);
-        tell(WITHIN_A_MICROSECOND, 9 * SECOND);
+        respond(0, 5 * SECOND);
+        respond(1, 5 * SECOND);
+        report(WITHIN_A_MICROSECOND, 9 * SECOND);
         Now now = time.now();
         assertThat(now.earliest())
                 .isBetween(World.BEGIN + machine.tick + 4 * SECOND, World.BEGIN + machine.tick + 6 * SECOND);
@@ -93,20 +93,20 @@ class PtpSourceTest {
     void one_server_against_a_clock_leaves_the_time_unknown() {
         time = time(1);
         port = port();
-        tell(WITHIN_A_MICROSECOND, 9 * SECOND);
-        answer(0, 5 * SECOND);
+        report(WITHIN_A_MICROSECOND, 9 * SECOND);
+        respond(0, 5 * SECOND);
         assertThat(time.now().state()).isEqualTo(Now.State.HOLDOVER);
     }
 
     @Test
-    void a_clock_that_is_gone_has_no_say_any_more() {
+    void a_lost_master_no_longer_counts() {
         time = time(1);
         port = port();
-        tell(WITHIN_A_MICROSECOND, 5 * SECOND + 300 * MILLI);
+        report(WITHIN_A_MICROSECOND, 5 * SECOND + 300 * MILLI);
         machine.tick += 60 * SECOND;
         port.live(machine.tick);
         assertThat(time.now().state()).isEqualTo(Now.State.HOLDOVER);
-        answer(0, 5 * SECOND);
+        respond(0, 5 * SECOND);
         assertThat(time.now().state()).isEqualTo(Now.State.SYNCHRONISED);
         assertThat(status().reason()).isEqualTo("the one source that answers is believed");
     }
@@ -120,11 +120,12 @@ class PtpSourceTest {
     }
 
     private TrueTime time(int servers) {
-        List<TimeConfig.Server> asked = List.of(
+        List<TimeConfig.Server> requested = List.of(
                         TimeConfig.Server.parse("192.0.2.1"), TimeConfig.Server.parse("192.0.2.2"))
                 .subList(0, servers);
-        TimeConfig asking = TimeConfig.asking(asked, TimeConfig.off().polling());
-        TimeConfig config = World.withPtp(asking, new TimeConfig.Ptp("eth0", SETTINGS, accuracy));
+        TimeConfig requesting =
+                TimeConfig.requesting(requested, TimeConfig.off().polling());
+        TimeConfig config = World.withPtp(requesting, new TimeConfig.Ptp("eth0", SETTINGS, accuracy));
         return new TrueTime(config, Steering.NONE, machine, () -> machine.tick);
     }
 
@@ -140,37 +141,38 @@ class PtpSourceTest {
     }
 
     /** A server that is wrong by 10 ms at most. */
-    private void answer(int server, long off) {
-        long asked = ++machine.tick;
+    private void respond(int server, long off) {
+        long requested = ++machine.tick;
         machine.tick += 1_000;
-        long told = World.BEGIN + machine.tick + off;
+        long reported = World.BEGIN + machine.tick + off;
         machine.tick += 1_000;
         Exchange.Upstream upstream = new Exchange.Upstream(2, Leap.NONE, 0, 10 * MILLI, -30, 1);
-        Exchange exchange = new Exchange(asked, told, told, machine.tick, 0, upstream);
-        time.heard(time.servers().get(server), InetAddress.getLoopbackAddress(), new Reply.Answer(exchange, false));
+        Exchange exchange = new Exchange(requested, reported, reported, machine.tick, 0, upstream);
+        time.received(
+                time.servers().get(server), InetAddress.getLoopbackAddress(), new Reply.Response(exchange, false));
     }
 
     /** Announces, Sync, Follow_Up, and the answer to what the port then asks; each way takes 50 µs. */
-    private void tell(int accuracy, long off) {
+    private void report(int accuracy, long off) {
         machine.tick++;
         for (int i = 0; i < 2; i++) {
             byte[] announce = packet("0b02004000000008" + "000000000000000000000000" + "00000000000000090001" + "0001"
                     + "0501" + "00000000000000000000" + "0025" + "00" + "80" + "06214e5d" + "80" + "0000000000000009"
                     + "0000" + "20");
             announce[ACCURACY_AT] = (byte) accuracy;
-            hear(announce);
+            receive(announce);
         }
         ByteBuffer sync = ByteBuffer.wrap(packet("0002002c00000000" + "000000000000000000000000"
                 + "00000000000000090001" + "0001" + "0000" + "00000000000000000000"));
         write(sync, World.BEGIN + machine.tick + off + 37 * SECOND);
         machine.tick += 50_000;
-        hear(sync.array());
+        receive(sync.array());
         machine.tick += 50_000;
-        ByteBuffer answer = ByteBuffer.wrap(packet("0902003600000000" + "000000000000000000000000"
+        ByteBuffer response = ByteBuffer.wrap(packet("0902003600000000" + "000000000000000000000000"
                 + "00000000000000090001" + "0001" + "0300" + "00000000000000000000" + "00000000000000320001"));
-        write(answer, World.BEGIN + machine.tick + off + 37 * SECOND);
+        write(response, World.BEGIN + machine.tick + off + 37 * SECOND);
         machine.tick += 50_000;
-        hear(answer.array());
+        receive(response.array());
     }
 
     private static void write(ByteBuffer packet, long nanos) {
@@ -181,8 +183,8 @@ class PtpSourceTest {
         return HexFormat.of().parseHex(hex);
     }
 
-    private void hear(byte[] packet) {
-        port.hear(ByteBuffer.wrap(packet), InetAddress.getLoopbackAddress(), new Stamp(machine.tick, 0, true));
+    private void receive(byte[] packet) {
+        port.onMessage(ByteBuffer.wrap(packet), InetAddress.getLoopbackAddress(), new Stamp(machine.tick, 0, true));
     }
 
     /** Whose two clocks run as the true time does. */

@@ -16,10 +16,10 @@ import meridian.time.ntp.Reply;
 import meridian.time.ptp.PortIdentity;
 import meridian.time.ptp.PtpPort;
 import meridian.time.ptp.PtpSettings;
-import meridian.time.ptp.Stamp;
 import meridian.time.ptp.PtpTransport;
+import meridian.time.ptp.Stamp;
 
-/** Machines on one network that talk PTP, in a world whose true time is known. Some also ask a server of their own. */
+/** Simulated PTP network with a known true time. Some machines also poll their own NTP server. */
 final class PtpWorld {
     private static final double DRIFT_MAX = 49e-6;
     private static final long AWAKE = Long.MAX_VALUE;
@@ -42,13 +42,13 @@ final class PtpWorld {
         this.loss = 0.2 * randomness.nextDouble();
     }
 
-    /** @param isToldByServer may it know the time by itself, and tell it? */
+    /** @param isToldByServer whether it has an NTP server and may become master */
     Machine add(boolean isToldByServer) {
         Machine machine = new Machine(machines.size() + 1, isToldByServer);
         machines.add(machine);
         later(machine::live, randomness.between(Duration.ZERO, POLL_INTERVAL).toNanos());
         if (isToldByServer) {
-            later(machine::ask, randomness.between(0, 1_000_000_000L));
+            later(machine::request, randomness.between(0, 1_000_000_000L));
         }
         return machine;
     }
@@ -61,14 +61,14 @@ final class PtpWorld {
         events.add(new Event(truth + nanos, what));
     }
 
-    /** Who hears what is sent: all what is sent to all, or each what is sent to it alone, or both. */
+    /** Multicast, unicast, or both. */
     private enum Reach {
         ALL,
         ONE,
         BOTH
     }
 
-    /** Lets the time pass; after all that happens, every machine is looked at. */
+    /** Advances the time, and checks every machine after each event. */
     void live(Duration duration) {
         long end = truth + duration.toNanos();
         while (!events.isEmpty() && events.peek().at() <= end) {
@@ -104,8 +104,9 @@ final class PtpWorld {
             address = address(number);
             servers = isToldByServer ? List.of(TimeConfig.Server.parse("192.0.2.1")) : List.of();
             PtpSettings settings = settings(number, isToldByServer);
-            TimeConfig asking = TimeConfig.asking(servers, TimeConfig.off().polling());
-            TimeConfig config = World.withPtp(asking, new TimeConfig.Ptp("eth0", settings, Optional.empty()));
+            TimeConfig requesting =
+                    TimeConfig.requesting(servers, TimeConfig.off().polling());
+            TimeConfig config = World.withPtp(requesting, new TimeConfig.Ptp("eth0", settings, Optional.empty()));
             time = new TrueTime(config, Steering.NONE, clock(), this::tick);
             port = new PtpPort(
                     settings,
@@ -146,7 +147,7 @@ final class PtpWorld {
             };
         }
 
-        /** Nothing counts in the meantime but the clock on the board. */
+        /** Only the hardware clock advances meanwhile. */
         void sleep(Duration sleep) {
             if (isAwake()) {
                 asleepSince = truth;
@@ -175,23 +176,25 @@ final class PtpWorld {
             later(this::live, POLL_INTERVAL.toNanos());
         }
 
-        private void ask() {
-            later(this::ask, 8_000_000_000L);
+        private void request() {
+            later(this::request, 8_000_000_000L);
             if (!isUp()) {
                 return;
             }
-            long asked = tick();
+            long requested = tick();
             long there = randomness.between(50_000, 20_000_000);
             long back = randomness.between(50_000, 20_000_000);
-            later(() -> answered(asked, truth - back + serverOff), there + back);
+            later(() -> responded(requested, truth - back + serverOff), there + back);
         }
 
-        private void answered(long asked, long received) {
+        private void responded(long requested, long received) {
             if (isUp() && !randomness.chance(loss)) {
                 Exchange.Upstream upstream = new Exchange.Upstream(2, Leap.NONE, 0, serverBound, -30, 1);
-                Exchange exchange = new Exchange(asked, received, received, tick(), 0, upstream);
-                time.heard(
-                        time.servers().getFirst(), InetAddress.getLoopbackAddress(), new Reply.Answer(exchange, false));
+                Exchange exchange = new Exchange(requested, received, received, tick(), 0, upstream);
+                time.received(
+                        time.servers().getFirst(),
+                        InetAddress.getLoopbackAddress(),
+                        new Reply.Response(exchange, false));
             }
         }
 
@@ -213,14 +216,14 @@ final class PtpWorld {
             for (Machine machine : machines) {
                 boolean isMeant = to.equals(PtpTransport.ALL) ? reach != Reach.ONE : to.equals(machine.address);
                 if (machine != this && isMeant && !randomness.chance(loss)) {
-                    later(() -> machine.hear(packet, address), wayLeast + randomness.between(0, jitter));
+                    later(() -> machine.receive(packet, address), wayLeast + randomness.between(0, jitter));
                 }
             }
         }
 
-        private void hear(byte[] packet, InetAddress from) {
+        private void receive(byte[] packet, InetAddress from) {
             if (isUp()) {
-                port.hear(ByteBuffer.wrap(packet), from, stamp(1));
+                port.onMessage(ByteBuffer.wrap(packet), from, stamp(1));
             }
         }
 

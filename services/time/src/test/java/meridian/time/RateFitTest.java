@@ -15,15 +15,15 @@ class RateFitTest {
     private final SeededRandomness randomness = new SeededRandomness(4);
 
     @Test
-    void it_finds_how_wrong_a_clock_runs() {
+    void it_finds_the_frequency_error() {
         addMany(20 * PPM);
         assertThat(fit.rate()).isCloseTo(20 * PPM, within(PPM));
         long truth = Math.round(31 * POLL * (1 + 20 * PPM));
-        assertThat(fit.likeliest()).isBetween(truth - 60_000, truth + 60_000);
+        assertThat(fit.bestEstimate()).isBetween(truth - 60_000, truth + 60_000);
     }
 
     @Test
-    void one_that_is_far_off_does_not_matter() {
+    void an_outlier_is_ignored() {
         for (int i = 0; i < 32; i++) {
             fit.add(i == 20 ? noisy(i * POLL + 40_000_000, 0, 100_000) : noisy(i * POLL, 0, 100_000));
         }
@@ -31,25 +31,25 @@ class RateFitTest {
     }
 
     @Test
-    void of_few_answers_no_rate_is_made() {
+    void too_few_samples_yield_no_rate() {
         fit.add(noisy(0, 40 * PPM, 0));
         fit.add(noisy(SECOND, 40 * PPM, 0));
         assertThat(fit.rate()).isZero();
-        assertThat(fit.likeliest()).isEqualTo(noisy(SECOND, 40 * PPM, 0).middle());
+        assertThat(fit.bestEstimate()).isEqualTo(noisy(SECOND, 40 * PPM, 0).middle());
     }
 
     @Test
-    void what_is_likely_is_within_what_is_known() {
+    void the_estimate_is_within_the_interval() {
         for (int i = 0; i < 31; i++) {
             fit.add(noisy(i * POLL, 0, 100_000));
         }
         TimeInterval newest = new TimeInterval(31 * POLL, 31 * POLL + 5_000_000, 31 * POLL + 9_000_000);
         fit.add(newest);
-        assertThat(newest.contains(fit.likeliest())).isTrue();
+        assertThat(newest.contains(fit.bestEstimate())).isTrue();
     }
 
     @Test
-    void what_is_forgotten_is_gone() {
+    void a_reset_discards_all_samples() {
         addMany(20 * PPM);
         fit.forget();
         assertThat(fit.rate()).isZero();

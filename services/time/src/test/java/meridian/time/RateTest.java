@@ -22,7 +22,7 @@ class RateTest {
     }
 
     @Test
-    void what_is_measured_ages_more_slowly() {
+    void a_measured_rate_slows_the_ageing() {
         Rate rate = Rate.between(span(0), span(20 * SECOND));
         TimeInterval now = span(20 * SECOND);
         TimeInterval later = rate.age(now, 22 * SECOND);
@@ -40,20 +40,20 @@ class RateTest {
     }
 
     @Test
-    void what_is_older_than_the_measurement_ages_as_if_there_were_none() {
+    void an_interval_older_than_the_measurement_ages_at_the_default_rate() {
         Rate rate = Rate.between(span(5 * SECOND), span(20 * SECOND));
         assertThat(rate.age(span(4 * SECOND), 22 * SECOND))
                 .isEqualTo(span(4 * SECOND).at(22 * SECOND));
     }
 
     @Test
-    void a_rate_that_no_clock_has_is_not_believed() {
+    void an_implausible_rate_is_ignored() {
         Rate rate = new Rate(0, 80e-6, 90e-6);
         assertThat(rate.age(span(SECOND), 2 * SECOND)).isEqualTo(span(SECOND).at(2 * SECOND));
     }
 
     @Test
-    void the_while_is_taken_of_which_most_is_known() {
+    void the_period_with_the_tightest_bounds_is_used() {
         RateHistory history = new RateHistory();
         assertThat(history.add(span(0))).isEqualTo(Rate.UNKNOWN);
         Rate rate = Rate.UNKNOWN;

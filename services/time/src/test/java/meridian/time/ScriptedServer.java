@@ -16,7 +16,7 @@ import meridian.time.ntp.NtpPacket;
 import meridian.time.ntp.NtpTime;
 import org.assertj.core.api.Assertions;
 
-/** A server on loopback that answers each question with whatever packets a test wants. */
+/** A loopback NTP server with scripted responses. */
 public final class ScriptedServer implements AutoCloseable {
     private static final int PACKET_MAX = 2_048;
     private static final int REFERENCE = 0x4d455249;
@@ -31,13 +31,13 @@ public final class ScriptedServer implements AutoCloseable {
         Thread.ofPlatform().daemon().start(this::serve);
     }
 
-    /** Tells the machine's time, and so much more or less. */
+    /** Serves the machine's time plus an offset. */
     public static ScriptedServer telling(long secondsOff) throws IOException {
         return new ScriptedServer(
-                question -> Stream.of(answer(question, secondsOff).bytes()));
+                question -> Stream.of(respond(question, secondsOff).bytes()));
     }
 
-    public static NtpPacket answer(NtpPacket question, long secondsOff) {
+    public static NtpPacket respond(NtpPacket question, long secondsOff) {
         long now = NtpTime.ofUnix(Machine.clock().unixNanos() + TimeUnit.SECONDS.toNanos(secondsOff));
         return new NtpPacket(
                 Leap.NONE,
@@ -63,8 +63,8 @@ public final class ScriptedServer implements AutoCloseable {
                 socket.receive(packet);
                 NtpPacket question = NtpPacket.read(ByteBuffer.wrap(buffer));
                 questions.add(question);
-                for (byte[] answer : script.apply(question).toList()) {
-                    socket.send(new DatagramPacket(answer, answer.length, packet.getSocketAddress()));
+                for (byte[] response : script.apply(question).toList()) {
+                    socket.send(new DatagramPacket(response, response.length, packet.getSocketAddress()));
                 }
             }
         } catch (IOException e) {
@@ -85,7 +85,7 @@ public final class ScriptedServer implements AutoCloseable {
         socket.close();
     }
 
-    /** A port of loopback on which nobody listens. */
+    /** A loopback port without a listener. */
     public static Address nobody() throws IOException {
         try (DatagramSocket free = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             return new Address("127.0.0.1", free.getLocalPort());

@@ -14,7 +14,7 @@ class SelectionTest {
     private static final long TRUTH = 1_000_000;
 
     @Test
-    void what_a_majority_says_holds_the_truth_whatever_the_others_say() {
+    void an_honest_majority_keeps_the_true_time_in_the_interval() {
         Property.forAll(1_000, SelectionTest::spans, spans -> {
             TimeInterval agreed = Selection.agreed(spans, 1).orElseThrow();
             assertThat(agreed.contains(TRUTH)).isTrue();
@@ -22,13 +22,13 @@ class SelectionTest {
     }
 
     @Test
-    void it_is_no_wider_than_what_the_honest_say() {
+    void it_is_no_wider_than_the_honest_intervals() {
         List<TimeInterval> spans = List.of(span(0, 100), span(50, 150), span(90, 500), span(5_000, 6_000));
         assertThat(Selection.agreed(spans, 1)).contains(span(90, 100));
     }
 
     @Test
-    void without_a_majority_nobody_is_believed() {
+    void without_a_majority_there_is_no_result() {
         assertThat(Selection.agreed(List.of(span(0, 10), span(20, 30)), 1)).isEmpty();
         assertThat(Selection.agreed(List.of(span(0, 10), span(0, 10), span(20, 30), span(20, 30)), 1))
                 .isEmpty();

@@ -19,7 +19,7 @@ class SourceMemoryTest {
     }
 
     @Test
-    void who_contradicts_what_it_said_is_believed_anew() {
+    void a_contradicting_sample_replaces_the_earlier_ones() {
         memory.add(exchange(0, 1_000, 0));
         memory.add(exchange(SECOND, 1_000, 3_600 * SECOND));
         TimeInterval span = memory.span().orElseThrow();
@@ -36,7 +36,7 @@ class SourceMemoryTest {
     }
 
     @Test
-    void what_is_forgotten_is_gone() {
+    void a_reset_discards_all_samples() {
         memory.add(exchange(0, 1_000, 0));
         memory.forget();
         assertThat(memory.span()).isEmpty();
@@ -47,7 +47,7 @@ class SourceMemoryTest {
     /** With a server whose clock shows the tick, and so much more. */
     private static Exchange exchange(long tick, long delay, long ahead) {
         Exchange.Upstream exact = new Exchange.Upstream(1, Leap.NONE, 0, 0, -30, 0);
-        long answered = tick + delay / 2 + ahead;
-        return new Exchange(tick, answered, answered, tick + delay, 0, exact);
+        long responded = tick + delay / 2 + ahead;
+        return new Exchange(tick, responded, responded, tick + delay, 0, exact);
     }
 }

@@ -18,17 +18,18 @@ class TimeConfigTest {
     private static final TimeConfig OFF = TimeConfig.off();
 
     @Test
-    void most_of_the_servers_have_to_agree_unless_it_is_said_otherwise() {
+    void a_majority_of_servers_must_agree_by_default() {
         assertThat(config(1, 0).quorum()).isEqualTo(1);
         assertThat(config(2, 0).quorum()).isEqualTo(2);
         assertThat(config(5, 0).quorum()).isEqualTo(3);
         assertThat(config(5, 1).quorum()).isEqualTo(1);
-        TimeConfig pool = TimeConfig.asking(List.of(TimeConfig.Server.parse("10.0.0.1 pool 6"), SERVER), OFF.polling());
+        TimeConfig pool =
+                TimeConfig.requesting(List.of(TimeConfig.Server.parse("10.0.0.1 pool 6"), SERVER), OFF.polling());
         assertThat(pool.quorum()).isEqualTo(4);
     }
 
     @Test
-    void all_that_is_wrong_is_said_at_once() {
+    void all_errors_are_reported_at_once() {
         assertThatThrownBy(() -> new TimeConfig(
                         Collections.nCopies(33, SERVER),
                         34,
@@ -44,14 +45,14 @@ class TimeConfigTest {
     }
 
     @Test
-    void who_asks_nobody_has_nothing_to_tell() {
+    void serving_requires_a_time_source() {
         TimeConfig.Serving serving = new TimeConfig.Serving(Optional.of(ADDRESS), List.of(), 1);
         assertThatThrownBy(() -> new TimeConfig(List.of(), 0, OFF.polling(), Optional.empty(), SECOND, SECOND, serving))
                 .hasMessageStartingWith("time.listen: without time.servers");
     }
 
     @Test
-    void questions_have_their_manners() {
+    void polling_settings_are_validated() {
         assertThatThrownBy(() -> new TimeConfig.Polling(Duration.ofMillis(999), SECOND, SECOND))
                 .hasMessageContaining("time.poll-min: 999 ms")
                 .hasMessageContaining("time.patience: 1000 ms");
@@ -71,7 +72,7 @@ class TimeConfigTest {
                         new TimeConfig.Server(new Address("fd00::1", 5), Optional.of(-1), false, OptionalInt.empty()));
         assertThat(TimeConfig.Server.parse("10.0.0.1 pool"))
                 .isEqualTo(new TimeConfig.Server(ADDRESS, Optional.empty(), false, OptionalInt.of(4)));
-        assertThat(TimeConfig.Server.parse("10.0.0.1  pool 12").asked()).isEqualTo(12);
+        assertThat(TimeConfig.Server.parse("10.0.0.1  pool 12").requested()).isEqualTo(12);
         for (String wrong : List.of(
                 "",
                 "a b",

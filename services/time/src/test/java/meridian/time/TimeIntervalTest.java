@@ -15,7 +15,7 @@ class TimeIntervalTest {
     }
 
     @Test
-    void two_say_more_than_one() {
+    void intersection_narrows_an_interval() {
         TimeInterval early = new TimeInterval(0, 0, 1_000_000);
         TimeInterval late = new TimeInterval(SECOND, SECOND + 900_000, SECOND + 5_000_000);
         TimeInterval both = early.meet(late).orElseThrow();
@@ -24,13 +24,13 @@ class TimeIntervalTest {
     }
 
     @Test
-    void who_contradict_each_other_do_not_meet() {
+    void contradicting_intervals_do_not_intersect() {
         assertThat(new TimeInterval(0, 0, 10).meet(new TimeInterval(0, 11, 20))).isEmpty();
         assertThat(new TimeInterval(0, 0, 10).meet(new TimeInterval(0, 10, 20))).contains(new TimeInterval(0, 10, 10));
     }
 
     @Test
-    void an_exchange_says_what_cause_and_effect_say() {
+    void an_exchange_bounds_the_time_by_causality() {
         Exchange.Upstream exact = new Exchange.Upstream(1, Leap.NONE, 0, 0, -30, 0);
         TimeInterval span = new Exchange(1_000, 50_000, 50_200, 3_000, 0, exact).span();
         assertThat(span.tick()).isEqualTo(3_000);
@@ -39,7 +39,7 @@ class TimeIntervalTest {
     }
 
     @Test
-    void what_the_server_does_not_know_nobody_learns_from_it() {
+    void the_servers_own_error_widens_the_interval() {
         Exchange.Upstream vague = new Exchange.Upstream(2, Leap.NONE, 600, 400, -30, 0);
         TimeInterval span = new Exchange(1_000, 50_000, 50_200, 3_000, 50, vague).span();
         assertThat(span.width()).isBetween(1_800L + 2 * (700 + 50), 1_800L + 2 * (700 + 50) + 10);

@@ -14,7 +14,7 @@ class TimeJsonTest {
     private static final long NOON = 1_767_268_800_000_000_000L;
 
     @Test
-    void what_is_known_is_shown_in_seconds() {
+    void known_values_are_shown_in_seconds() {
         TimeStatus.SourceStatus source = new TimeStatus.SourceStatus(
                 "10.0.0.1:123",
                 TimeStatus.Mark.CHOSEN,
@@ -62,10 +62,10 @@ class TimeJsonTest {
     }
 
     @Test
-    void what_is_not_known_is_null() {
+    void unknown_values_are_null() {
         JsonNode json = TimeJson.of(new TimeStatus(
                 new Now(Now.State.FREE_RUNNING, NOON, Long.MIN_VALUE, Long.MAX_VALUE),
-                "no server has told the time yet",
+                "no server has provided the time yet",
                 false,
                 0,
                 List.of(),

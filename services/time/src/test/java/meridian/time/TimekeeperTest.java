@@ -22,8 +22,8 @@ import meridian.base.Network;
 import meridian.base.Timestamp;
 import meridian.time.ntp.NtpClient;
 import meridian.time.ntp.NtpPacket;
-import meridian.time.ntp.PacketAuthenticator;
 import meridian.time.ntp.NtpRequest;
+import meridian.time.ntp.PacketAuthenticator;
 import meridian.time.ntp.Reply;
 import meridian.time.ntp.SharedKeys;
 import meridian.time.nts.Authorities;
@@ -59,7 +59,7 @@ class TimekeeperTest {
     }
 
     @Test
-    void whoever_waits_for_a_timestamp_waits_until_it_is_past_for_sure() throws Exception {
+    void commit_wait_lasts_until_the_timestamp_is_certainly_past() throws Exception {
         try (ScriptedServer server = ScriptedServer.telling(0);
                 Timekeeper keeper = open(config(List.of(server.address()), Optional.empty()))) {
             await(keeper, TimekeeperTest::isSynchronised);
@@ -75,7 +75,7 @@ class TimekeeperTest {
     }
 
     @Test
-    void where_nobody_knows_the_time_nothing_is_past_for_sure() throws Exception {
+    void commit_wait_fails_while_the_time_is_unknown() throws Exception {
         try (Timekeeper keeper = open(TimeConfig.off())) {
             assertThat(keeper.awaitPast(Timestamp.of(1, 0), Duration.ofMillis(10)))
                     .isFalse();
@@ -83,7 +83,7 @@ class TimekeeperTest {
     }
 
     @Test
-    void what_was_known_is_remembered() throws Exception {
+    void the_history_is_recorded() throws Exception {
         try (ScriptedServer server = ScriptedServer.telling(7_200);
                 Timekeeper keeper = open(config(List.of(server.address()), Optional.empty()))) {
             while (keeper.history().stream().noneMatch(point -> point.bound().isPresent())) {
@@ -96,7 +96,7 @@ class TimekeeperTest {
     }
 
     @Test
-    void a_liar_is_outvoted() throws Exception {
+    void a_falseticker_is_outvoted() throws Exception {
         try (ScriptedServer one = ScriptedServer.telling(0);
                 ScriptedServer other = ScriptedServer.telling(0);
                 ScriptedServer liar = ScriptedServer.telling(-7_200);
@@ -111,7 +111,7 @@ class TimekeeperTest {
     }
 
     @Test
-    void a_node_passes_its_time_on() throws Exception {
+    void a_node_serves_its_time() throws Exception {
         Address port = ScriptedServer.nobody();
         try (ScriptedServer root = ScriptedServer.telling(0);
                 Timekeeper first = open(config(List.of(root.address()), Optional.of(port)))) {
@@ -119,7 +119,7 @@ class TimekeeperTest {
             try (Timekeeper second = open(config(List.of(port), Optional.empty()))) {
                 TimeStatus status = await(second, TimekeeperTest::isSynchronised);
                 assertThat(status.sources().getFirst().stratum()).isEqualTo(2);
-                await(first, known -> known.served().orElseThrow().answered() > 0);
+                await(first, known -> known.served().orElseThrow().responded() > 0);
                 assertThat(second.now().latest())
                         .isGreaterThanOrEqualTo(Machine.clock().unixNanos());
             }
@@ -127,7 +127,7 @@ class TimekeeperTest {
     }
 
     @Test
-    void a_node_tells_another_afterwards_when_its_answers_left() throws Exception {
+    void nodes_use_interleaved_mode() throws Exception {
         Address port = ScriptedServer.nobody();
         try (ScriptedServer root = ScriptedServer.telling(0);
                 Timekeeper first = open(config(List.of(root.address()), Optional.of(port)));
@@ -138,10 +138,10 @@ class TimekeeperTest {
             InetSocketAddress server = new InetSocketAddress(port.host(), port.port());
             Optional<NtpRequest.Earlier> earlier = Optional.empty();
             for (int i = 0; i < 3; i++) {
-                Reply reply = client.ask(server, PacketAuthenticator.NONE, earlier);
-                assertThat(reply).isInstanceOf(Reply.Answer.class);
-                Optional<Exchange> told = ((Reply.Answer) reply).earlier();
-                assertThat(told.isPresent())
+                Reply reply = client.request(server, PacketAuthenticator.NONE, earlier);
+                assertThat(reply).isInstanceOf(Reply.Response.class);
+                Optional<Exchange> reported = ((Reply.Response) reply).earlier();
+                assertThat(reported.isPresent())
                         .as("answer %d tells of the one before", i)
                         .isEqualTo(i == 2);
                 earlier = NtpRequest.Earlier.of(server, reply);
@@ -150,30 +150,30 @@ class TimekeeperTest {
     }
 
     @Test
-    void a_server_may_have_to_prove_its_answers() throws Exception {
+    void a_server_can_be_authenticated() throws Exception {
         SharedKeys keys = SharedKeys.parse("7 AES256 HEX:" + "0f".repeat(32));
         Address port = ScriptedServer.nobody();
         try (ScriptedServer root = ScriptedServer.telling(0);
                 Timekeeper first = open(config(List.of(root.address()), Optional.of(port)), keys);
-                Timekeeper trusting = open(asking(port, Optional.of(7)), keys);
-                Timekeeper doubting = open(asking(root.address(), Optional.of(7)), keys)) {
+                Timekeeper trusting = open(requesting(port, Optional.of(7)), keys);
+                Timekeeper doubting = open(requesting(root.address(), Optional.of(7)), keys)) {
             await(first, TimekeeperTest::isSynchronised);
             await(trusting, TimekeeperTest::isSynchronised);
-            TimeStatus doubts = await(
-                    doubting, known -> known.sources().getFirst().error().contains("not proved"));
+            TimeStatus doubts =
+                    await(doubting, known -> known.sources().getFirst().error().contains("not authenticated"));
             assertThat(doubts.now().isBounded()).isFalse();
         }
     }
 
     @Test
-    void a_key_that_is_not_there_is_told() {
-        assertThatThrownBy(() -> open(asking(new Address("10.0.0.1", 123), Optional.of(8)), SharedKeys.none()))
+    void a_missing_key_is_reported() {
+        assertThatThrownBy(() -> open(requesting(new Address("10.0.0.1", 123), Optional.of(8)), SharedKeys.none()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessage("time.servers: 10.0.0.1:123 is to be asked with key 8, which time.key-file does not have");
     }
 
-    private static TimeConfig asking(Address server, Optional<Integer> key) {
-        return TimeConfig.asking(List.of(new TimeConfig.Server(server, key, false, OptionalInt.empty())), POLLING);
+    private static TimeConfig requesting(Address server, Optional<Integer> key) {
+        return TimeConfig.requesting(List.of(new TimeConfig.Server(server, key, false, OptionalInt.empty())), POLLING);
     }
 
     @Test
@@ -189,7 +189,7 @@ class TimekeeperTest {
     }
 
     @Test
-    void a_port_that_is_taken_is_told() throws Exception {
+    void a_port_in_use_is_reported() throws Exception {
         try (DatagramSocket taken = new DatagramSocket(0, InetAddress.getLoopbackAddress());
                 ScriptedServer server = ScriptedServer.telling(0)) {
             Address port = new Address("127.0.0.1", taken.getLocalPort());
@@ -200,24 +200,24 @@ class TimekeeperTest {
     }
 
     @Test
-    void what_a_server_forbids_is_not_done() throws Exception {
+    void a_kiss_of_death_is_obeyed() throws Exception {
         try (ScriptedServer server = new ScriptedServer(question -> Stream.of(denied(question)));
                 Timekeeper keeper = open(config(List.of(server.address()), Optional.empty()))) {
             TimeStatus status =
-                    await(keeper, known -> known.sources().getFirst().error().contains("wants no questions"));
-            assertThat(status.sources().getFirst().error()).isEqualTo("it wants no questions from us (DENY)");
+                    await(keeper, known -> known.sources().getFirst().error().contains("denies us access"));
+            assertThat(status.sources().getFirst().error()).isEqualTo("it denies us access (DENY)");
             assertThat(status.now().state()).isEqualTo(Now.State.FREE_RUNNING);
             assertThat(server.questions).hasSize(1);
         }
     }
 
-    /** Nobody asks it again, so what it said would otherwise count for ever. */
+    /** It is not polled again, so its samples would otherwise count for ever. */
     @Test
-    void a_server_that_wants_no_more_questions_has_no_say_any_more() throws Exception {
-        AtomicInteger asked = new AtomicInteger();
+    void a_server_that_denies_access_no_longer_counts() throws Exception {
+        AtomicInteger requested = new AtomicInteger();
         try (ScriptedServer server = new ScriptedServer(question -> Stream.of(
-                        asked.incrementAndGet() == 1
-                                ? ScriptedServer.answer(question, 0).bytes()
+                        requested.incrementAndGet() == 1
+                                ? ScriptedServer.respond(question, 0).bytes()
                                 : denied(question)));
                 Timekeeper keeper = open(config(List.of(server.address()), Optional.empty()))) {
             await(keeper, TimekeeperTest::isSynchronised);

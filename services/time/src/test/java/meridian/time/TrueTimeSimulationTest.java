@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** In worlds of many kinds the true time is always within the bound, and our clock never runs backwards. */
+/** In many simulated scenarios the true time is always within the bound, and our clock never runs backwards. */
 @Execution(ExecutionMode.CONCURRENT)
 class TrueTimeSimulationTest {
     private static final int WORLDS = 200;
@@ -83,7 +83,7 @@ class TrueTimeSimulationTest {
     }
 
     @Test
-    void a_second_more_or_less_at_the_end_of_the_day() {
+    void a_leap_second() {
         for (Leap leap : List.of(Leap.SECOND_INSERTED, Leap.SECOND_DELETED)) {
             Property.forAll(WORLDS, TrueTimeSimulationTest::threeHonestServers, world -> {
                 World.Watch watch = new World.Watch(world);

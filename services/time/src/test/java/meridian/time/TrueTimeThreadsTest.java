@@ -22,7 +22,7 @@ class TrueTimeThreadsTest {
     private final TrueTime time = new TrueTime(World.askingOne(), Steering.NONE, Machine.clock(), Machine.ticker());
 
     @Test
-    void nobody_sees_an_earlier_time_than_somebody_else_saw_before() throws Exception {
+    void readings_are_monotonic_across_threads() throws Exception {
         steer(0);
         AtomicLong latest = new AtomicLong(time.unixNanos());
         AtomicBoolean over = new AtomicBoolean();
@@ -55,9 +55,10 @@ class TrueTimeThreadsTest {
     /** To and fro by so much that the clock hurries one time and waits the next. */
     private void steer(int number) {
         long tick = Machine.ticker().nanos();
-        long told = Machine.clock().unixNanos() + (number % 2 == 0 ? APART : -APART);
+        long reported = Machine.clock().unixNanos() + (number % 2 == 0 ? APART : -APART);
         Exchange.Upstream upstream = new Exchange.Upstream(1, Leap.NONE, 0, 1_000, -20, 1);
-        Exchange exchange = new Exchange(tick, told, told, Machine.ticker().nanos(), 0, upstream);
-        time.heard(time.servers().getFirst(), InetAddress.getLoopbackAddress(), new Reply.Answer(exchange, false));
+        Exchange exchange =
+                new Exchange(tick, reported, reported, Machine.ticker().nanos(), 0, upstream);
+        time.received(time.servers().getFirst(), InetAddress.getLoopbackAddress(), new Reply.Response(exchange, false));
     }
 }

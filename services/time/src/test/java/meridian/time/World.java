@@ -12,16 +12,16 @@ import meridian.base.Clock;
 import meridian.base.Ticker;
 import meridian.testkit.SeededRandomness;
 import meridian.time.ntp.NtpPacket;
-import meridian.time.ntp.NtpTime;
-import meridian.time.ntp.PollInterval;
-import meridian.time.ntp.PacketAuthenticator;
 import meridian.time.ntp.NtpRequest;
+import meridian.time.ntp.NtpTime;
+import meridian.time.ntp.PacketAuthenticator;
+import meridian.time.ntp.PollInterval;
 import meridian.time.ntp.Reply;
 import meridian.time.socket.StampClock;
 
 /**
- * A machine among servers, in a world whose true time is known. Its monotonic clock runs a little wrong, it may sleep and
- * its clock may be set; packets take their time, each way another, and get lost.
+ * Simulation of a machine and its servers with a known true time. The monotonic clock drifts, the machine may be
+ * suspended and its clock stepped; packets have asymmetric delays and get lost.
  */
 public final class World {
     static final long BEGIN = 1_767_225_600_000_000_000L;
@@ -57,7 +57,7 @@ public final class World {
         this(randomness, servers, randomness.chance(0.5));
     }
 
-    /** @param isSteered does somebody steer the machine's clock, so that the monotonic one is bent by it? */
+    /** @param isSteered whether another program steers the machine's clock, and so the monotonic one */
     World(SeededRandomness randomness, List<Server> servers, boolean isSteered) {
         this.randomness = randomness;
         this.servers.addAll(servers);
@@ -71,7 +71,7 @@ public final class World {
         }
         TimeConfig.Polling polling =
                 new TimeConfig.Polling(Duration.ofSeconds(POLL), Duration.ofSeconds(4 * POLL), Duration.ofSeconds(1));
-        this.config = TimeConfig.asking(addresses, polling);
+        this.config = TimeConfig.requesting(addresses, polling);
         this.time = new TrueTime(config, () -> !isSteered, clock(), ticker());
         this.epoch = time.epoch();
         for (Server ignored : servers) {
@@ -83,20 +83,20 @@ public final class World {
 
     /** For a machine that asks one server. */
     public static TimeConfig askingOne() {
-        return TimeConfig.asking(
+        return TimeConfig.requesting(
                 List.of(TimeConfig.Server.parse("192.0.2.1")), TimeConfig.off().polling());
     }
 
     /** The same, on a network of PTP. */
-    static TimeConfig withPtp(TimeConfig asking, TimeConfig.Ptp ptp) {
+    static TimeConfig withPtp(TimeConfig requesting, TimeConfig.Ptp ptp) {
         return new TimeConfig(
-                asking.servers(),
-                asking.sourcesMin(),
-                asking.polling(),
+                requesting.servers(),
+                requesting.sourcesMin(),
+                requesting.polling(),
                 Optional.of(ptp),
-                asking.boundMax(),
-                asking.peersApartMax(),
-                asking.serving());
+                requesting.boundMax(),
+                requesting.peersApartMax(),
+                requesting.serving());
     }
 
     /** Servers of which a minority lies. */
@@ -156,7 +156,7 @@ public final class World {
         drift += change;
     }
 
-    /** Nothing counts but the clock on the board. */
+    /** Only the hardware clock advances. */
     void sleep(Duration duration) {
         truth += duration.toNanos();
         wallAhead += duration.toNanos();
@@ -184,7 +184,7 @@ public final class World {
         networkIsUp = true;
     }
 
-    /** Lets the time pass, and has servers asked when they are due. */
+    /** Advances the time, and polls servers when they are due. */
     void live(Duration duration, Runnable check) {
         long end = truth + duration.toNanos();
         while (truth < end) {
@@ -194,7 +194,7 @@ public final class World {
             advance(Math.max(0, until - truth));
             check.run();
             if (truth >= due.get(next)) {
-                ask(next);
+                request(next);
                 check.run();
             }
         }
@@ -204,7 +204,7 @@ public final class World {
         time.now();
         if (!time.epoch().equals(epoch)) {
             epoch = time.epoch();
-            paces.forEach(PollInterval::hurry);
+            paces.forEach(PollInterval::expedite);
             due.replaceAll(ignored -> truth);
         }
     }
@@ -217,10 +217,10 @@ public final class World {
         return next;
     }
 
-    private void ask(int index) {
+    private void request(int index) {
         Reply reply = reply(index);
-        time.heard(time.servers().get(index), InetAddress.getLoopbackAddress(), reply);
-        paces.get(index).heard(reply);
+        time.received(time.servers().get(index), InetAddress.getLoopbackAddress(), reply);
+        paces.get(index).received(reply);
         due.set(index, truth + paces.get(index).pause().toNanos());
     }
 
@@ -229,20 +229,23 @@ public final class World {
         InetSocketAddress address =
                 new InetSocketAddress(config.servers().get(index).address().host(), index + 1);
         NtpRequest question = new NtpRequest(
-                randomness.nextLong(), PacketAuthenticator.NONE, earlier.get(index).filter(_ -> server.tellsLater()));
-        long asked = (long) tick;
+                randomness.nextLong(),
+                PacketAuthenticator.NONE,
+                earlier.get(index).filter(_ -> server.tellsLater()));
+        long requested = (long) tick;
         advance(server.way(randomness));
-        byte[] answer = server.answer(question.packet(), truth(), announced(), randomness);
+        byte[] response = server.respond(question.packet(), truth(), announced(), randomness);
         advance(server.way(randomness));
         Reply reply = !networkIsUp || randomness.chance(server.loss())
                 ? new Reply.Silence()
-                : question.read(ByteBuffer.wrap(answer), new NtpRequest.Stamps(asked, (long) tick, 0, false));
-        sequels += reply instanceof Reply.Answer told && told.earlier().isPresent() ? 1 : 0;
+                : question.read(ByteBuffer.wrap(response), new NtpRequest.Stamps(requested, (long) tick, 0, false));
+        sequels +=
+                reply instanceof Reply.Response reported && reported.earlier().isPresent() ? 1 : 0;
         earlier.set(index, NtpRequest.Earlier.of(address, reply));
         return reply;
     }
 
-    /** What the node's time is allowed to be at any moment. */
+    /** Checks the invariants of the node's time. */
     static final class Watch implements Runnable {
         private final World world;
         private long last = Long.MIN_VALUE;
@@ -350,7 +353,7 @@ public final class World {
             return wayLeast + randomness.between(0, jitter);
         }
 
-        byte[] answer(byte[] packet, long truth, Leap leap, SeededRandomness randomness) {
+        byte[] respond(byte[] packet, long truth, Leap leap, SeededRandomness randomness) {
             NtpPacket question = NtpPacket.read(ByteBuffer.wrap(packet));
             long held = randomness.between(0, 1_000);
             long received = NtpTime.ofUnix(truth + off - held);

@@ -1,6 +1,6 @@
 package meridian.bench;
 
-/** The benchmark cannot go on. The message says what happened and what to do, and is all that the user sees. */
+/** A fatal benchmark error. The message says what happened and what to do, and is all that the user sees. */
 public final class BenchFailure extends RuntimeException {
     public BenchFailure(String message) {
         super(message);

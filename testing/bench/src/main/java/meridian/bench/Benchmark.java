@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import meridian.base.Clock;
@@ -36,9 +37,9 @@ public final class Benchmark {
 
     /**
      * @param benchmark the name of the benchmark
-     * @param peers the systems to compare with; the goals are about the first
-     * @param subject Meridian, with a folder for what its commands say
-     * @param home the folder of the sources, where the launcher is
+     * @param peers the systems to compare with; the goals refer to the first
+     * @param subject Meridian, with a folder for its command output
+     * @param home the source folder, with the launcher
      */
     public Benchmark(
             String benchmark,
@@ -60,7 +61,7 @@ public final class Benchmark {
     /**
      * Runs it and prints the result.
      *
-     * @param suite what is measured of Meridian
+     * @param suite the measurements of Meridian
      */
     public void run(Suite suite, Progress progress, PrintWriter out) {
         options.check();
@@ -133,10 +134,11 @@ public final class Benchmark {
                 : Profiler.NONE;
         List<String> names = measures.stream().map(Measure::name).toList();
         boolean leaderOnly = options.target() == RunOptions.Target.LEADER;
-        return new BenchmarkRun.Plan(options.schedule(), Set.copyOf(names), leaderOnly, work, folder.resolve("logs"), profiler);
+        return new BenchmarkRun.Plan(
+                options.schedule(), Set.copyOf(names), leaderOnly, work, folder.resolve("logs"), profiler);
     }
 
-    /** Folders of this machine tell nothing to those who read the report elsewhere. */
+    /** Local paths mean nothing to readers of the report. */
     private Map<String, Report.SystemFacts> facts(Map<String, String> versions, BenchmarkRun.Result result, Path work) {
         Map<String, Report.SystemFacts> facts = new LinkedHashMap<>();
         versions.forEach((name, version) -> {
@@ -152,9 +154,11 @@ public final class Benchmark {
 
     private void publish(Report report, Path folder, Progress progress, PrintWriter out) {
         String json = new JsonReport(report).text();
-        write(folder, "report", report.markdown(), json, progress);
+        write(folder.resolve("report.md"), report.markdown(), progress);
+        write(folder.resolve("report.json"), json + "\n", progress);
         if (options.record()) {
-            write(home.resolve("docs/benchmarks"), benchmark, report.markdown(), json, progress);
+            write(home.resolve("docs/benchmarks/" + benchmark + ".md"), report.markdown(), progress);
+            write(home.resolve("docs/benchmarks/data/" + benchmark + ".json"), json + "\n", progress);
         }
         out.println(
                 switch (options.output()) {
@@ -164,14 +168,13 @@ public final class Benchmark {
         out.flush();
     }
 
-    private static void write(Path folder, String name, String markdown, String json, Progress progress) {
-        Folders.create(folder);
+    private static void write(Path file, String text, Progress progress) {
+        Folders.create(Objects.requireNonNull(file.getParent()));
         try {
-            Files.writeString(folder.resolve(name + ".md"), markdown);
-            Files.writeString(folder.resolve(name + ".json"), json + "\n");
+            Files.writeString(file, text);
         } catch (IOException e) {
-            throw new BenchFailure("Cannot write the report to " + folder + ": " + e.getMessage(), e);
+            throw new BenchFailure("Cannot write the report to " + file + ": " + e.getMessage(), e);
         }
-        progress.say("report: %s/%s.md and .json", folder, name);
+        progress.print("report: %s", file);
     }
 }

@@ -31,9 +31,9 @@ final class BenchmarkRun {
      * What to run.
      *
      * @param only the names of the measures to take
-     * @param leaderOnly whether all clients talk to the leader instead of to all nodes
-     * @param workFolder where the systems keep their data; both use the same disk
-     * @param logFolder where the logs of a turn that fails are kept
+     * @param leaderOnly whether all clients use the leader instead of all nodes
+     * @param workFolder the systems' data folder; both use the same disk
+     * @param logFolder where the logs of a failed turn are kept
      */
     record Plan(
             Schedule schedule,
@@ -48,9 +48,9 @@ final class BenchmarkRun {
     }
 
     /**
-     * What came of it.
+     * The results.
      *
-     * @param commandLines for each system, the command line of its first node: the settings that it really had
+     * @param commandLines for each system, the actual command line of its first node
      */
     record Result(List<Sample> samples, Map<String, String> commandLines) {
         Result {
@@ -80,7 +80,7 @@ final class BenchmarkRun {
     }
 
     private void turn(Contender contender, int round) {
-        progress.say(
+        progress.print(
                 "%s, round %d of %d", contender.name(), round, plan.schedule().rounds());
         Optional<Stay> earlier = Optional.ofNullable(stays.get(contender.name()));
         boolean warm = earlier.isPresent();
@@ -92,7 +92,7 @@ final class BenchmarkRun {
             samples.addAll(new Turn(plan, contender, stay.running(), round, warm, progress, ticker).measure());
         } catch (BenchFailure e) {
             Folders.copyLogs(stay.folder(), plan.logFolder());
-            progress.say("The logs of the nodes are kept in %s", plan.logFolder());
+            progress.print("The logs of the nodes are kept in %s", plan.logFolder());
             throw e;
         }
         if (!contender.suite().staysUp()) {
@@ -126,13 +126,13 @@ final class BenchmarkRun {
         contender.suite().protocol().awaitFirstWrite(stay.running());
         double up = ticker.since(stay.begunNanos()).toNanos() / 1e9;
         Sample start = new Sample(Suite.START.name(), contender.name(), round, up, Optional.empty());
-        progress.say("  %s", start.text(Suite.START.quantity()));
+        progress.print("  %s", start.text(Suite.START.quantity()));
         samples.add(start);
         commandLines.putIfAbsent(
                 contender.name(),
                 MachineFacts.commandLine(stay.running().processIds().getFirst()));
     }
 
-    /** A system that runs, for one turn or for several, and how to end that. */
+    /** A running system, for one or several turns, and its cleanup step. */
     private record Stay(RunningSystem running, long begunNanos, Path folder, Cleanup.Step end) {}
 }

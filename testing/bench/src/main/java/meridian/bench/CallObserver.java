@@ -6,20 +6,18 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 
-/** Turns the end of one gRPC call into the end of an operation. */
+/** Completes an operation when its gRPC call completes. */
 public final class CallObserver<T> implements StreamObserver<T> {
     private final Completion completion;
     private final Function<T, Optional<String>> check;
     private Optional<String> problem = Optional.empty();
 
-    /** Whatever the system calls a success is one. */
+    /** Accepts every successful response. */
     public CallObserver(Completion completion) {
         this(completion, _ -> Optional.empty());
     }
 
-    /**
-     * @param check says what is wrong with an answer that the system calls a success, if anything
-     */
+    /** @param check returns what is wrong with a successful response, if anything */
     public CallObserver(Completion completion, Function<T, Optional<String>> check) {
         this.completion = completion;
         this.check = check;
@@ -40,9 +38,9 @@ public final class CallObserver<T> implements StreamObserver<T> {
         problem.ifPresentOrElse(completion::failed, completion::succeeded);
     }
 
-    /** The same for what a client library answers. */
-    public static void tell(Completion completion, CompletableFuture<?> answer) {
-        answer.whenComplete((_, failure) -> {
+    /** The same for the future of a client library. */
+    public static void report(Completion completion, CompletableFuture<?> response) {
+        response.whenComplete((_, failure) -> {
             if (failure == null) {
                 completion.succeeded();
             } else {
@@ -51,7 +49,7 @@ public final class CallObserver<T> implements StreamObserver<T> {
         });
     }
 
-    /** What a gRPC call says about its failure; of any other failure, its first cause. */
+    /** The status of a failed gRPC call; for other failures, the root cause. */
     public static String reason(Throwable failure) {
         Status status = Status.fromThrowable(failure);
         String description = status.getDescription();

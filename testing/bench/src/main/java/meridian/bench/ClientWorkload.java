@@ -4,7 +4,7 @@ import java.util.List;
 import meridian.base.Address;
 import meridian.base.Ticker;
 
-/** What a number of clients in this process do at the same time, each waiting for its answers. */
+/** A workload of concurrent in-process clients, each waiting for its responses. */
 public interface ClientWorkload extends Workload {
     /** Connects the clients to these endpoints. */
     Clients connect(List<Address> endpoints);

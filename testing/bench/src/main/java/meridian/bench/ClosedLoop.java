@@ -12,16 +12,16 @@ import meridian.bench.report.Window;
 import org.HdrHistogram.Recorder;
 
 /**
- * Keeps every client busy with one request at a time: the next one starts when the answer to the last has come, on the
- * thread that brought it.
+ * Closed-loop load generator: each client sends its next request when the last response arrives, on the thread that
+ * received it.
  *
- * <p>Such a loop slows down together with the system, so a stall counts once per client and not once per request that
- * an open world would have sent meanwhile (coordinated omission). That is fair between two systems under the same loop;
- * it is not what users see who do not wait for each other.
+ * <p>Such a loop slows down with the system, so a stall counts once per client and not once per request that an open
+ * loop would have sent meanwhile (coordinated omission). That is fair between two systems under the same loop, but not
+ * what independent users see.
  */
 public final class ClosedLoop implements AutoCloseable {
     private static final Duration PAUSE_AFTER_ERROR = Duration.ofMillis(10);
-    private static final Duration LAST_ANSWER_WAIT_MAX = Duration.ofSeconds(30);
+    private static final Duration LAST_RESPONSE_TIMEOUT = Duration.ofSeconds(30);
     private static final long LATENCY_NANOS_MIN = 1_000;
     private static final long LATENCY_NANOS_MAX = Duration.ofMinutes(2).toNanos();
     private static final int SIGNIFICANT_DIGITS = 3;
@@ -41,14 +41,14 @@ public final class ClosedLoop implements AutoCloseable {
         this.windowOpenedNanos = ticker.nanos();
     }
 
-    /** Sets all clients to work. Whoever starts the loop closes it, before the connections. */
+    /** Starts all clients. The caller closes the loop, before the connections. */
     public static ClosedLoop start(List<Operation> operations, Ticker ticker) {
         ClosedLoop loop = new ClosedLoop(operations.size(), ticker);
         operations.forEach(operation -> loop.new Client(operation).next());
         return loop;
     }
 
-    /** Lets the clients work for this long. Ends earlier, with true, when all of them have nothing left to do. */
+    /** Runs the clients for this long. Returns early, with true, when all are exhausted. */
     public boolean run(Duration duration) {
         try {
             return unfinished.await(duration.toNanos(), TimeUnit.NANOSECONDS);
@@ -58,12 +58,12 @@ public final class ClosedLoop implements AutoCloseable {
         }
     }
 
-    /** Forgets what was measured so far. Only one thread opens and closes windows. */
+    /** Resets the measurements. Only one thread opens and closes windows. */
     void openWindow() {
         closeWindow();
     }
 
-    /** What happened since the last window was opened or closed. */
+    /** The measurements since the last window was opened or closed. */
     public Window closeWindow() {
         long now = ticker.nanos();
         Window window =
@@ -72,14 +72,14 @@ public final class ClosedLoop implements AutoCloseable {
         return window;
     }
 
-    /** Waits a bounded time for the last answers. No client sends anything afterwards. */
+    /** Waits a bounded time for the last responses. No client sends anything afterwards. */
     @Override
     public void close() {
         open = false;
         try {
-            if (!unfinished.await(LAST_ANSWER_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!unfinished.await(LAST_RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new BenchFailure(unfinished.getCount() + " clients got no answer within "
-                        + LAST_ANSWER_WAIT_MAX.toSeconds() + " s: see the logs of the nodes.");
+                        + LAST_RESPONSE_TIMEOUT.toSeconds() + " s: see the logs of the nodes.");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -116,7 +116,7 @@ public final class ClosedLoop implements AutoCloseable {
             next();
         }
 
-        /** Without the pause, an endpoint that is down would be asked in a busy and ever deeper loop. */
+        /** Without the pause, an endpoint that is down would be retried in a busy, ever deeper recursion. */
         @Override
         public void failed(String reason) {
             errors.count(reason);

@@ -1,14 +1,14 @@
 package meridian.bench;
 
-/** Who hears of the end of a request. */
+/** Callback for the completion of a request. */
 public interface Completion {
     void succeeded();
 
-    /** It succeeded, and what counts is this time instead of the one since its start. */
+    /** Success with this latency, instead of the time since its start. */
     void succeededAfter(long nanos);
 
     void failed(String reason);
 
-    /** Nothing was sent, because this client has nothing left to ask. */
+    /** Nothing was sent, because this client has no more requests. */
     void exhausted();
 }

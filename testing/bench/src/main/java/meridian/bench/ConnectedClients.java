@@ -2,7 +2,7 @@ package meridian.bench;
 
 import java.util.List;
 
-/** What clients do, and how to take away what they are connected by. */
+/** The clients' operations, and the action that disconnects them. */
 public record ConnectedClients(Runnable disconnect, List<Operation> operations) implements Clients {
     public ConnectedClients {
         operations = List.copyOf(operations);

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import meridian.base.Address;
 
 /**
- * The gRPC connections of the load generator. Answers are handled on the event loops themselves: hand-offs to other
- * threads would take processor time away from the nodes on the same machine.
+ * The gRPC connections of the load generator. Responses are handled on the event loops: hand-offs to other threads
+ * would take CPU time from the nodes on the same machine.
  */
 public final class Connections implements AutoCloseable {
     private static final int EVENT_LOOPS = 2;
@@ -40,7 +40,7 @@ public final class Connections implements AutoCloseable {
         return channels.get(client % channels.size());
     }
 
-    /** Tries again at once what could not be connected, instead of after gRPC's pause of a second and more. */
+    /** Reconnects at once, skipping gRPC's backoff of a second or more. */
     public void retryNow() {
         channels.forEach(ManagedChannel::resetConnectBackoff);
     }

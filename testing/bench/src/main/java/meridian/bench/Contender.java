@@ -1,6 +1,6 @@
 package meridian.bench;
 
-/** A system in a race, and what is measured of it. */
+/** A system in a comparison, and its suite. */
 record Contender(SystemUnderTest system, Suite suite) {
     String name() {
         return system.name();

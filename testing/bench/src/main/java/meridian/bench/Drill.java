@@ -3,19 +3,19 @@ package meridian.bench;
 import meridian.base.Address;
 import meridian.bench.report.Measure;
 
-/** Something hard that is done to a system, apart from all load. */
+/** A one-off test of a system without load, such as a failover. */
 public interface Drill {
     /** The measure that this drill feeds. */
     Measure measure();
 
     /**
-     * Whether it needs a system of which nothing was asked yet: then it is done once, first of all. Otherwise it is the last
-     * thing in every turn, and may leave damage.
+     * Whether it needs a fresh system: then it runs once, first. Otherwise it runs last in every turn, and may leave
+     * damage.
      */
     default boolean comesFirst() {
         return false;
     }
 
-    /** Does it and returns how it went, in the unit of the measure. */
+    /** Runs it and returns the result, in the unit of the measure. */
     double run(RunningSystem running, Address leader);
 }

@@ -19,12 +19,13 @@ public final class FirstWrite {
      *
      * @param attempt tries a write and returns what went wrong, if anything
      */
-    public static void await(RunningSystem running, Address asked, Supplier<Optional<String>> attempt, Ticker ticker) {
+    public static void await(
+            RunningSystem running, Address requested, Supplier<Optional<String>> attempt, Ticker ticker) {
         long begun = ticker.nanos();
         Optional<String> problem = attempt.get();
         while (problem.isPresent()) {
             if (ticker.since(begun).compareTo(WAIT_MAX) > 0) {
-                throw new BenchFailure("No write succeeded at " + asked + " within " + WAIT_MAX.toSeconds()
+                throw new BenchFailure("No write succeeded at " + requested + " within " + WAIT_MAX.toSeconds()
                         + " s; the last answer was: " + problem.get());
             }
             running.requireAlive();

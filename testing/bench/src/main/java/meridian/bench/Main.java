@@ -9,8 +9,8 @@ import meridian.bench.edge.EdgeCommand;
 import meridian.bench.etcd.EtcdCommand;
 import meridian.bench.etcd.LoadCommand;
 import meridian.bench.files.S3Command;
-import meridian.bench.lock.LocksCommand;
 import meridian.bench.kafka.LogCommand;
+import meridian.bench.lock.LocksCommand;
 import meridian.bench.regions.RegionsCommand;
 import meridian.bench.time.BoundCommand;
 import meridian.bench.time.ClockCommand;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Model.OptionSpec;
 /** The benchmarks behind {@code ./meridian bench}. */
 @Command(
         name = "meridian bench",
-        description = "Measures Meridian next to its peers, on this machine.",
+        description = "Benchmarks Meridian against its peers on this machine.",
         subcommands = {
             EtcdCommand.class,
             LocksCommand.class,
@@ -40,7 +40,7 @@ public final class Main {
     private Main() {}
 
     public static void main(String... arguments) {
-        // Netty would prefer SLF4J, which is on the class path without anything behind it.
+        // Netty would prefer SLF4J, which is on the class path without a backend.
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         System.exit(run(arguments));
     }
@@ -66,7 +66,7 @@ public final class Main {
                         .build());
     }
 
-    /** A failure that we foresaw explains itself; any other is ours to look into. */
+    /** An expected failure explains itself; any other is a bug. */
     private static int explain(Exception failure, PrintWriter err) throws Exception {
         if (failure instanceof BenchFailure) {
             err.println(failure.getMessage());

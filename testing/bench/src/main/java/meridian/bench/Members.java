@@ -6,7 +6,7 @@ import java.util.function.IntFunction;
 import meridian.base.Address;
 import meridian.bench.process.ChildProcess;
 
-/** A cluster whose nodes are processes of ours. */
+/** A cluster whose nodes are child processes. */
 public record Members(List<Address> endpoints, List<ChildProcess> members) implements RunningSystem {
     /**
      * Starts a process for each endpoint, or none.

@@ -15,13 +15,13 @@ import meridian.bench.process.ChildProcess;
 import meridian.bench.process.Folders;
 import meridian.bench.process.FreePorts;
 
-/** Nodes of Meridian, started and stopped as a user does it: by the launcher, with default settings but for what is said. */
+/** Meridian nodes, started and stopped by the launcher as a user would, with default settings unless specified. */
 public final class MeridianSystem implements SystemUnderTest {
     public static final String NAME = "meridian";
 
     private static final int CLUSTER_NODES = 3;
 
-    /** What {@code up} makes of its base port: nine ports in a row per node, nodes ten apart. */
+    /** The port layout of {@code up}: nine consecutive ports per node, nodes ten apart. */
     private static final int PORTS_PER_NODE = 9;
 
     private static final int PORTS_BETWEEN_NODES = 10;
@@ -59,7 +59,7 @@ public final class MeridianSystem implements SystemUnderTest {
         return name;
     }
 
-    /** For where it is its own peer. */
+    /** Renames it, for comparing Meridian with itself. */
     public MeridianSystem called(String other) {
         name = other;
         return this;
@@ -126,7 +126,7 @@ public final class MeridianSystem implements SystemUnderTest {
         }
     }
 
-    /** The process id of each node, in the order of the endpoints, as {@code status --output json} tells them. */
+    /** The process id of each node, in endpoint order, from {@code status --output json}. */
     static List<Long> processIds(String status, List<Address> endpoints) {
         try {
             JsonNode nodes = new ObjectMapper().readTree(status).path("nodes");
@@ -182,7 +182,7 @@ public final class MeridianSystem implements SystemUnderTest {
             return processIds;
         }
 
-        /** The launcher knows its nodes even when we never came so far as to ask for their processes. */
+        /** The launcher knows its nodes even if we never queried their process ids. */
         @Override
         public void close() {
             up.close();

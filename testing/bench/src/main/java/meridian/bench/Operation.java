@@ -1,6 +1,6 @@
 package meridian.bench;
 
-/** What one logical client asks of the system, again and again. It has at most one request under way. */
+/** The repeated request of one logical client. At most one is in flight. */
 @FunctionalInterface
 public interface Operation {
     /** Sends the next request. It does not block, and calls exactly one method of the completion exactly once. */

@@ -3,7 +3,7 @@ package meridian.bench;
 import java.io.PrintWriter;
 import java.util.Locale;
 
-/** Tells the person who waits what is going on. Never on stdout, which belongs to the result. */
+/** Progress messages for the user. Never on stdout, which is for the result. */
 public final class Progress {
     private final PrintWriter out;
 
@@ -11,7 +11,7 @@ public final class Progress {
         this.out = out;
     }
 
-    public void say(String format, Object... arguments) {
+    public void print(String format, Object... arguments) {
         out.println(String.format(Locale.ROOT, format, arguments));
         out.flush();
     }

@@ -3,11 +3,11 @@ package meridian.bench;
 import java.util.List;
 import meridian.base.Address;
 
-/** How to ask systems of one kind for what a race has to know of them, apart from all load. */
+/** Control queries for one kind of system, outside the load. */
 public interface Protocol {
-    /** Returns as soon as the system has answered a first write, or fails when it takes too long. */
+    /** Returns as soon as a first write succeeds, or fails on timeout. */
     void awaitFirstWrite(RunningSystem running);
 
-    /** Which of the endpoints leads. */
+    /** The leader's endpoint. */
     Address leader(List<Address> endpoints);
 }

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import picocli.CommandLine.Option;
 
-/** What every side-by-side benchmark can be told. */
+/** Options common to all side-by-side benchmarks. */
 public final class RunOptions {
     private static final Duration QUICK_WARMUP = Duration.ofSeconds(3);
     private static final Duration QUICK_WINDOW = Duration.ofSeconds(2);
@@ -32,7 +32,7 @@ public final class RunOptions {
     @Option(
             names = "--warmup-seconds",
             defaultValue = "60",
-            description = "load before the warm figures are measured (default: ${DEFAULT-VALUE})")
+            description = "warm-up time before the warm measurements (default: ${DEFAULT-VALUE})")
     private int warmupSeconds;
 
     @Option(
@@ -47,19 +47,22 @@ public final class RunOptions {
             description = "length of each measured window (default: ${DEFAULT-VALUE})")
     private int windowSeconds;
 
-    @Option(names = "--target", defaultValue = "ALL", description = "who is asked: leader or all (default: all)")
+    @Option(
+            names = "--target",
+            defaultValue = "ALL",
+            description = "the nodes that clients use: leader or all (default: all)")
     private Target target = Target.ALL;
 
     @Option(names = "--only", split = ",", description = "take these measures only")
     private List<String> only = List.of();
 
-    @Option(names = "--against", split = ",", description = "compare with these systems only (default: all there are)")
+    @Option(names = "--against", split = ",", description = "compare with these systems only (default: all)")
     private List<String> peers = List.of();
 
     @Option(names = "--system", split = ",", description = "run these systems only")
     private List<String> systems = List.of();
 
-    @Option(names = "--quick", description = "a short try of everything, whose numbers mean nothing")
+    @Option(names = "--quick", description = "a short smoke run, whose numbers mean nothing")
     private boolean quick;
 
     @Option(names = "--jfr", description = "keep a flight recording of a Java system's leader for each window")
@@ -68,10 +71,7 @@ public final class RunOptions {
     @Option(names = "--record", description = "also write the report to docs/benchmarks")
     private boolean record;
 
-    @Option(
-            names = "--output",
-            defaultValue = "TEXT",
-            description = "what goes to stdout: text or json (default: text)")
+    @Option(names = "--output", defaultValue = "TEXT", description = "the stdout format: text or json (default: text)")
     private Output output = Output.TEXT;
 
     @Option(
@@ -117,24 +117,24 @@ public final class RunOptions {
         return work.toAbsolutePath();
     }
 
-    /** The folder that was asked for, or else the given one. */
+    /** The requested folder, or else the given one. */
     Path reportOr(Path usual) {
         return report.toString().isEmpty() ? usual : report;
     }
 
-    /** The measures to take, out of those that there are. */
+    /** The selected measures. */
     List<String> measuresOf(List<String> known) {
         return selected("--only", only, known);
     }
 
-    /** The systems to run: the peers picked out of those that there are, and the subject as the last one. */
+    /** The systems to run: the selected peers, then the subject. */
     List<String> systemsOf(List<String> known, String subject) {
         List<String> compared = new ArrayList<>(selected("--against", peers, known));
         compared.add(subject);
         return selected("--system", systems, compared);
     }
 
-    /** All problems of the options, so that the user has to correct them only once. */
+    /** Reports all problems of the options at once. */
     void check() {
         List<String> problems = new ArrayList<>();
         if (rounds < 1 || warmupSeconds < 0 || settleSeconds < 0 || windowSeconds < 1) {
@@ -151,7 +151,7 @@ public final class RunOptions {
     /**
      * For the report.
      *
-     * @param staysUp whether the systems go on between their turns
+     * @param staysUp whether the systems keep running between their turns
      */
     Map<String, String> facts(boolean staysUp) {
         Schedule schedule = schedule();

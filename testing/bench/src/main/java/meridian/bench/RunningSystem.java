@@ -8,10 +8,10 @@ public interface RunningSystem extends AutoCloseable {
     /** Where its nodes listen, or will listen, for clients. */
     List<Address> endpoints();
 
-    /** Fails, with what is known about it, when a process has ended that should run. */
+    /** Fails with details if a process has exited unexpectedly. */
     void requireAlive();
 
-    /** The processes whose cost counts, in the order of the endpoints. To be asked once the cluster serves. */
+    /** The processes whose cost counts, in endpoint order. Call it once the cluster serves. */
     List<Long> processIds();
 
     /** Stops the processes that the start began, and no others. Closing twice does nothing. */

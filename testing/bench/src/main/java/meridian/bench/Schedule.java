@@ -3,7 +3,7 @@ package meridian.bench;
 import java.time.Duration;
 
 /**
- * How often and how long is measured.
+ * The number and length of the measurements.
  *
  * @param settle how long a workload runs before its window opens, so that connections and queues are full
  */

@@ -1,6 +1,6 @@
 package meridian.bench;
 
-/** Numbers that look random and are the same in every run (SplitMix64, Steele and others 2014). */
+/** A deterministic pseudorandom sequence (SplitMix64, Steele et al. 2014). */
 public final class Sequence {
     private static final long STEP = 0x9E3779B97F4A7C15L;
 
@@ -15,7 +15,7 @@ public final class Sequence {
         return mix(state);
     }
 
-    /** Evenly spread from zero up to, but without, the bound. */
+    /** Uniform from zero (inclusive) to the bound (exclusive). */
     public long below(long bound) {
         return Math.unsignedMultiplyHigh(next(), bound);
     }

@@ -8,7 +8,7 @@ import meridian.base.Address;
 import meridian.bench.report.Goal;
 import meridian.bench.report.Measure;
 
-/** What is measured of one system, and over which protocol. */
+/** The measurements of one system, and their protocol. */
 public interface Suite {
     /** Seconds from the start of a cluster to its first successful write. */
     Measure START = new Measure("up-seconds", Measure.Quantity.SECONDS, new Goal.ValueAtMost(6));
@@ -17,16 +17,16 @@ public interface Suite {
 
     List<Workload> workloads();
 
-    /** What is done to the system besides, where there is anything. */
+    /** The drill, if any. */
     Optional<Drill> drill();
 
     /** Writes the data that the workloads expect to find. */
     void fill(List<Address> endpoints);
 
-    /** For the report: what a reader has to know of the load. */
+    /** For the report: a description of the load. */
     Map<String, String> facts();
 
-    /** For the report: when requests are sent, which tells what the latencies mean. */
+    /** For the report: the arrival process, which determines what the latencies mean. */
     default String arrivals() {
         return "Latencies come from a closed loop: every client waits for its answer before it asks again, so a stall is"
                 + " seen once per client and not by requests that were never sent (coordinated omission); they compare"
@@ -34,14 +34,13 @@ public interface Suite {
     }
 
     /**
-     * Whether the system goes on between its turns, without load, instead of beginning each of them anew. Then only the
-     * first one has a warm-up.
+     * Whether the system keeps running idle between its turns instead of restarting. Then only the first has a warm-up.
      */
     default boolean staysUp() {
         return false;
     }
 
-    /** Everything that is measured, in the order in which it is. */
+    /** All measures, in order. */
     default List<Measure> measures() {
         Stream<Measure> underLoad = workloads().stream().map(Workload::measure);
         return Stream.of(Stream.of(START), underLoad, drill().map(Drill::measure).stream())

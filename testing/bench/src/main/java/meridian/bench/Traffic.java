@@ -4,18 +4,18 @@ import java.time.Duration;
 import java.util.List;
 import meridian.bench.report.Window;
 
-/** A workload under way. */
+/** A running workload. */
 public interface Traffic extends AutoCloseable {
-    /** Lets it go on for this long. */
+    /** Runs it for this long. */
     void run(Duration duration);
 
-    /** Forgets what was measured so far. Only one thread opens and closes windows. */
+    /** Resets the measurements. Only one thread opens and closes windows. */
     void openWindow();
 
-    /** What happened since the window was opened. Some traffic ends with its only window. */
+    /** The measurements since the window was opened. Some traffic ends with its only window. */
     Window closeWindow();
 
-    /** The processes that make it, whose cost is not the system's. */
+    /** The load generator's processes, whose cost is not the system's. */
     List<Long> processIds();
 
     @Override

@@ -16,7 +16,7 @@ import meridian.bench.report.Measure;
 import meridian.bench.report.Sample;
 import meridian.bench.report.Window;
 
-/** One system's turn in one round: it serves already, and now it is filled and warmed up, if it was not, and measured. */
+/** One system's turn in one round: the running system is filled and warmed up if necessary, and measured. */
 final class Turn {
     private final BenchmarkRun.Plan plan;
     private final Contender contender;
@@ -44,7 +44,7 @@ final class Turn {
         this.ticker = ticker;
     }
 
-    /** One sample for each workload and drill that was asked for. */
+    /** One sample for each selected workload and drill. */
     List<Sample> measure() {
         Optional<Drill> drill = contender.suite().drill().filter(wanted -> isWanted(wanted.measure()));
         List<Sample> samples = new ArrayList<>();
@@ -101,7 +101,7 @@ final class Turn {
     }
 
     private Sample sample(Workload workload) {
-        return said(workload.measure(), sample(workload.measure(), measure(workload, targets(), leader())));
+        return reported(workload.measure(), sample(workload.measure(), measure(workload, targets(), leader())));
     }
 
     /** For load that this process generates. */
@@ -111,7 +111,7 @@ final class Turn {
         ProcessUsage generatorBefore = ProcessUsage.of(generator);
         Window window = load.get();
         ProcessUsage server = ProcessUsage.of(running.processIds()).since(serverBefore);
-        return said(
+        return reported(
                 measure,
                 sample(
                         measure,
@@ -127,21 +127,21 @@ final class Turn {
         return contender.suite().protocol().leader(running.endpoints());
     }
 
-    private Sample said(Measure measure, Sample sample) {
-        progress.say("  %s", sample.text(measure.quantity()));
+    private Sample reported(Measure measure, Sample sample) {
+        progress.print("  %s", sample.text(measure.quantity()));
         return sample;
     }
 
-    /** The leader is asked for anew, as it may have changed under load. */
+    /** The leader is looked up again, as it may have changed under load. */
     private Sample sample(Drill drill) {
         Measure measure = drill.measure();
         double value = drill.run(running, leader());
-        return said(measure, new Sample(measure.name(), contender.name(), round, value, Optional.empty()));
+        return reported(measure, new Sample(measure.name(), contender.name(), round, value, Optional.empty()));
     }
 
     /** All workloads at once, so that the JIT compiler meets everything that will be measured. */
     private void warmUp(List<Workload> workloads, Duration length, Consumer<Traffic> atEnd) {
-        progress.say("  warming up for %d s", length.toSeconds());
+        progress.print("  warming up for %d s", length.toSeconds());
         List<Address> targets = targets();
         List<Traffic> all = new ArrayList<>();
         try {
@@ -181,16 +181,16 @@ final class Turn {
                                 + workload.measure().name());
     }
 
-    private Sample sample(Measure measure, LoadResults figures) {
+    private Sample sample(Measure measure, LoadResults metrics) {
         double value =
                 switch (measure.quantity()) {
-                    case OPERATIONS_PER_SECOND -> figures.operationsPerSecond();
-                    case MEDIAN_MILLIS -> figures.p50Millis();
-                    case TAIL_MILLIS -> figures.p999Millis();
-                    case CPU_MICROS -> figures.serverMicrosPerOperation();
+                    case OPERATIONS_PER_SECOND -> metrics.operationsPerSecond();
+                    case MEDIAN_MILLIS -> metrics.p50Millis();
+                    case TAIL_MILLIS -> metrics.p999Millis();
+                    case CPU_MICROS -> metrics.serverMicrosPerOperation();
                     case SECONDS, KILOBYTES ->
                         throw new IllegalArgumentException(measure.name() + " is not measured under load");
                 };
-        return new Sample(measure.name(), contender.name(), round, value, Optional.of(figures));
+        return new Sample(measure.name(), contender.name(), round, value, Optional.of(metrics));
     }
 }

@@ -63,7 +63,8 @@ class BenchmarkRunTest {
 
     @Test
     void a_system_that_stays_up_is_started_once_and_stopped_when_all_have_had_their_turns() {
-        BenchmarkRun.Result result = race(MEASURES).run(List.of(staying(new FakeSystem("a")), staying(new FakeSystem("b"))));
+        BenchmarkRun.Result result =
+                race(MEASURES).run(List.of(staying(new FakeSystem("a")), staying(new FakeSystem("b"))));
 
         assertThat(events).containsExactly("a starts", "b starts", "a stops", "b stops");
         assertThat(result.samples())
@@ -88,7 +89,7 @@ class BenchmarkRunTest {
     }
 
     @Test
-    void cold_figures_come_before_the_warm_ones() {
+    void cold_measurements_come_before_the_warm_ones() {
         BenchmarkRun.Result result = race(Set.of("cold-puts-64-clients", "puts-64-clients"))
                 .run(List.of(new Contender(new FakeSystem("a"), suite)));
 
@@ -101,14 +102,14 @@ class BenchmarkRunTest {
     }
 
     @Test
-    void only_what_was_asked_for_is_measured() {
+    void only_the_selected_measures_are_taken() {
         BenchmarkRun.Result result = race(Set.of("up-seconds")).run(contenders(new FakeSystem("a")));
 
         assertThat(result.samples()).extracting(Sample::measure).containsExactly("up-seconds", "up-seconds");
     }
 
     @Test
-    void a_drill_is_the_last_thing_in_a_turn_and_knows_who_leads() {
+    void a_drill_is_the_last_thing_in_a_turn_and_knows_the_leader() {
         BenchmarkRun.Result result = race(Set.of("drill-seconds")).run(contenders(new FakeSystem("a")));
 
         assertThat(events)

@@ -55,7 +55,7 @@ class ClosedLoopTest {
     }
 
     @Test
-    void a_client_has_at_most_one_request_under_way() {
+    void a_client_has_at_most_one_request_in_flight() {
         AtomicInteger underWay = new AtomicInteger();
         AtomicInteger most = new AtomicInteger();
         AtomicInteger calls = new AtomicInteger();
@@ -105,7 +105,7 @@ class ClosedLoopTest {
     }
 
     @Test
-    void opening_a_window_forgets_what_was_before() {
+    void opening_a_window_resets_the_measurements() {
         KeyValueWorkload workload = new KeyValueWorkload(MEASURE, Kind.PUT, 2, SPACE, Access.OPEN);
         try (Clients clients = workload.connect(List.of(first.address()))) {
             ClosedLoop loop = ClosedLoop.start(clients.operations(), Machine.ticker());

@@ -18,7 +18,7 @@ import meridian.bench.lock.LockClient;
 import meridian.bench.lock.LockClients;
 import meridian.bench.lock.LockLibrary;
 
-/** Locks with a line each, in this process. They can be told to let everybody in, or to refuse. */
+/** In-process locks with a queue each. They can be set to grant or to refuse every request. */
 public final class FakeLocks implements LockLibrary, AutoCloseable {
     public final AtomicLong releases = new AtomicLong();
     public final AtomicInteger disconnected = new AtomicInteger();
@@ -27,7 +27,7 @@ public final class FakeLocks implements LockLibrary, AutoCloseable {
     volatile boolean everybodyHolds;
 
     private final Map<String, Queue<CompletableFuture<Hold>>> lines = new HashMap<>();
-    private final ExecutorService answers = Executors.newSingleThreadExecutor();
+    private final ExecutorService responses = Executors.newSingleThreadExecutor();
 
     @Override
     public LockClients connect(List<Address> endpoints, int clients) {
@@ -46,21 +46,21 @@ public final class FakeLocks implements LockLibrary, AutoCloseable {
 
     private synchronized CompletableFuture<Hold> acquire(String name) {
         names.add(name);
-        CompletableFuture<Hold> told = new CompletableFuture<>();
+        CompletableFuture<Hold> reported = new CompletableFuture<>();
         if (refusals.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
-            answers.execute(() -> told.completeExceptionally(new IllegalStateException("no leader")));
-            return told;
+            responses.execute(() -> reported.completeExceptionally(new IllegalStateException("no leader")));
+            return reported;
         }
         Queue<CompletableFuture<Hold>> line = lines.computeIfAbsent(name, _ -> new ArrayDeque<>());
-        line.add(told);
+        line.add(reported);
         if (everybodyHolds || line.size() == 1) {
-            tell(name, told);
+            report(name, reported);
         }
-        return told;
+        return reported;
     }
 
-    private void tell(String name, CompletableFuture<Hold> told) {
-        answers.execute(() -> told.complete(() -> release(name)));
+    private void report(String name, CompletableFuture<Hold> reported) {
+        responses.execute(() -> reported.complete(() -> release(name)));
     }
 
     private synchronized CompletableFuture<?> release(String name) {
@@ -68,13 +68,13 @@ public final class FakeLocks implements LockLibrary, AutoCloseable {
         Queue<CompletableFuture<Hold>> line = lines.getOrDefault(name, new ArrayDeque<>());
         line.poll();
         if (!everybodyHolds && !line.isEmpty()) {
-            tell(name, line.element());
+            report(name, line.element());
         }
-        return CompletableFuture.runAsync(() -> {}, answers);
+        return CompletableFuture.runAsync(() -> {}, responses);
     }
 
     @Override
     public void close() {
-        answers.shutdownNow();
+        responses.shutdownNow();
     }
 }

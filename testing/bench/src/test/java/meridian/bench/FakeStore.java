@@ -81,7 +81,7 @@ public final class FakeStore implements AutoCloseable {
         server.shutdownNow();
     }
 
-    private <T> void answer(StreamObserver<T> observer, T response) {
+    private <T> void respond(StreamObserver<T> observer, T response) {
         requests.incrementAndGet();
         if (refusals.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
             observer.onError(Status.UNAVAILABLE.withDescription("no leader").asRuntimeException());
@@ -95,7 +95,7 @@ public final class FakeStore implements AutoCloseable {
         @Override
         public void put(PutRequest request, StreamObserver<PutResponse> observer) {
             values.put(request.getKey(), request.getValue());
-            answer(observer, PutResponse.getDefaultInstance());
+            respond(observer, PutResponse.getDefaultInstance());
         }
 
         @Override
@@ -105,7 +105,7 @@ public final class FakeStore implements AutoCloseable {
             if (value != null) {
                 response.addKvs(KeyValue.newBuilder().setKey(request.getKey()).setValue(value));
             }
-            answer(observer, response.build());
+            respond(observer, response.build());
         }
 
         @Override
@@ -114,37 +114,37 @@ public final class FakeStore implements AutoCloseable {
                     .forEach(operation -> values.put(
                             operation.getRequestPut().getKey(),
                             operation.getRequestPut().getValue()));
-            answer(observer, TxnResponse.newBuilder().setSucceeded(true).build());
+            respond(observer, TxnResponse.newBuilder().setSucceeded(true).build());
         }
     }
 
     private final class Auth extends AuthGrpc.AuthImplBase {
         @Override
         public void userAdd(AuthUserAddRequest request, StreamObserver<AuthUserAddResponse> observer) {
-            answer(observer, AuthUserAddResponse.getDefaultInstance());
+            respond(observer, AuthUserAddResponse.getDefaultInstance());
         }
 
         @Override
         public void roleAdd(AuthRoleAddRequest request, StreamObserver<AuthRoleAddResponse> observer) {
-            answer(observer, AuthRoleAddResponse.getDefaultInstance());
+            respond(observer, AuthRoleAddResponse.getDefaultInstance());
         }
 
         @Override
         public void userGrantRole(
                 AuthUserGrantRoleRequest request, StreamObserver<AuthUserGrantRoleResponse> observer) {
-            answer(observer, AuthUserGrantRoleResponse.getDefaultInstance());
+            respond(observer, AuthUserGrantRoleResponse.getDefaultInstance());
         }
 
         @Override
         public void authEnable(AuthEnableRequest request, StreamObserver<AuthEnableResponse> observer) {
             controlled = true;
-            answer(observer, AuthEnableResponse.getDefaultInstance());
+            respond(observer, AuthEnableResponse.getDefaultInstance());
         }
 
         @Override
         public void authenticate(AuthenticateRequest request, StreamObserver<AuthenticateResponse> observer) {
             logins.incrementAndGet();
-            answer(observer, AuthenticateResponse.newBuilder().setToken(TOKEN).build());
+            respond(observer, AuthenticateResponse.newBuilder().setToken(TOKEN).build());
         }
     }
 

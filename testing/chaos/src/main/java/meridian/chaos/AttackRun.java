@@ -12,24 +12,27 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import meridian.base.Address;
-import meridian.chaos.base.Await;
-import meridian.chaos.base.Folders;
-import meridian.chaos.load.StoreClient;
 import meridian.chaos.attack.Attack;
 import meridian.chaos.attack.LegitimateClient;
 import meridian.chaos.attack.Target;
+import meridian.chaos.base.Await;
+import meridian.chaos.base.Folders;
+import meridian.chaos.load.StoreClient;
 import meridian.protocol.AccessGrpc;
 import meridian.protocol.CreateTokenRequest;
 import meridian.testkit.FreePorts;
 
-/** A cluster with access control and a gateway on each node, used by ordinary clients while strangers attack it. */
+/**
+ * A cluster with access control and a gateway on each node, used by ordinary clients while unauthenticated ones attack
+ * it.
+ */
 final class AttackRun implements AutoCloseable {
     static final String SETTINGS = NodeFile.SMALL + """
             edge:
               config: edge.yaml
             """;
 
-    /** Anna, whose password nobody needs here. */
+    /** Anna, whose password is not needed here. */
     private static final String USERS =
             "anna:$pbkdf2-sha256$6400$.6UI/S.nXIk8jcbdHx3Fhg$98jZicV16ODfEsEZeYPGHU3kbrUrvUEXOPimVSQDD44\n";
 
@@ -37,7 +40,7 @@ final class AttackRun implements AutoCloseable {
     private static final Duration READY_MAX = Duration.ofMinutes(3);
     private static final Duration REST = Duration.ofSeconds(1);
 
-    /** What an attack may add to the logs on a node's disk, whatever it does. */
+    /** The most that any attack may add to a node's logs. */
     private static final long LOG_BYTES_MAX = 4 << 20;
 
     private final ProcessCluster cluster;
@@ -106,9 +109,9 @@ final class AttackRun implements AutoCloseable {
     }
 
     /**
-     * Returns what was not as it should be; throws if a node has ended.
+     * Returns the violations; throws if a node has exited.
      *
-     * @param waitMax for how long an ordinary client may not be served meanwhile
+     * @param waitMax the longest allowed outage for an ordinary client
      */
     List<String> endure(Attack attack, Duration waitMax, Consumer<String> log) {
         try (ExecutorService threads = Executors.newCachedThreadPool()) {

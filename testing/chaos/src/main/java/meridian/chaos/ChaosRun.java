@@ -20,7 +20,7 @@ import meridian.chaos.report.ReportFolder;
 import meridian.chaos.report.Summary;
 import meridian.testkit.SeededRandomness;
 
-/** Round after round of the same workloads under the faults of a schedule, and the report about it. */
+/** A chaos run: repeated rounds of the same workloads under a fault schedule, and its report. */
 final class ChaosRun {
     private static final Path REPORTS = Path.of("testing", "chaos", "target", "reports");
 
@@ -32,7 +32,7 @@ final class ChaosRun {
     private final Consumer<String> out;
     private final Summary summary = new Summary();
 
-    /** @param out is told what the run is, of each fault, and what came of it */
+    /** @param out gets the run's description, each fault, and the result */
     ChaosRun(
             Experiment experiment,
             List<WorkloadKind> workloads,
@@ -48,14 +48,14 @@ final class ChaosRun {
         this.out = out;
     }
 
-    /** Where a report goes if nobody says where. What an earlier run with the same seed left there is removed. */
+    /** The default report folder. The report of an earlier run with the same seed is removed. */
     static Path defaultReport(String name, long seed) {
         Path folder = Product.installed().home().resolve(REPORTS).resolve(name + "-" + Long.toHexString(seed));
         Folders.delete(folder);
         return folder;
     }
 
-    /** Throws unless every checker was content with every round. */
+    /** Throws unless every checker passed in every round. */
     void run() {
         head().forEach(out);
         try {
@@ -111,7 +111,7 @@ final class ChaosRun {
         out.accept(incident.toString());
     }
 
-    /** What stands in the way of that must not hide what went wrong before: a disk may be broken still. */
+    /** A failure here must not hide the original one: a disk may still be broken. */
     private void collect(ProcessCluster cluster) {
         for (NodeProcess node : cluster.nodes()) {
             try {
@@ -123,7 +123,7 @@ final class ChaosRun {
         }
     }
 
-    /** RocksDB has files of numbers that end like logs. */
+    /** RocksDB has numbered files with the same extension as logs. */
     private static boolean isWorthKeeping(Path file) {
         return String.valueOf(file.getFileName()).matches("[a-z].*\\.(log|yaml|jsonl)");
     }

@@ -3,12 +3,12 @@ package meridian.chaos;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Undo;
 
-/** What is stopped however the run ends: by its end, by a failure or by Ctrl-C. The newest comes first. */
+/** Cleanup actions that run in reverse order however the run ends: normally, by a failure or by Ctrl-C. */
 final class Cleanup implements AutoCloseable {
     private final Undo steps = new Undo();
     private boolean closed;
 
-    /** A cleanup that also runs when this process is told to end. */
+    /** A cleanup that also runs as a shutdown hook. */
     public static Cleanup atExit() {
         Cleanup cleanup = new Cleanup();
         Runtime.getRuntime()
@@ -16,7 +16,7 @@ final class Cleanup implements AutoCloseable {
         return cleanup;
     }
 
-    /** When the cleanup is over already, nothing more can be begun. */
+    /** After the cleanup has run, nothing more can be started. */
     public synchronized void later(Runnable undo) {
         if (closed) {
             throw new ChaosFailure("Stopped.");

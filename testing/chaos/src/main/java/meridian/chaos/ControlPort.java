@@ -16,12 +16,12 @@ import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.chaos.base.ChaosFailure;
 
-/** A node's metrics port: how it is, and the links it may be told to cut or to slow down. */
+/** Client for a node's metrics port: its status, and cutting or slowing its links. */
 final class ControlPort {
     private static final ObjectMapper JSON = new ObjectMapper();
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(3);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(3);
 
-    /** An order is not given twice, and its node may just have started on a busy machine. */
+    /** A command is not retried, and its node may just have started on a busy machine. */
     private static final Duration ORDER_MAX = Duration.ofSeconds(20);
 
     private static final int OK = 200;
@@ -34,14 +34,14 @@ final class ControlPort {
         this.address = address;
     }
 
-    /** Can it read what is newest, as every client can? */
+    /** Whether it serves linearizable reads. */
     boolean isHealthy() {
         return send(request("/health").GET().build())
                 .filter(response -> response.statusCode() == OK)
                 .isPresent();
     }
 
-    /** How it says that it is; empty if it does not answer. */
+    /** Its reported status; empty if it does not respond. */
     Optional<Standing> standing() {
         return send(request("/status").GET().build())
                 .filter(response -> response.statusCode() == OK)
@@ -49,12 +49,12 @@ final class ControlPort {
                 .map(ControlPort::parse);
     }
 
-    /** Lets nothing more arrive at the other node that this one sends, or lets it through again as it comes. */
+    /** Drops all traffic from this node to the other, or restores it. */
     void cut(NodeId to, boolean cut) {
         shape(JSON.createObjectNode().put("to", to.name()).put("cut", cut));
     }
 
-    /** Lets all that this node sends to the other one arrive later, by so much and at random up to so much more. */
+    /** Delays all traffic from this node to the other, with random jitter. */
     void slow(NodeId to, Duration delay, Duration jitter) {
         shape(JSON.createObjectNode()
                 .put("to", to.name())
@@ -74,13 +74,13 @@ final class ControlPort {
         }
     }
 
-    /** All that it measures, as Prometheus reads it; empty if it does not answer. */
+    /** Its Prometheus metrics; empty if it does not respond. */
     Optional<String> metrics() {
         return send(request("/metrics").GET().build()).map(HttpResponse::body);
     }
 
     private HttpRequest.Builder request(String path) {
-        return HttpRequest.newBuilder(URI.create("http://" + address + path)).timeout(ANSWER_MAX);
+        return HttpRequest.newBuilder(URI.create("http://" + address + path)).timeout(RESPONSE_MAX);
     }
 
     private Optional<HttpResponse<String>> send(HttpRequest request) {
@@ -107,9 +107,9 @@ final class ControlPort {
     }
 
     /**
-     * How a node stands in its group.
+     * A node's state in its group.
      *
-     * @param applied the position in the log that it has come to
+     * @param applied its applied log position
      */
     record Standing(String role, long term, long applied) {
         boolean leads() {

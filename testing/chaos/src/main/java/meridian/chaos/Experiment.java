@@ -11,25 +11,25 @@ import meridian.testkit.SeededRandomness;
 import meridian.testkit.Seeds;
 
 /**
- * A run with a cluster of its own in a folder of its own, decided by one seed as far as real processes allow. The folder
- * of a good run is removed, that of a bad one stays, and the failure says where it is.
+ * A run with its own cluster and folder, determined by one seed as far as real processes allow. The folder is removed
+ * on success; on failure it is kept, and named in the error.
  *
- * @param settings more of the nodes' configuration files
- * @param used what the faults need of the machine
- * @param replay what to type to have it again
+ * @param settings extra node configuration
+ * @param used the mechanisms that the faults need
+ * @param replay the command that replays it
  */
 record Experiment(String name, long seed, int nodes, String settings, Set<Mechanism> used, String replay) {
     private static final Path RUNS = Path.of("testing", "chaos", "target", "runs");
     private static final int NODES = 3;
 
-    /** The seed that was asked for, or a fresh one. */
-    static long askedSeed() {
-        return Seeds.asked().orElseGet(() -> Machine.randomness().nextLong() >>> 1);
+    /** The requested seed, or a fresh one. */
+    static long requestedSeed() {
+        return Seeds.requested().orElseGet(() -> Machine.randomness().nextLong() >>> 1);
     }
 
-    /** One of a test, with three nodes. */
+    /** For tests, with three nodes. */
     static void run(String name, String settings, Course course) {
-        long seed = askedSeed();
+        long seed = requestedSeed();
         new Experiment(name, seed, NODES, settings, Set.of(), Seeds.replay(seed)).run(course);
     }
 
@@ -50,12 +50,12 @@ record Experiment(String name, long seed, int nodes, String settings, Set<Mechan
         Folders.delete(folder);
     }
 
-    /** What is done in a run. */
+    /** The body of a run. */
     @FunctionalInterface
     interface Course {
         void run(Setting setting);
     }
 
-    /** What a run has to do with. */
+    /** The context of a run. */
     record Setting(ProcessCluster cluster, Path folder, SeededRandomness randomness) {}
 }

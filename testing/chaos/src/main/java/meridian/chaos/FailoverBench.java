@@ -9,7 +9,7 @@ import meridian.chaos.fault.Outage;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Measures how long no write goes through after the leader of an idle cluster with default settings was killed. */
+/** Measures the write outage after the leader of an idle cluster with default settings is killed. */
 @Command(name = "failover", description = "Kills the leader of an idle cluster ten times and measures the outages.")
 final class FailoverBench implements Callable<Integer> {
     private static final int TIMES = 10;

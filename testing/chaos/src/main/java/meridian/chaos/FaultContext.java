@@ -8,7 +8,7 @@ import meridian.chaos.host.IsolatedHost;
 import meridian.chaos.load.Workload;
 import meridian.testkit.SeededRandomness;
 
-/** What a fault has to do with. */
+/** The context of a fault. */
 public record FaultContext(ProcessCluster cluster, List<Workload> workloads, SeededRandomness randomness) {
     private static final Duration HOLD_MIN = Duration.ofMillis(500);
     private static final Duration HOLD_MAX = Duration.ofMillis(2500);
@@ -25,7 +25,7 @@ public record FaultContext(ProcessCluster cluster, List<Workload> workloads, See
         return randomness.pick(cluster.others(leader()));
     }
 
-    /** What the node is on. Throws unless the nodes have hosts of their own. */
+    /** The node's host. Throws unless the nodes have their own hosts. */
     public IsolatedHost host(NodeProcess node) {
         return cluster.host(node);
     }
@@ -34,7 +34,7 @@ public record FaultContext(ProcessCluster cluster, List<Workload> workloads, See
         return randomness.pick(nodes());
     }
 
-    /** How many nodes the others can do without. */
+    /** How many nodes may fail without losing the quorum. */
     public int minority() {
         return (nodes().size() - 1) / 2;
     }
@@ -50,12 +50,12 @@ public record FaultContext(ProcessCluster cluster, List<Workload> workloads, See
         return randomness.between(HOLD_MIN, HOLD_MAX);
     }
 
-    /** Returns when a write goes through on one of these; says so. */
+    /** Returns a description once a write succeeds on one of these. */
     public String awaitWrite(List<NodeProcess> among) {
         return "a write went through after " + Outage.measure(among).toMillis() + " ms";
     }
 
-    /** Reads that are on their way to a node when something happens to it. */
+    /** Starts reads that are in flight to a node when a fault hits it. */
     public List<Thread> race(NodeProcess node, String why) {
         return workloads.stream()
                 .flatMap(workload -> workload.race(node.place().endpoint(), why).stream())

@@ -18,7 +18,7 @@ import meridian.chaos.host.IsolatedHosts;
 import meridian.chaos.host.Mechanism;
 import meridian.chaos.host.Network;
 
-/** A host for each node, with an address, a disk, a share of the CPU and a clock of its own, all of which can fail. */
+/** A host for each node, with its own address, disk, CPU share and clock, all of which can fail. */
 final class IsolatedSite implements Site {
     private static final int CLIENT_PORT = 2379;
     private static final int PEER_PORT = 2380;
@@ -32,10 +32,10 @@ final class IsolatedSite implements Site {
     private final Map<NodeId, IsolatedHost> byNode = new LinkedHashMap<>();
 
     /**
-     * Makes no host yet.
+     * Creates no host yet.
      *
-     * @param folder for the disks and whatever else the hosts need
-     * @param used the mechanisms for the faults that are wanted
+     * @param folder for the hosts' disks and other files
+     * @param used the mechanisms for the selected faults
      */
     IsolatedSite(Path folder, Set<Mechanism> used) {
         this.folder = folder;
@@ -82,7 +82,7 @@ final class IsolatedSite implements Site {
                 .orElseThrow(() -> new ChaosFailure("There is no host for " + place.id()));
     }
 
-    /** Its hosts are called as their nodes. */
+    /** Its hosts are named after their nodes. */
     @Override
     public Optional<Network> network() {
         return Optional.of(hosts.network()).filter(_ -> used.contains(Mechanism.PACKETS));
@@ -107,7 +107,7 @@ final class IsolatedSite implements Site {
         return folder.resolve("certs").resolve(name);
     }
 
-    /** Everybody who could read along is us. */
+    /** Only the harness could eavesdrop. */
     @Override
     public String clientSettings() {
         return "  allow-insecure: true\n";

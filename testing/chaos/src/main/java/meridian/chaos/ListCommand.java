@@ -10,7 +10,7 @@ import meridian.chaos.load.WorkloadKind;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** Shows what can be chosen from. */
+/** Lists the available faults and workloads. */
 @Command(name = "list", description = "Lists the faults and the workloads, and what is missing here.")
 final class ListCommand implements Callable<Integer> {
     private static final String LINE = "  %-18s %-18s %6s  %s%n";

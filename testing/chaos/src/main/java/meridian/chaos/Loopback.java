@@ -8,7 +8,7 @@ import meridian.chaos.base.Folders;
 import meridian.chaos.host.IsolatedHost;
 import meridian.chaos.host.Network;
 
-/** This machine as it is: ports on loopback, folders on its disk. */
+/** This machine without isolation: ports on loopback, folders on its disk. */
 record Loopback() implements Site {
     @Override
     public List<Place> places(int count, Path folder) {
@@ -47,6 +47,6 @@ record Loopback() implements Site {
 
     @Override
     public void close() {
-        // There is nothing to put away.
+        // Nothing to clean up.
     }
 }

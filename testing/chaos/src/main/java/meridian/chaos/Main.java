@@ -20,16 +20,15 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** What is behind {@code ./meridian chaos}. */
+/** The entry point of {@code ./meridian chaos}. */
 @Command(
         name = "meridian chaos",
-        description =
-                "Torments a cluster of its own on this machine, under load, and checks what its clients were told.",
+        description = "Injects faults into a local test cluster under load, and checks the clients' histories.",
         footer = {
             "",
-            "Faults come one after the other, drawn by weight; a seed decides which and when. What nodes and clients",
-            "do in between is theirs, so a seed replays a run as far as processes allow. What this machine cannot do",
-            "is left out, and the first lines say so; where the variable CI is set, that is a failure.",
+            "Faults come one at a time, drawn by weight; a seed decides which and when. Node and client",
+            "timing is not controlled, so a seed replays a run only as far as processes allow. Faults that this machine lacks",
+            "are skipped and listed in the first lines; if the variable CI is set, that is a failure.",
             "",
             "Examples:",
             "  meridian chaos                        five minutes of everything",
@@ -37,22 +36,22 @@ import picocli.CommandLine.Option;
             "  meridian chaos --seed 42              the faults of seed 42 again",
             "  meridian chaos --faults kill,oneway --workload kv,lock",
             "                                        some faults, some clients",
-            "  meridian chaos --workload log         what becomes of messages",
-            "  meridian chaos list                   the faults and the workloads there are",
+            "  meridian chaos --workload log         Kafka producers and consumers",
+            "  meridian chaos list                   the available faults and workloads",
             "  meridian chaos failover               how long it takes to replace a killed leader",
             "  meridian chaos strangers              attacks without a login, beside ordinary clients"
         })
 public final class Main implements Callable<Integer> {
     private static final List<Integer> SIZES = List.of(3, 5, 6);
 
-    @Option(names = "--seed", paramLabel = "N", description = "What decides the faults (default: a fresh one).")
+    @Option(names = "--seed", paramLabel = "N", description = "The seed for the faults (default: a fresh one).")
     private @Nullable Long seed;
 
     @Option(
             names = "--minutes",
             paramLabel = "M",
             defaultValue = "5",
-            description = "No new round begins after so long (default: ${DEFAULT-VALUE}).")
+            description = "No new round starts after this time (default: ${DEFAULT-VALUE}).")
     private int minutes;
 
     @Option(
@@ -66,14 +65,14 @@ public final class Main implements Callable<Integer> {
             names = "--workload",
             paramLabel = "NAME",
             split = ",",
-            description = "What clients do, all at the same time (default: all but log and cache).")
+            description = "The workloads, which run concurrently (default: all but log and cache).")
     private List<String> workloads = List.of();
 
     @Option(
             names = "--faults",
             paramLabel = "NAME",
             split = ",",
-            description = "What goes wrong: kinds or single faults (default: all that are possible here).")
+            description = "Fault kinds or single faults (default: all that are possible here).")
     private List<String> faults = List.of();
 
     @Option(
@@ -123,7 +122,7 @@ public final class Main implements Callable<Integer> {
         if (!SIZES.contains(nodes)) {
             throw new ChaosFailure("--nodes " + nodes + ": choose 3, 5 or 6");
         }
-        long chosen = Optional.ofNullable(seed).orElseGet(Experiment::askedSeed);
+        long chosen = Optional.ofNullable(seed).orElseGet(Experiment::requestedSeed);
         List<WorkloadKind> kinds = workloads.isEmpty()
                 ? WorkloadKind.usual()
                 : workloads.stream().map(WorkloadKind::parse).toList();

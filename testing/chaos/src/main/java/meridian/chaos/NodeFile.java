@@ -15,7 +15,7 @@ import meridian.main.Components;
 
 /** The configuration files of a cluster's nodes. */
 final class NodeFile {
-    /** Small caches, and a log that is cut so short that a node which was away needs a snapshot. */
+    /** Small caches, and a log truncated so early that a returning node needs a snapshot. */
     static final String SMALL = """
             store:
               write-buffer-bytes: 8MiB
@@ -29,7 +29,7 @@ final class NodeFile {
 
     private NodeFile() {}
 
-    /** @param settings more of the file, the same for all nodes */
+    /** @param settings extra configuration, the same for all nodes */
     static String write(String cluster, Place place, List<Place> all, Site site, String settings) {
         String members = all.stream()
                 .map(it -> "    - {id: %s, peer: '%s', client: 'http://%s', metrics: 'http://%s'}\n"

@@ -14,7 +14,7 @@ import meridian.chaos.base.Folders;
 import meridian.chaos.host.ChildLauncher;
 import org.jspecify.annotations.Nullable;
 
-/** A node that can be started, and stopped in all the ways that processes stop. */
+/** A node process that can be started, stopped, killed and paused. */
 public final class NodeProcess {
     private static final Duration EXIT_MAX = Duration.ofSeconds(30);
 
@@ -23,7 +23,7 @@ public final class NodeProcess {
     private final Site site;
     private @Nullable Process process;
     private boolean paused;
-    private boolean told;
+    private boolean reported;
 
     NodeProcess(Place place, Product product, Site site) {
         this.place = place;
@@ -54,7 +54,7 @@ public final class NodeProcess {
         } catch (IOException e) {
             throw new ChaosFailure("Cannot start " + id() + ": " + e.getMessage(), e);
         }
-        told = false;
+        reported = false;
     }
 
     synchronized long pid() {
@@ -65,39 +65,39 @@ public final class NodeProcess {
         return process != null && process.isAlive();
     }
 
-    /** A node may end because we end it. Throws if it ended for any other reason. */
+    /** Throws if the node exited without being stopped by us. */
     public synchronized void requireNoCrash() {
-        if (process != null && !process.isAlive() && !told) {
+        if (process != null && !process.isAlive() && !reported) {
             throw new ChaosFailure(
                     id() + " ended by itself with code " + process.exitValue() + "; it said last: " + lastWords());
         }
     }
 
-    /** SIGKILL: it gets to write nothing more. */
+    /** SIGKILL. */
     public synchronized void kill() {
         if (process != null) {
-            told |= process.isAlive();
+            reported |= process.isAlive();
             process.destroyForcibly();
             awaitExit();
         }
     }
 
-    /** SIGTERM: it ends in an orderly way. */
+    /** SIGTERM: a graceful shutdown. */
     public synchronized void stop() {
         if (process != null) {
-            told |= process.isAlive();
+            reported |= process.isAlive();
             process.destroy();
             awaitExit();
         }
     }
 
-    /** SIGSTOP: it does nothing at all and does not know it. */
+    /** SIGSTOP. */
     public synchronized void pause() {
         signal("STOP");
         paused = true;
     }
 
-    /** SIGCONT: it goes on as if nothing had been. */
+    /** SIGCONT. */
     public synchronized void resume() {
         signal("CONT");
         paused = false;
@@ -107,7 +107,7 @@ public final class NodeProcess {
         return paused;
     }
 
-    /** The exit code of a node that ends by itself, as one does that refuses to start. */
+    /** The exit code of a node that exits by itself, such as one that refuses to start. */
     public int awaitExit() {
         Process ending = Optional.ofNullable(process).orElseThrow(() -> new ChaosFailure(id() + " was never started."));
         try {
@@ -122,13 +122,13 @@ public final class NodeProcess {
         return ending.exitValue();
     }
 
-    /** Takes away all it has on disk, as a lost disk does. It must not run. */
+    /** Deletes all its data, like a lost disk. It must not be running. */
     public void wipe() {
         Invariant.check(!isRunning(), "%s still uses its folder", id());
         site.wipe(place);
     }
 
-    /** What it said on standard output and error, over all its lives. */
+    /** Its standard output and error, across all restarts. */
     public String output() {
         return Folders.read(place.output());
     }

@@ -19,7 +19,7 @@ import meridian.base.NodeId;
 import meridian.chaos.base.Await;
 import meridian.chaos.load.StoreClient;
 
-/** Changes the cluster through one node, as an operator does: until the change is seen to be done. */
+/** Changes the cluster's membership through one node, retrying until the change is visible. */
 public final class Operator implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration CHANGE_MAX = Duration.ofSeconds(60);
@@ -41,7 +41,7 @@ public final class Operator implements AutoCloseable {
                 members -> members.stream().noneMatch(it -> it.getName().equals(node.name())));
     }
 
-    /** Adds a node without a vote, whether it runs yet or not. */
+    /** Adds a learner, whether it is running yet or not. */
     public void add(Place place) {
         String url = "http://" + place.peer();
         MemberAddRequest request = MemberAddRequest.newBuilder()
@@ -67,7 +67,7 @@ public final class Operator implements AutoCloseable {
                 members -> members.stream().anyMatch(it -> it.getName().equals(node.name())));
     }
 
-    /** Returns when it votes. */
+    /** Returns when it is a voter. */
     public void promote(NodeId node) {
         until(
                 node + " votes",
@@ -80,7 +80,7 @@ public final class Operator implements AutoCloseable {
                 members -> members.stream().anyMatch(it -> it.getName().equals(node.name()) && !it.getIsLearner()));
     }
 
-    /** The node that it asks must lead. Returns whether the change was confirmed. */
+    /** The contacted node must be the leader. Returns whether the change was confirmed. */
     public boolean moveLeader(NodeId to) {
         try {
             long id = member(to).map(Member::getID).orElse(0L);
@@ -92,7 +92,7 @@ public final class Operator implements AutoCloseable {
         }
     }
 
-    /** A change that failed may have happened, so what counts is who belongs to the cluster afterwards. */
+    /** A failed change may have been applied, so the resulting membership decides. */
     private void until(String what, Runnable change, Predicate<List<Member>> done) {
         Await.until(what, CHANGE_MAX, () -> {
             try {

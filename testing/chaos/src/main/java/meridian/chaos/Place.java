@@ -36,7 +36,7 @@ public record Place(
     private static final List<String> REGIONS = List.of("eu", "us", "ap");
     private static final int PORTS = 3;
 
-    /** As many places on ports that nobody uses right now, and folders that do not exist yet. */
+    /** Places with unused ports, and folders that do not exist yet. */
     static List<Place> find(int count, Path parent) {
         List<Address> addresses = freeAddresses(count * PORTS);
         List<Place> places = new ArrayList<>();
@@ -89,7 +89,7 @@ public record Place(
         }
     }
 
-    /** Nodes are given to three regions in turn. */
+    /** Nodes are assigned to three regions round robin. */
     public String region() {
         return REGIONS.get((Integer.parseInt(id.name().substring(1)) - 1) % REGIONS.size());
     }
@@ -102,7 +102,7 @@ public record Place(
         return endpoint().port(component);
     }
 
-    /** What may be a disk of its own; nothing but the node's data is there. */
+    /** The mount point of the node's disk, which holds only its data. */
     static Path disk(Path folder) {
         return folder.resolve("disk");
     }
@@ -115,7 +115,7 @@ public record Place(
         return folder.resolve("node.yaml");
     }
 
-    /** What the process says, over all its lives. */
+    /** The process's output, across all restarts. */
     Path output() {
         return folder.resolve("output.log");
     }

@@ -9,14 +9,14 @@ import io.etcd.jetcd.api.TxnRequest;
 import meridian.chaos.load.StoreClient;
 import meridian.testkit.SeededRandomness;
 
-/** Data that is just there, so that a node which lost it has something to catch up on. */
+/** Bulk data, so that a wiped node has something to catch up on. */
 final class PreloadedData {
     private static final int KEYS_PER_TRANSACTION = 100;
     private static final int VALUE_BYTES = 10_000;
 
     private PreloadedData() {}
 
-    /** About a megabyte in each transaction, which does not compress, so that it takes its space on disk too. */
+    /** About a megabyte of incompressible data per transaction. */
     static void load(Place place, int transactions, SeededRandomness randomness) {
         try (StoreClient client = new StoreClient(place.endpoint())) {
             KVBlockingStub stub = KVGrpc.newBlockingStub(client.channel());

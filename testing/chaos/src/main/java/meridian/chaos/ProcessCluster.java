@@ -15,8 +15,8 @@ import meridian.chaos.base.Folders;
 import meridian.chaos.host.IsolatedHost;
 import meridian.chaos.host.Network;
 import meridian.chaos.load.Endpoint;
-import meridian.chaos.load.StoreClient;
 import meridian.chaos.load.FinalState;
+import meridian.chaos.load.StoreClient;
 
 /** A cluster of nodes, each a process with its own folder and ports. */
 public final class ProcessCluster implements AutoCloseable {
@@ -30,10 +30,10 @@ public final class ProcessCluster implements AutoCloseable {
     private final Map<NodeProcess, ControlPort> nodes = new LinkedHashMap<>();
 
     /**
-     * Writes what the nodes need into the folder, but starts none.
+     * Writes the nodes' files into the folder, but starts none.
      *
-     * @param settings more of the configuration file, the same for all nodes
-     * @param site where the nodes are; it is closed with the cluster
+     * @param settings extra configuration, the same for all nodes
+     * @param site hosts the nodes; closed with the cluster
      */
     ProcessCluster(Path folder, int count, String settings, Site site) {
         this.site = site;
@@ -78,7 +78,7 @@ public final class ProcessCluster implements AutoCloseable {
         });
     }
 
-    /** Does it serve, as far as it says itself? */
+    /** Whether it reports itself healthy. */
     public boolean isHealthy(NodeProcess node) {
         return port(node).isHealthy();
     }
@@ -87,7 +87,7 @@ public final class ProcessCluster implements AutoCloseable {
         return node.isRunning() && !node.isPaused() ? port(node).standing() : Optional.empty();
     }
 
-    /** Who leads, among nodes that can be asked. One that was cut off may still believe that it does. */
+    /** The leader, among reachable nodes. A partitioned node may still believe that it leads. */
     Optional<NodeProcess> leader(List<NodeProcess> among) {
         record Candidate(NodeProcess node, ControlPort.Standing standing) {}
         return among.stream()
@@ -102,7 +102,7 @@ public final class ProcessCluster implements AutoCloseable {
                 "one of " + among.stream().map(NodeProcess::id).toList() + " leads", READY_MAX, () -> leader(among));
     }
 
-    /** Nothing that the one sends arrives at the other any more. */
+    /** Drops all traffic from one node to the other. */
     public void cut(NodeProcess from, NodeProcess to) {
         site.network()
                 .ifPresentOrElse(
@@ -110,22 +110,22 @@ public final class ProcessCluster implements AutoCloseable {
                         () -> port(from).cut(to.id(), true));
     }
 
-    /** All that the one sends arrives at the other later. */
+    /** Delays all traffic from one node to the other. */
     public void slow(NodeProcess from, NodeProcess to, Duration delay, Duration jitter) {
         port(from).slow(to.id(), delay, jitter);
     }
 
-    /** What a node measures; empty if it does not answer. */
+    /** A node's metrics; empty if it does not respond. */
     Optional<String> metrics(NodeProcess node) {
         return node.isRunning() && !node.isPaused() ? port(node).metrics() : Optional.empty();
     }
 
-    /** What the node is on. Throws unless the nodes have hosts of their own. */
+    /** The node's host. Throws unless the nodes have their own hosts. */
     IsolatedHost host(NodeProcess node) {
         return site.host(node.place());
     }
 
-    /** The network between the nodes. Throws if packets cannot be kept from arriving there. */
+    /** The network between the nodes. Throws if it cannot drop packets. */
     public Network network() {
         return site.network().orElseThrow(() -> new ChaosFailure("Packets arrive on this machine, whatever we do"));
     }
@@ -135,7 +135,7 @@ public final class ProcessCluster implements AutoCloseable {
         return nodes().stream().map(node -> node.place().endpoint()).toList();
     }
 
-    /** All links work again, as far as it depends on nodes that run. */
+    /** Heals all links of running nodes. */
     public void healLinks() {
         site.network().ifPresent(Network::heal);
         for (NodeProcess from : nodes()) {
@@ -145,7 +145,7 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    /** Everybody runs, nobody is paused or cut off, and everybody serves. */
+    /** Heals everything: all nodes are running, connected and serving. */
     public void calm() {
         for (NodeProcess node : nodes()) {
             node.requireNoCrash();
@@ -156,19 +156,19 @@ public final class ProcessCluster implements AutoCloseable {
                 node.start();
             }
         }
-        nodes().forEach(this::awaitAnswer);
+        nodes().forEach(this::awaitResponse);
         healLinks();
         nodes().forEach(this::awaitReady);
     }
 
-    private void awaitAnswer(NodeProcess node) {
+    private void awaitResponse(NodeProcess node) {
         Await.until(node.id() + " answers on its metrics port", READY_MAX, () -> {
             node.requireNoCrash();
             return standing(node).isPresent();
         });
     }
 
-    /** The checksums of all nodes' states at one revision: all the same, or something is very wrong. */
+    /** The hashes of all nodes' states at one revision, which must be equal. */
     Map<NodeId, Long> hashes() {
         return FinalState.hashes(endpoints());
     }

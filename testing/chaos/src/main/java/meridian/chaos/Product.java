@@ -11,9 +11,9 @@ import meridian.cli.local.Installation;
 import meridian.main.Components;
 
 /**
- * The product as a user has it, whose processes are tormented.
+ * The installed product under test.
  *
- * @param home the folder of the sources
+ * @param home the source folder
  * @param build where the launcher assembled it
  */
 record Product(Path home, Path build) {
@@ -23,7 +23,7 @@ record Product(Path home, Path build) {
     /** Several nodes share a small machine with other work. */
     private static final List<String> SMALL = List.of("-Xms32m", "-Xmx192m", "-XX:TieredStopAtLevel=1");
 
-    /** As the launcher says; or else its newest build, which {@code ./meridian test} brings up to date first. */
+    /** As set by the launcher; otherwise its newest build, which {@code ./meridian test} updates first. */
     static Product installed() {
         Path start = Path.of(System.getProperty("meridian.home", "")).toAbsolutePath();
         for (Path folder = start; folder != null; folder = folder.getParent()) {
@@ -39,7 +39,7 @@ record Product(Path home, Path build) {
                 + " or above it: start this by ./meridian chaos, or from within the sources.");
     }
 
-    /** Tries what this machine has for making faults, in a folder that no other process uses. */
+    /** Probes this machine's fault mechanisms, in a private folder. */
     Mechanisms probe() {
         String own = "probe-" + ProcessHandle.current().pid();
         return Mechanisms.probe(home.resolve(OWN).resolve(own));

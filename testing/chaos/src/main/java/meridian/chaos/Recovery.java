@@ -8,13 +8,12 @@ import meridian.chaos.load.Timeline;
 import meridian.chaos.load.Workload;
 
 /**
- * What must come by itself when nothing goes wrong any more: every node is ready and takes writes, and every client
- * gets on with its work.
+ * Liveness check after the faults: every node must become ready and accept writes, and every client must make progress.
  */
 final class Recovery {
     private static final Duration PROGRESS_MAX = Duration.ofSeconds(60);
     private static final Duration ALL_MAX = Duration.ofMinutes(3);
-    /** So many answers more say that a workload gets on. */
+    /** This many further responses count as progress. */
     private static final long PROGRESS = 5;
 
     private final ProcessCluster cluster;
@@ -27,7 +26,7 @@ final class Recovery {
         this.timeline = timeline;
     }
 
-    /** Returns when all is well; throws if that does not come in time. */
+    /** Returns after recovery; throws on timeout. */
     void require() {
         Duration begin = timeline.now();
         cluster.calm();

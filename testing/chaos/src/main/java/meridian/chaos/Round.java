@@ -14,19 +14,19 @@ import meridian.base.Machine;
 import meridian.chaos.base.Await;
 import meridian.chaos.fault.Fault;
 import meridian.chaos.fault.FaultInjector;
-import meridian.chaos.load.Endpoint;
-import meridian.chaos.load.Finding;
 import meridian.chaos.load.AvailabilityProbe;
-import meridian.chaos.load.WorkloadContext;
+import meridian.chaos.load.Endpoint;
+import meridian.chaos.load.FinalState;
+import meridian.chaos.load.Finding;
 import meridian.chaos.load.StoreClient;
 import meridian.chaos.load.Timeline;
-import meridian.chaos.load.FinalState;
 import meridian.chaos.load.Workload;
+import meridian.chaos.load.WorkloadContext;
 import meridian.chaos.load.WorkloadKind;
 import meridian.chaos.report.Incident;
 import meridian.testkit.SeededRandomness;
 
-/** A stretch of load with faults in it, from calm to calm, and what the checkers say about it. */
+/** One round of load with faults, from healthy to healthy, and its checker results. */
 final class Round {
     private static final Duration BETWEEN_FAULTS = Duration.ofSeconds(1);
 
@@ -36,7 +36,7 @@ final class Round {
     private final SeededRandomness randomness;
     private final Consumer<Incident> log;
 
-    /** @param log is told of each fault when it is healed */
+    /** @param log gets each fault when it is healed */
     Round(ProcessCluster cluster, Plan plan, Timeline timeline, SeededRandomness randomness, Consumer<Incident> log) {
         this.cluster = cluster;
         this.plan = plan;
@@ -45,13 +45,13 @@ final class Round {
         this.log = log;
     }
 
-    /** @param folder where what clients were told is written down, whatever it is worth */
+    /** @param folder where the clients' histories are saved, even on failure */
     Report run(Path folder) {
         long start = cluster.revision(cluster.nodes().getFirst()) + 1;
         List<Workload> workloads = new ArrayList<>();
         try {
-            plan.workloads().forEach((name, maker) -> workloads.add(maker.make(stage(name))));
-            List<Finding> findings = judge(workloads, start, folder);
+            plan.workloads().forEach((name, maker) -> workloads.add(maker.create(stage(name))));
+            List<Finding> findings = check(workloads, start, folder);
             Map<String, Workload.Count> counts = new LinkedHashMap<>();
             workloads.forEach(it -> counts.put(it.name(), it.count()));
             return new Report(counts, findings);
@@ -65,7 +65,7 @@ final class Round {
         return new WorkloadContext(cluster.endpoints(), plan.prefix(), name, timeline, randomness.fork());
     }
 
-    private List<Finding> judge(List<Workload> workloads, long start, Path folder) {
+    private List<Finding> check(List<Workload> workloads, long start, Path folder) {
         List<Finding> findings = new ArrayList<>();
         try (AvailabilityProbe _ = new AvailabilityProbe(cluster.endpoints(), timeline)) {
             findings.add(Finding.of("every fault was healed", () -> torment(workloads)));
@@ -74,11 +74,12 @@ final class Round {
         }
         if (findings.stream().allMatch(Finding::isGood)) {
             workloads.forEach(Workload::stop);
-            FinalState truth = FinalState.ask(cluster.endpoints(), Bytes.utf8(plan.prefix()), start, cluster.hashes());
+            FinalState truth =
+                    FinalState.request(cluster.endpoints(), Bytes.utf8(plan.prefix()), start, cluster.hashes());
             truth.save(folder);
             findings.add(truth.agreement());
             findings.add(truth.timeliness(Instant.ofEpochMilli(Machine.clock().unixMillis())));
-            workloads.forEach(it -> findings.addAll(it.judge(truth)));
+            workloads.forEach(it -> findings.addAll(it.verify(truth)));
         }
         return List.copyOf(findings);
     }
@@ -88,14 +89,14 @@ final class Round {
         workloads.forEach(Workload::start);
         Await.pause(BETWEEN_FAULTS);
         for (Fault fault : plan.faults()) {
-            workloads.forEach(Workload::awaitCopies);
+            workloads.forEach(Workload::awaitReplicas);
             workloads.forEach(Workload::refresh);
             log.accept(saboteur.inject(fault));
             Await.pause(BETWEEN_FAULTS);
         }
     }
 
-    /** Forgets how the keys came to be what they are, so that a long run does not fill the disk. */
+    /** Compacts the history, so that a long run does not fill the disk. */
     void compact() {
         Endpoint first = cluster.endpoints().getFirst();
         try (StoreClient client = new StoreClient(first)) {
@@ -104,19 +105,19 @@ final class Round {
     }
 
     /**
-     * What happens in a round.
+     * The plan of a round.
      *
-     * @param name what all its keys begin with
-     * @param workloads by their names
+     * @param name the prefix of all its keys
+     * @param workloads by name
      */
-    record Plan(String name, Map<String, Workload.Maker> workloads, List<Fault> faults) {
+    record Plan(String name, Map<String, Workload.Factory> workloads, List<Fault> faults) {
         Plan {
             workloads = new LinkedHashMap<>(workloads);
             faults = List.copyOf(faults);
         }
 
         static Plan of(String name, List<WorkloadKind> kinds, List<Fault> faults) {
-            Map<String, Workload.Maker> workloads = new LinkedHashMap<>();
+            Map<String, Workload.Factory> workloads = new LinkedHashMap<>();
             kinds.forEach(kind -> workloads.put(kind.word(), kind.maker()));
             return new Plan(name, workloads, faults);
         }
@@ -126,9 +127,9 @@ final class Round {
         }
     }
 
-    /** What came out. */
+    /** The result of a round. */
     record Report(Map<String, Workload.Count> counts, List<Finding> findings) {
-        /** Throws unless every checker is content. */
+        /** Throws unless every checker passed. */
         void requireGood() {
             List<Finding> bad =
                     findings.stream().filter(finding -> !finding.isGood()).toList();

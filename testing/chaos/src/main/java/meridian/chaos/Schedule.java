@@ -20,7 +20,7 @@ public interface Schedule {
      */
     Optional<List<Fault>> next(int round, Duration elapsed, SeededRandomness randomness);
 
-    /** Drawn by weight; no new round begins after so long. */
+    /** Drawn by weight; no new round starts after this time. */
     static Schedule drawn(List<Fault> from, Duration length) {
         return (_, elapsed, randomness) -> elapsed.compareTo(length) < 0
                 ? Optional.of(Faults.draw(from, FAULTS_PER_ROUND, randomness))

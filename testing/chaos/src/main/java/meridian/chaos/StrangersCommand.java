@@ -8,19 +8,19 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import meridian.base.Machine;
 import meridian.chaos.Experiment.Setting;
-import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.attack.Attack;
+import meridian.chaos.base.ChaosFailure;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** Lets strangers attack a cluster with access control for as long as it is wanted, and shows what others noticed. */
+/** Runs unauthenticated attacks on a cluster with access control, and reports their effect on ordinary clients. */
 @Command(
         name = "strangers",
         description =
-                "Attacks all ports of a cluster, unauthenticated and as a user without permissions, beside ordinary clients, who must be served throughout.")
+                "Attacks all ports of a cluster, unauthenticated and as a user without permissions, while ordinary clients must be served throughout.")
 final class StrangersCommand implements Callable<Integer> {
-    /** For how long an ordinary client may not be served. */
+    /** The longest allowed outage for an ordinary client. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(2);
 
     private static final int NODES = 3;
@@ -29,10 +29,10 @@ final class StrangersCommand implements Callable<Integer> {
             names = "--minutes",
             paramLabel = "M",
             defaultValue = "5",
-            description = "No new round of attacks begins after so long (default: ${DEFAULT-VALUE}).")
+            description = "No new round of attacks starts after this time (default: ${DEFAULT-VALUE}).")
     private int minutes;
 
-    @Option(names = "--attacks", paramLabel = "NAME", split = ",", description = "Some of them (default: all).")
+    @Option(names = "--attacks", paramLabel = "NAME", split = ",", description = "The attacks to run (default: all).")
     private List<String> attacks = List.of();
 
     @Override
@@ -40,7 +40,7 @@ final class StrangersCommand implements Callable<Integer> {
         List<Attack> chosen = attacks.isEmpty()
                 ? List.of(Attack.values())
                 : attacks.stream().map(StrangersCommand::parse).toList();
-        long seed = Experiment.askedSeed();
+        long seed = Experiment.requestedSeed();
         new Experiment("strangers", seed, NODES, AttackRun.SETTINGS, Set.of(), "./meridian chaos strangers")
                 .run(setting -> repeat(setting, chosen));
         return CommandLine.ExitCode.OK;

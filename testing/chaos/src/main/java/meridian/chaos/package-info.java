@@ -1,6 +1,6 @@
 /**
- * Real processes, real faults: starts nodes as a user would, kills, pauses, cuts off and damages them under load, and
- * checks what their clients were told.
+ * Chaos tests with real processes: starts nodes as a user would; kills, pauses, partitions and corrupts them under
+ * load; and checks the clients' histories.
  */
 @NullMarked
 package meridian.chaos;

@@ -18,7 +18,7 @@ class CacheFaultsTest {
             List.of(Faults.KILL_LEADER, Faults.PAUSE_LEADER, Faults.CUT_LEADER, Faults.LOSE_FOLDER, Faults.KILL_ALL);
 
     @Test
-    void the_cache_shows_only_what_somebody_wrote() {
+    void the_cache_returns_only_written_values() {
         Path report = new ShortRun("cache", List.of(WorkloadKind.CACHE), FAULTS).run();
         assertThat(Folders.read(report.resolve("summary.txt"))).contains("rounds: 1, violations: 0");
     }

@@ -18,11 +18,11 @@ class ChaosRunTest {
             List.of(Faults.KILL_LEADER, Faults.PAUSE_LEADER, Faults.CUT_LEADER, Faults.POWER_LOSS_ALL);
 
     @Test
-    void every_checker_is_content_and_the_report_says_what_happened() {
+    void every_checker_passes_and_the_report_describes_the_run() {
         ShortRun run = new ShortRun("mixed", WorkloadKind.usual(), COMMON);
         Path report = run.run();
 
-        assertThat(run.said()).contains("seed: " + run.seed());
+        assertThat(run.reported()).contains("seed: " + run.seed());
         String summary = Folders.read(report.resolve("summary.txt"));
         assertThat(summary).contains("rounds: 1, violations: 0");
         WorkloadKind.usual().forEach(kind -> assertThat(summary).contains("  " + kind.word()));

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 @Tag("process")
 class ClientFaultsTest {
-    private static final Map<String, Workload.Maker> WORKLOADS = Map.of(
+    private static final Map<String, Workload.Factory> WORKLOADS = Map.of(
             "kv", stage -> new KeyValueWorkload(stage, ClientAnswerer::several),
             "lock", stage -> new LockWorkload(stage, ClientLockUser::all));
 
@@ -26,7 +26,7 @@ class ClientFaultsTest {
             List.of(Faults.KILL_LEADER, Faults.PAUSE_LEADER, Faults.ONE_WAY, Faults.CUT_LEADER, Faults.KILL_ALL);
 
     @Test
-    void what_it_says_of_writes_is_true_and_nobody_writes_who_does_not_hold_the_lock() {
+    void reported_write_outcomes_are_true_and_only_the_lock_holder_writes() {
         Experiment.run("client", NodeFile.SMALL, setting -> {
             setting.cluster().start();
             Plan plan = new Plan("client", WORKLOADS, Faults.shuffled(FAULTS, setting.randomness()));

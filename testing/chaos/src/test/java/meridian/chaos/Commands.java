@@ -17,14 +17,14 @@ import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
 import meridian.chaos.load.Reply;
 import meridian.chaos.load.StoreClient;
-import meridian.testkit.KeyValueModel.Answer;
-import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.KeyValueModel.Input;
+import meridian.testkit.KeyValueModel.Output;
 import org.jspecify.annotations.Nullable;
 
 /** Runs of the command line next to a cluster, and what they leave in it. */
 final class Commands {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
-    private static final Duration ANSWER = Duration.ofSeconds(10);
+    private static final Duration RESPONSE = Duration.ofSeconds(10);
 
     private Commands() {}
 
@@ -36,11 +36,11 @@ final class Commands {
 
     static void delete(Setting setting, Bytes key) {
         try (StoreClient client = new StoreClient(anyRunning(setting).place().endpoint())) {
-            Reply<Answer> reply = client.ask(new Ask.Delete(key), ANSWER);
+            Reply<Output> reply = client.request(new Input.Delete(key), RESPONSE);
             assertThat(reply)
                     .isInstanceOfSatisfying(
-                            Reply.Answered.class,
-                            answered -> assertThat(answered.answer()).isEqualTo(new Answer.Changed(true)));
+                            Reply.Responded.class,
+                            responded -> assertThat(responded.response()).isEqualTo(new Output.Changed(true)));
         }
     }
 
@@ -51,7 +51,7 @@ final class Commands {
                 .orElseThrow();
     }
 
-    /** A pipe by whose opening a command is told to go on. */
+    /** A FIFO whose opening signals a command to continue. */
     static Path fifo(Setting setting, String name) {
         Path fifo = setting.folder().resolve(name);
         start(new ProcessBuilder("mkfifo", fifo.toString())).awaitExit();

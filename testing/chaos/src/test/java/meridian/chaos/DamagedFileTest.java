@@ -11,7 +11,7 @@ import meridian.testkit.SeededRandomness;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One byte of a stopped node's files is not what was written. */
+/** One byte of a stopped node's files is corrupted. */
 @Tag("long")
 @Tag("process")
 class DamagedFileTest {

@@ -13,7 +13,7 @@ import meridian.chaos.load.WorkloadKind;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The rig must find a mistake that was put there: disks that have not written what they say. */
+/** The harness must detect an injected bug: disks that ignore fsync. */
 @Tag("process")
 @Tag("long")
 class FalseSyncTest {
@@ -27,12 +27,12 @@ class FalseSyncTest {
             FalseSyncTest::losePower);
 
     @Test
-    void nodes_whose_syncs_do_nothing_are_found_out_when_power_is_lost() {
+    void disabled_syncs_are_detected_after_a_power_loss() {
         ShortRun run = new ShortRun("canary", WorkloadKind.usual(), List.of(POWER_LOSS_UNSYNCED));
         assertThatThrownBy(run::run).hasMessageContaining("acknowledged writes are there? was acknowledged at");
     }
 
-    /** The nodes lose what was written since they were founded; that they were founded must not be lost. */
+    /** The nodes lose all writes since their bootstrap; the bootstrap itself must survive. */
     private static String losePower(FaultContext scene) {
         scene.nodes().forEach(node -> scene.host(node).disk().sync());
         Await.pause(UNSYNCED);

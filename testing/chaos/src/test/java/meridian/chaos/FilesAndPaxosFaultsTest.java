@@ -18,7 +18,7 @@ class FilesAndPaxosFaultsTest {
             Faults.REGION_LOST, Faults.REGION_ONE_WAY, Faults.PAUSE_LEADER, Faults.CUT_LEADER, Faults.LOSE_FOLDER);
 
     @Test
-    void objects_and_registers_are_linearizable_and_get_their_copies_back() {
+    void objects_and_registers_are_linearizable_and_regain_their_replicas() {
         Path report = new ShortRun("files", List.of(WorkloadKind.FILES, WorkloadKind.PAXOS), FAULTS).run();
         assertThat(Folders.read(report.resolve("summary.txt"))).contains("rounds: 1, violations: 0");
     }

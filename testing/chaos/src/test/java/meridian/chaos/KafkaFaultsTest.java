@@ -18,7 +18,7 @@ class KafkaFaultsTest {
             List.of(Faults.CUT_LEADER, Faults.LOSE_FOLDER, Faults.FULL_DISK, Faults.POWER_LOSS_ALL);
 
     @Test
-    void what_was_acknowledged_stays_once_and_in_order() {
+    void acknowledged_messages_survive_once_and_in_order() {
         Path report = new ShortRun("kafka", List.of(WorkloadKind.LOG), FAULTS).run();
         assertThat(Folders.read(report.resolve("summary.txt"))).contains("rounds: 1, violations: 0");
     }

@@ -17,7 +17,7 @@ import meridian.chaos.base.Await;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The command that runs another one under a lock, and the one that stands for election, as processes. */
+/** The lock and election commands, as processes. */
 @Tag("process")
 class LockCommandTest {
     private static final Ticker TICKER = Machine.ticker();
@@ -30,8 +30,8 @@ class LockCommandTest {
             the_next_one_runs_when_the_first_has_ended_with_a_greater_fence(setting);
             a_command_is_killed_when_its_lock_is_taken_away(setting);
             a_command_survives_the_death_of_the_node_it_talks_to(setting);
-            a_dead_holder_is_replaced_when_its_lease_has_ended(setting);
-            an_interrupted_command_lets_go_at_once(setting);
+            a_dead_holder_is_replaced_when_its_lease_has_expired(setting);
+            an_interrupted_command_releases_the_lock_at_once(setting);
             a_candidate_leads_until_it_is_stopped(setting);
         });
     }
@@ -81,8 +81,8 @@ class LockCommandTest {
         assertThat(command.awaitExit()).isZero();
     }
 
-    /** A second for the end of the lease to be seen, and the rest for a busy machine to start the next command. */
-    private static void a_dead_holder_is_replaced_when_its_lease_has_ended(Setting setting) {
+    /** A second for the lease expiry to be seen, and the rest for a busy machine to start the next command. */
+    private static void a_dead_holder_is_replaced_when_its_lease_has_expired(Setting setting) {
         Command first = run(setting, "dying", "lock", "job", "--ttl", "5", "--", "sh", "-c", "echo begun; sleep 300");
         first.awaitOutput();
         Command second = run(setting, "heir", "lock", "job", "--ttl", "60", "--", "sh", "-c", "echo begun");
@@ -97,7 +97,7 @@ class LockCommandTest {
         assertThat(second.awaitExit()).isZero();
     }
 
-    private static void an_interrupted_command_lets_go_at_once(Setting setting) {
+    private static void an_interrupted_command_releases_the_lock_at_once(Setting setting) {
         Command command =
                 run(setting, "interrupted", "lock", "job", "--ttl", "600", "--", "sh", "-c", "echo begun; sleep 300");
         command.awaitOutput();

@@ -18,11 +18,11 @@ class LostFolderTest {
     /** So much that the log no longer reaches back to the beginning. */
     private static final int BULK_TRANSACTIONS = 40;
 
-    /** The log is cut behind a flush, which happens in the background. */
+    /** The log is truncated after a flush, which happens in the background. */
     private static final Duration LOG_CUT_MAX = Duration.ofSeconds(30);
 
     @Test
-    void an_empty_node_rejoins_by_itself_and_catches_up_while_writes_go_on() {
+    void an_empty_node_rejoins_by_itself_and_catches_up_while_writes_continue() {
         Experiment.run("lost-folder", NodeFile.SMALL, setting -> {
             ProcessCluster cluster = setting.cluster();
             cluster.start();

@@ -24,7 +24,7 @@ class MachineTroubleTest {
             Faults.CLOCK_DRIFT);
 
     @Test
-    void one_machine_in_trouble_is_no_trouble_for_the_cluster() {
+    void the_cluster_tolerates_faults_of_one_machine() {
         Path report = new ShortRun("machine", WorkloadKind.usual(), OF_ONE_MACHINE).run();
         assertThat(Folders.read(report.resolve("summary.txt"))).contains("rounds: 1, violations: 0");
     }

@@ -19,7 +19,7 @@ import meridian.base.Address;
 import meridian.cache.cli.RespClient;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
-import meridian.chaos.load.LogWorkload;
+import meridian.chaos.load.kafka.KafkaWorkload;
 import meridian.edge.Gateway;
 import meridian.edge.GatewayConfig;
 import meridian.edge.GatewayContext;
@@ -34,9 +34,9 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** A little of everything that clients do with a cluster, and a gateway before it. */
+/** A light load on every protocol of a cluster, and a gateway in front of it. */
 final class MonitoredLoad implements AutoCloseable {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(20);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(20);
     private static final int VALUE_BYTES = 100_000;
     private static final int VALUES = 38;
 
@@ -69,7 +69,7 @@ final class MonitoredLoad implements AutoCloseable {
         return new MonitoredLoad(cluster, admin, door, gateway);
     }
 
-    /** Where it tells its metrics. */
+    /** Its metrics address. */
     String gateway() {
         return admin.toString();
     }
@@ -80,7 +80,7 @@ final class MonitoredLoad implements AutoCloseable {
 
     /** The first use starts it, which takes a while. */
     void useKafka() {
-        Map<String, Object> settings = LogWorkload.clientSettings(cluster.endpoints());
+        Map<String, Object> settings = KafkaWorkload.clientSettings(cluster.endpoints());
         settings.put("default.api.timeout.ms", 180_000);
         settings.put("max.block.ms", 180_000);
         try (Admin client = Admin.create(settings)) {
@@ -113,13 +113,13 @@ final class MonitoredLoad implements AutoCloseable {
         }
     }
 
-    /** Something of everything once more. */
+    /** One more round of load. */
     void goOn() {
         for (NodeProcess node : cluster.nodes()) {
             put(node, "load/" + node.id(), "some");
             try (RespClient cache = new RespClient(node.place().port("cache").port())) {
-                cache.ask("SET", "load", "some");
-                cache.ask("GET", "load");
+                cache.request("SET", "load", "some");
+                cache.request("GET", "load");
             }
         }
         send(HttpRequest.newBuilder(URI.create("http://" + door + "/health")));
@@ -149,7 +149,7 @@ final class MonitoredLoad implements AutoCloseable {
 
     private String send(HttpRequest.Builder request) {
         try {
-            return http.send(request.timeout(ANSWER_MAX).build(), BodyHandlers.ofString())
+            return http.send(request.timeout(RESPONSE_MAX).build(), BodyHandlers.ofString())
                     .body();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

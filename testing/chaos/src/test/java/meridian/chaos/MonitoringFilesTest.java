@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What operators are given for Prometheus and Grafana, as Prometheus' own tool sees it. */
+/** Validates the shipped Prometheus and Grafana files with promtool. */
 @Tag("process")
 class MonitoringFilesTest {
     private static final Path OPS = Product.installed().home().resolve("ops");
@@ -53,13 +53,13 @@ class MonitoringFilesTest {
     }
 
     @Test
-    void the_rules_and_dashboards_are_what_their_script_makes(@TempDir Path made) {
+    void the_rules_and_dashboards_are_what_their_script_makes(@TempDir Path created) {
         Needs.program("python3", "python3");
-        new Command(List.of("python3", OPS.resolve("make.py").toString(), made.toString()), "", MAX).run();
-        List<Path> dashboards = Folders.find(made, Files::isRegularFile);
+        new Command(List.of("python3", OPS.resolve("make.py").toString(), created.toString()), "", MAX).run();
+        List<Path> dashboards = Folders.find(created, Files::isRegularFile);
         assertThat(dashboards)
                 .isNotEmpty()
-                .allSatisfy(dashboard -> assertThat(Folders.read(OPS.resolve(made.relativize(dashboard))))
+                .allSatisfy(dashboard -> assertThat(Folders.read(OPS.resolve(created.relativize(dashboard))))
                         .isEqualTo(Folders.read(dashboard)));
     }
 

@@ -25,7 +25,7 @@ import meridian.chaos.host.Needs;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A cluster with all that it can do, watched by Prometheus with the rules and dashboards that operators get. */
+/** A cluster with all components, monitored by Prometheus with the shipped rules and dashboards. */
 @Tag("process")
 class MonitoringTest {
     private static final Path OPS = Product.installed().home().resolve("ops");
@@ -74,7 +74,7 @@ class MonitoringTest {
         });
     }
 
-    /** The example, with other places and in a hurry. */
+    /** The example, with other addresses and shorter intervals. */
     private static Path configuration(Path folder, ProcessCluster cluster, String gateway) {
         List<String> examples = List.of("127.0.0.1:2381", "127.0.0.1:2391", "127.0.0.1:2401");
         String yaml = Folders.read(OPS.resolve("prometheus/prometheus.yaml"))
@@ -155,9 +155,9 @@ class MonitoringTest {
                 .isEmpty();
     }
 
-    /** The guide's table is what nodes and gateways say of their metrics. */
+    /** The guide's table matches the metric descriptions of nodes and gateways. */
     private static void guideKnows(ProcessCluster cluster, MonitoredLoad load, Path folder) {
-        Map<String, String> told = new TreeMap<>();
+        Map<String, String> reported = new TreeMap<>();
         Stream.concat(
                         cluster.nodes().stream()
                                 .map(node -> cluster.metrics(node).orElseThrow()),
@@ -165,8 +165,8 @@ class MonitoringTest {
                 .flatMap(String::lines)
                 .map(HELP::matcher)
                 .filter(Matcher::matches)
-                .forEach(line -> told.put(line.group(1), line.group(2)));
-        List<String> table = told.entrySet().stream()
+                .forEach(line -> reported.put(line.group(1), line.group(2)));
+        List<String> table = reported.entrySet().stream()
                 .map(metric -> "| `" + metric.getKey() + "` | " + metric.getValue() + " |")
                 .toList();
         Path found = folder.resolve("metrics.md");

@@ -23,7 +23,7 @@ import meridian.testkit.FreePorts;
 /** Prometheus itself, as a process that listens on loopback only. */
 final class Prometheus implements AutoCloseable {
     private static final Duration READY_MAX = Duration.ofMinutes(1);
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(20);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(20);
     private static final int OK = 200;
     private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -36,7 +36,7 @@ final class Prometheus implements AutoCloseable {
         this.url = url;
     }
 
-    /** Returns when it answers. What it stores and says lies beside its configuration. */
+    /** Returns when it responds. Its data and output are beside its configuration. */
     static Prometheus start(Path configuration) {
         String address = "127.0.0.1:" + FreePorts.take(1);
         ProcessBuilder builder = new ProcessBuilder(
@@ -65,15 +65,15 @@ final class Prometheus implements AutoCloseable {
         }
     }
 
-    /** Does the query give any number, be it none? */
+    /** Whether the query returns any sample, even NaN. */
     boolean knows(String query) {
-        JsonNode data = ask("/api/v1/query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));
+        JsonNode data = query("/api/v1/query?query=" + URLEncoder.encode(query, StandardCharsets.UTF_8));
         return !data.path("result").isEmpty();
     }
 
     /** All metrics that it has seen. */
     List<String> names() {
-        return ask("/api/v1/label/__name__/values")
+        return query("/api/v1/label/__name__/values")
                 .valueStream()
                 .map(JsonNode::asText)
                 .toList();
@@ -81,7 +81,7 @@ final class Prometheus implements AutoCloseable {
 
     /** As {@code MeridianNodeDown n2}. */
     Set<String> firing() {
-        return ask("/api/v1/alerts")
+        return query("/api/v1/alerts")
                 .path("alerts")
                 .valueStream()
                 .filter(alert -> alert.path("state").asText().equals("firing"))
@@ -92,14 +92,14 @@ final class Prometheus implements AutoCloseable {
                 .collect(Collectors.toSet());
     }
 
-    private JsonNode ask(String path) {
+    private JsonNode query(String path) {
         try {
-            JsonNode answer = JSON.readTree(
+            JsonNode response = JSON.readTree(
                     http.send(request(path), BodyHandlers.ofString()).body());
-            if (!answer.path("status").asText().equals("success")) {
-                throw new ChaosFailure("Prometheus refuses " + path + ": " + answer);
+            if (!response.path("status").asText().equals("success")) {
+                throw new ChaosFailure("Prometheus refuses " + path + ": " + response);
             }
-            return answer.path("data");
+            return response.path("data");
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         } catch (InterruptedException e) {
@@ -109,7 +109,7 @@ final class Prometheus implements AutoCloseable {
 
     private HttpRequest request(String path) {
         return HttpRequest.newBuilder(URI.create(url + path))
-                .timeout(ANSWER_MAX)
+                .timeout(RESPONSE_MAX)
                 .build();
     }
 

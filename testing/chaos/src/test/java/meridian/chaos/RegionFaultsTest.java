@@ -22,13 +22,13 @@ class RegionFaultsTest {
     private static final List<Fault> FAULTS = List.of(Faults.REGION_LOST, Faults.REGION_CUT_OFF, Faults.REGION_ONE_WAY);
 
     @Test
-    void each_space_is_linearizable_and_two_in_one_group_are_found_out() {
+    void each_space_is_linearizable_and_two_in_one_group_are_detected() {
         Experiment.run("regions", NodeFile.SMALL, setting -> {
             setting.cluster().start();
             round(setting.cluster(), Round.Plan.of("apart", List.of(WorkloadKind.SPACES), FAULTS), setting.folder())
                     .requireGood();
 
-            Map<String, Workload.Maker> misrouted = Map.of("spaces", stage -> new SpacesWorkload(stage, _ -> "eu"));
+            Map<String, Workload.Factory> misrouted = Map.of("spaces", stage -> new SpacesWorkload(stage, _ -> "eu"));
             Round.Report canary =
                     round(setting.cluster(), new Round.Plan("mixed", misrouted, List.of()), setting.folder());
             assertThat(canary.findings())
@@ -41,7 +41,7 @@ class RegionFaultsTest {
                         cluster,
                         plan,
                         new Timeline(Machine.ticker()),
-                        new SeededRandomness(Experiment.askedSeed()),
+                        new SeededRandomness(Experiment.requestedSeed()),
                         System.out::println)
                 .run(folder);
     }

@@ -29,7 +29,7 @@ class SemaphoreCommandTest {
             the_command_gets_its_fence_and_its_exit_code_is_passed_on(setting);
             as_many_run_as_there_are_permits(setting);
             the_number_is_shown_and_set(setting);
-            more_than_there_are_is_refused(setting);
+            a_request_for_more_permits_than_exist_is_refused(setting);
             a_command_is_killed_when_its_permits_are_taken_away(setting);
             a_command_waits_on_when_the_node_it_talks_to_dies(setting);
             an_interrupted_command_gives_its_permits_back_at_once(setting);
@@ -45,7 +45,7 @@ class SemaphoreCommandTest {
     private static void without_a_number_it_says_what_to_do(Setting setting) {
         Command command = run(setting, "nobody", "semaphore", "pool", "--", "true");
         assertThat(command.awaitExit()).isEqualTo(1);
-        assertThat(command.output()).contains("nobody has said how many permits there are");
+        assertThat(command.output()).contains("the number of permits is not set");
     }
 
     private static void the_command_gets_its_fence_and_its_exit_code_is_passed_on(Setting setting) {
@@ -83,10 +83,10 @@ class SemaphoreCommandTest {
         assertThat(set.output()).contains("\"permits\" : 3").contains("\"available\" : 3");
     }
 
-    private static void more_than_there_are_is_refused(Setting setting) {
+    private static void a_request_for_more_permits_than_exist_is_refused(Setting setting) {
         Command command = run(setting, "much", "semaphore", "pool", "--take", "4", "--", "true");
         assertThat(command.awaitExit()).isEqualTo(1);
-        assertThat(command.output()).contains("4 permits were asked for, and there are 3 in all");
+        assertThat(command.output()).contains("4 permits were requested, but there are 3 in all");
     }
 
     private static void a_command_is_killed_when_its_permits_are_taken_away(Setting setting) {
@@ -110,7 +110,7 @@ class SemaphoreCommandTest {
                 .contains("The permits of 'pool' were lost, the command was stopped: its key was removed");
     }
 
-    /** It asks another node for the same, and gets its permits once. */
+    /** It repeats the request on another node, and gets its permits once. */
     private static void a_command_waits_on_when_the_node_it_talks_to_dies(Setting setting) {
         String script = "echo begun; read -r _ < " + fifo(setting, "on");
         Command holder = run(setting, "holder", "semaphore", "pool", "--take", "3", "--", "sh", "-c", script);

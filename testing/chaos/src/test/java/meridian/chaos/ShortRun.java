@@ -18,8 +18,8 @@ final class ShortRun {
     private final String name;
     private final List<WorkloadKind> workloads;
     private final FaultMenu menu;
-    private final long seed = Experiment.askedSeed();
-    private final List<String> said = new ArrayList<>();
+    private final long seed = Experiment.requestedSeed();
+    private final List<String> reported = new ArrayList<>();
 
     /** With what this machine can do; in CI that must be everything. */
     ShortRun(String name, List<WorkloadKind> workloads, List<Fault> wanted) {
@@ -37,13 +37,13 @@ final class ShortRun {
         Experiment experiment = new Experiment(name, seed, NODES, NodeFile.SMALL, menu.needs(), Seeds.replay(seed));
         Path report = ChaosRun.defaultReport(name, seed);
         Schedule once = Schedule.once(menu.chosen());
-        new ChaosRun(experiment, workloads, menu, once, report, this::say).run();
+        new ChaosRun(experiment, workloads, menu, once, report, this::send).run();
         return report;
     }
 
-    private void say(String line) {
+    private void send(String line) {
         System.out.println(line);
-        said.add(line);
+        reported.add(line);
     }
 
     List<Fault> faults() {
@@ -54,7 +54,7 @@ final class ShortRun {
         return seed;
     }
 
-    List<String> said() {
-        return said;
+    List<String> reported() {
+        return reported;
     }
 }

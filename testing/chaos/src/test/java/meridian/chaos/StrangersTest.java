@@ -7,13 +7,13 @@ import meridian.chaos.attack.Attack;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Who has no login ends no node, and takes it from nobody for good. How long others wait is what the command measures. */
+/** An unauthenticated client cannot crash a node or permanently deny service. The command measures the waits. */
 @Tag("process")
 class StrangersTest {
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
 
     @Test
-    void strangers_stop_nothing_fill_nothing_and_pass_nothing() {
+    void attackers_cannot_crash_fill_or_bypass_anything() {
         Experiment.run("strangers", AttackRun.SETTINGS, setting -> {
             try (AttackRun siege = AttackRun.begin(setting.cluster())) {
                 for (Attack attack : Attack.values()) {

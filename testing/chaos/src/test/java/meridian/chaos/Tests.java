@@ -10,7 +10,7 @@ import meridian.chaos.load.Timeline;
 final class Tests {
     private Tests() {}
 
-    /** One round of load and faults. What clients were told is left in the folder of the experiment. */
+    /** One round of load and faults. The histories are left in the experiment's folder. */
     static Round.Report round(Setting setting, Plan plan) {
         Round round = new Round(
                 setting.cluster(), plan, new Timeline(Machine.ticker()), setting.randomness(), System.out::println);

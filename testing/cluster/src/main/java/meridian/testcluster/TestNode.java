@@ -5,8 +5,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiConsumer;
-import meridian.base.Machine;
 import meridian.base.Environment;
+import meridian.base.Machine;
 import meridian.component.Component;
 import meridian.component.HealthCheck;
 import meridian.node.DataFolder;
@@ -18,7 +18,8 @@ import meridian.store.state.FeatureLevel;
 /** A running node with its locked data folder. */
 record TestNode(NodeConfig config, DataFolder folder, Node node) implements AutoCloseable {
     /** The nodes of a new cluster wait here for each other. */
-    static TestNode start(Path file, List<Component<?>> components, Environment ports, BiConsumer<String, Throwable> fatal)
+    static TestNode start(
+            Path file, List<Component<?>> components, Environment ports, BiConsumer<String, Throwable> fatal)
             throws InterruptedException {
         String yaml = new String(Machine.disk().read(file), StandardCharsets.UTF_8);
         NodeConfig config = NodeConfig.read(yaml, file.resolveSibling(""), components);
@@ -36,8 +37,7 @@ record TestNode(NodeConfig config, DataFolder folder, Node node) implements Auto
     void awaitReady() {
         Store store = node.context().store();
         HealthCheck health = new HealthCheck(store);
-        Await.await(
-                config.node().id() + " to be healthy", () -> health.error().join(), Optional::isEmpty);
+        Await.await(config.node().id() + " to be healthy", () -> health.error().join(), Optional::isEmpty);
         Await.await(
                 "the newest feature level", () -> store.status().featureLevel(), level -> level == FeatureLevel.NEWEST);
     }

@@ -16,7 +16,7 @@ import meridian.testkit.Scenario;
 import meridian.testkit.Table;
 import meridian.testkit.Trial;
 
-/** Runs scenarios for many seeds, says how it goes, and ends with a table. */
+/** Runs scenarios for many seeds, reports progress, and prints a final table. */
 final class Campaign {
     private static final Duration WORD_EVERY = Duration.ofSeconds(10);
 
@@ -39,16 +39,16 @@ final class Campaign {
     }
 
     /**
-     * Which seeds.
+     * The seeds to run.
      *
-     * @param seeds how many at most
-     * @param time no new seed begins after so long
+     * @param seeds the maximum number
+     * @param time no new seed starts after this time
      */
     record Plan(long from, long seeds, Duration time) {
         static final Duration NO_LIMIT = Duration.ofDays(365);
     }
 
-    /** What came of one scenario. */
+    /** The result of one scenario. */
     private record Tally(Trial.Report report, long violations) {
         static final Tally NOTHING = new Tally(Trial.Report.NOTHING, 0);
 
@@ -57,7 +57,7 @@ final class Campaign {
         }
     }
 
-    /** Runs each seed in each scenario. Returns whether nothing was wrong. */
+    /** Runs each seed in each scenario. Returns whether all passed. */
     boolean run(List<Scenario> scenarios, Plan plan) {
         scenarios.forEach(it -> tallies.put(it.name(), Tally.NOTHING));
         from = plan.from;
@@ -93,7 +93,7 @@ final class Campaign {
         return tallies.values().stream().mapToLong(Tally::violations).sum();
     }
 
-    /** Leaves the tables of the last run on the page of long runs. */
+    /** Appends the tables of the last run to the page of long runs. */
     void record(RunLog logbook) {
         String text = tables().map(Table::markdown).collect(Collectors.joining("\n"));
         out.println("Recorded in " + logbook.add("simulation", "Seeds from " + from + " on.\n\n" + text));
@@ -115,8 +115,8 @@ final class Campaign {
         return Stream.of(scenarios, faults);
     }
 
-    /** Lets each canary be caught. Returns whether all were. */
-    boolean findMistakes(List<Canary> canaries) {
+    /** Runs each canary. Returns whether all were detected. */
+    boolean findBugs(List<Canary> canaries) {
         boolean good = true;
         out.printf("  %-48s %-10s %s%n", "mistake", "within", "found");
         for (Canary canary : canaries) {

@@ -23,22 +23,22 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 
-/** What is behind {@code ./meridian simulate}. */
+/** The entry point of {@code ./meridian simulate}. */
 @Command(
         name = "meridian simulate",
         description =
-                "Runs the store and its recipes in simulated worlds of trouble and checks what clients were told.",
+                "Runs the store and its recipes in deterministic simulations with faults, and checks the clients' histories.",
         footer = {
             "",
-            "Everything in a world is decided by its seed: a seed that fails fails again, and prints how to run it alone.",
-            "One seed in ten is run twice, and both runs must be the same to the last line.",
+            "A run is determined by its seed: a failing seed fails again, and prints how to run it alone.",
+            "One seed in ten is run twice, and both transcripts must be identical.",
             "",
             "Examples:",
             "  meridian simulate                      twenty fresh seeds of each scenario",
             "  meridian simulate --minutes 60         as many as fit into an hour",
             "  meridian simulate --only store --from 4711 --seeds 1",
             "                                         one seed of one scenario again",
-            "  meridian simulate --canaries           does it find the mistakes that are built in for it?"
+            "  meridian simulate --canaries           check that injected bugs are detected"
         })
 public final class Main implements Callable<Integer> {
     private static final int SEEDS = 20;
@@ -70,16 +70,16 @@ public final class Main implements Callable<Integer> {
     @Option(names = "--from", paramLabel = "SEED", description = "The first seed (default: a fresh one).")
     private @Nullable Long from;
 
-    @Option(names = "--minutes", paramLabel = "M", description = "No new seed begins after so long.")
+    @Option(names = "--minutes", paramLabel = "M", description = "No new seed starts after this time.")
     private @Nullable Long minutes;
 
-    @Option(names = "--only", paramLabel = "NAME", description = "One scenario, or one of the mistakes.")
+    @Option(names = "--only", paramLabel = "NAME", description = "One scenario, or one of the injected bugs.")
     private @Nullable String only;
 
     @Option(names = "--record", description = "Add the table of seeds to docs/reliability.md.")
     private boolean record;
 
-    @Option(names = "--canaries", description = "Let it find known mistakes instead.")
+    @Option(names = "--canaries", description = "Check that injected bugs are detected instead.")
     private boolean canaries;
 
     @CommandLine.Spec
@@ -109,7 +109,7 @@ public final class Main implements Callable<Integer> {
         Path scratch = folder.resolve("data-" + ProcessHandle.current().pid());
         Campaign campaign = new Campaign(scratch, folder, Machine.ticker(), line().getOut());
         try {
-            boolean good = canaries ? campaign.findMistakes(chosenCanaries()) : campaign.run(chosen(), plan());
+            boolean good = canaries ? campaign.findBugs(chosenCanaries()) : campaign.run(chosen(), plan());
             if (record && !canaries) {
                 campaign.record(RunLog.of(home));
             }

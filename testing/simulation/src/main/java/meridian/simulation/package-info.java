@@ -1,4 +1,4 @@
-/** Runs the scenarios of the rooms, seed by seed, for as long as somebody likes. */
+/** Runs the modules' simulation scenarios for any number of seeds. */
 @NullMarked
 package meridian.simulation;
 

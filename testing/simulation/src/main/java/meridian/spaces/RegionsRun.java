@@ -20,16 +20,16 @@ import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.Transaction;
 import meridian.testkit.History;
-import meridian.testkit.KeyValueModel.Answer;
-import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.KeyValueModel.Input;
+import meridian.testkit.KeyValueModel.Output;
 import meridian.testkit.Scenario;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Simulation;
-import meridian.testkit.StalenessChecker;
+import meridian.testkit.check.StalenessChecker;
 
 /**
- * One run: clients use the same key in two spaces while one region after the other fails. One space survives a region. The
- * other has a single voter, and an operator deletes it and makes it anew, in any region, again and again.
+ * One run: clients use the same key in two spaces while one region after another fails. One space survives a region
+ * failure. The other has a single voter, and an operator repeatedly deletes and recreates it in any region.
  */
 final class RegionsRun implements Scenario.Run {
     private static final String LASTING = "orders";
@@ -117,7 +117,7 @@ final class RegionsRun implements Scenario.Run {
                 .orElse(false);
     }
 
-    /** One thing after the other. Who gets no answer, as from a node that died, goes on without. */
+    /** Sequential actions. One without a response, as from a dead node, is abandoned. */
     private void repeat(Duration pauseMax, Supplier<CompletableFuture<?>> action) {
         simulation.after(randomness.between(Duration.ofMillis(1), pauseMax), () -> {
             CompletableFuture<Boolean> over = new CompletableFuture<>();
@@ -165,7 +165,7 @@ final class RegionsRun implements Scenario.Run {
                 .setHome(randomness.pick(RegionsWorld.REGIONS))
                 .setSurvive(survival.word())
                 .build();
-        return changes.create(request, world.heardBy(node))
+        return changes.create(request, world.receivedBy(node))
                 .thenAccept(reply -> simulation.note("create " + name + " in " + request.getHome() + ": " + reply));
     }
 
@@ -183,15 +183,16 @@ final class RegionsRun implements Scenario.Run {
 
     private CompletableFuture<?> write(String space, Served served) {
         Bytes value = Bytes.utf8(space + "#" + ++calls);
-        History.Call<Ask, Answer> call = checks.history(served.group()).invoke("c" + calls, new Ask.Put(KEY, value));
-        Runnable answered = checks.asked(space, served.group());
+        History.Call<Input, Output> call =
+                checks.history(served.group()).invoke("c" + calls, new Input.Put(KEY, value));
+        Runnable responded = checks.requested(space, served.group());
         return served.store()
                 .transact(Transaction.of(Operation.Put.of(KEY, value)))
                 .thenAccept(reply -> {
                     simulation.note("put " + value.toUtf8() + " in group " + served.group() + ": " + reply);
                     if (reply instanceof Reply.Done<?> done) {
-                        answered.run();
-                        call.answered(new Answer.Changed(true));
+                        responded.run();
+                        call.responded(new Output.Changed(true));
                         checks.ages(served.group())
                                 .wrote(simulation.now(), done.header().revision());
                     } else if (!(reply instanceof Reply.Unknown<?>)) {
@@ -202,14 +203,14 @@ final class RegionsRun implements Scenario.Run {
 
     /** Completes with whether it was answered. */
     private CompletableFuture<Boolean> read(String space, Served served) {
-        History.Call<Ask, Answer> call = checks.history(served.group()).invoke("c" + ++calls, new Ask.Get(KEY));
-        Runnable answered = checks.asked(space, served.group());
+        History.Call<Input, Output> call = checks.history(served.group()).invoke("c" + ++calls, new Input.Get(KEY));
+        Runnable responded = checks.requested(space, served.group());
         return served.store()
                 .read(mistake == Mistake.READ_FROM_OWN_REPLICA ? QUERY.asSerializable() : QUERY)
                 .thenApply(reply -> {
                     if (reply instanceof Reply.Done<Result.Read> done) {
-                        answered.run();
-                        call.answered(new Answer.Value(found(done.value()).map(KeyValue::value)));
+                        responded.run();
+                        call.responded(new Output.Value(found(done.value()).map(KeyValue::value)));
                         return true;
                     }
                     call.neverHappened();
@@ -219,12 +220,12 @@ final class RegionsRun implements Scenario.Run {
 
     private CompletableFuture<?> readRecent(NodeId node, Served served) {
         Duration begin = simulation.now();
-        CompletableFuture<Reply<Store.RecentRead>> asked = mistake == Mistake.AGE_ONLY_CLAIMED
+        CompletableFuture<Reply<Store.RecentRead>> requested = mistake == Mistake.AGE_ONLY_CLAIMED
                 ? served.store()
                         .read(QUERY.asSerializable())
                         .thenApply(reply -> reply.map(read -> new Store.RecentRead(read, MAX_AGE)))
                 : served.store().readRecent(QUERY, MAX_AGE);
-        return asked.thenAccept(reply -> {
+        return requested.thenAccept(reply -> {
             if (reply instanceof Reply.Done<Store.RecentRead>(Store.RecentRead recent, Reply.Header _)) {
                 long revision = found(recent.read()).map(KeyValue::modRevision).orElse(0L);
                 checks.ages(served.group())

@@ -29,8 +29,8 @@ import meridian.testkit.SimulatedGroup;
 import meridian.testkit.Simulation;
 
 /**
- * Nodes in regions, each with the first group and the groups of the spaces that its own catalogue has. Stores, catalogue,
- * its changes and the placement are the real ones. {@link #maintain} stands for {@link GroupHost}, which is made of threads.
+ * Simulated nodes in regions, each with the system group and the groups of the spaces in its catalogue. Stores,
+ * catalogue, its changes and the placement are real. {@link #maintain} replaces {@link GroupHost}, which needs threads.
  */
 final class RegionsWorld implements AutoCloseable {
     static final List<String> REGIONS = List.of("eu", "us", "ap");
@@ -49,17 +49,17 @@ final class RegionsWorld implements AutoCloseable {
     private final Map<Integer, GroupStores> groups = new TreeMap<>();
     private final List<Link> cut = new ArrayList<>();
 
-    /** The numbers of the groups whose folder a node has deleted. That outlasts a crash. */
+    /** The ids of the groups whose folder a node has deleted. This survives a crash. */
     private final Map<NodeId, Set<Integer>> retired = new HashMap<>();
 
-    /** The change of the catalogue that a node has under way. */
+    /** Each node's catalogue change in flight. */
     private final Map<NodeId, CompletableFuture<?>> announcements = new HashMap<>();
 
     private Faults faults = Faults.harsh();
 
     private record Link(NodeId from, NodeId to) {}
 
-    /** What a node answers requests for a space with. */
+    /** The group and store with which a node serves a space. */
     record Served(int group, Store store) {}
 
     RegionsWorld(Simulation simulation, Path folder) {
@@ -95,7 +95,7 @@ final class RegionsWorld implements AutoCloseable {
         });
     }
 
-    /** Nothing while the node is down. */
+    /** Empty while the node is down. */
     Optional<CatalogueChanges> changes(NodeId node) {
         RaftConfig raft = RaftConfig.of(folder, "simulated", members.get(nodes().indexOf(node)), members);
         return first.at(node)
@@ -103,8 +103,8 @@ final class RegionsWorld implements AutoCloseable {
                         new SystemGroup(control, raft, StoreConfig.DEFAULT, AccessConfig.DEFAULT, Set::of), CONFIG));
     }
 
-    /** Those that would answer the node's census. */
-    Map<NodeId, NodeState> heardBy(NodeId node) {
+    /** The nodes that would respond to the node's census. */
+    Map<NodeId, NodeState> receivedBy(NodeId node) {
         return nodes().stream()
                 .filter(other -> first.at(other).isPresent())
                 .filter(other -> !cut.contains(new Link(node, other)) && !cut.contains(new Link(other, node)))
@@ -144,7 +144,7 @@ final class RegionsWorld implements AutoCloseable {
         groups.values().forEach(stores -> stores.at(node).ifPresent(GroupControl::catchUp));
     }
 
-    /** Mends what was broken, and harms one region in all groups at once. */
+    /** Heals earlier faults, and injects one into a region in all groups at once. */
     void harmRegion() {
         mend();
         String region = randomness.pick(REGIONS);
@@ -183,7 +183,7 @@ final class RegionsWorld implements AutoCloseable {
         simulation.fault(fault);
     }
 
-    /** It comes back with a catalogue of some time ago. */
+    /** It restarts with a stale catalogue. */
     private void crash(NodeId node) {
         groups.values().forEach(stores -> stores.crash(node));
         announcements.remove(node);

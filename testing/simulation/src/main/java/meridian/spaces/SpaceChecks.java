@@ -11,16 +11,16 @@ import meridian.testkit.History;
 import meridian.testkit.KeyValueModel;
 import meridian.testkit.Linearizability;
 import meridian.testkit.Scenario;
-import meridian.testkit.StalenessChecker;
+import meridian.testkit.check.StalenessChecker;
 
-/** What clients were told in each space. One that is deleted and made again under its name is another one. */
+/** Checks the clients' history in each space. A space that is deleted and recreated is a different one. */
 final class SpaceChecks {
-    private final Map<Integer, History<KeyValueModel.Ask, KeyValueModel.Answer>> histories = new TreeMap<>();
+    private final Map<Integer, History<KeyValueModel.Input, KeyValueModel.Output>> histories = new TreeMap<>();
     private final Map<Integer, StalenessChecker> ages = new TreeMap<>();
     private final Map<String, Integer> newest = new HashMap<>();
     private final List<String> servedTwice = new ArrayList<>();
 
-    History<KeyValueModel.Ask, KeyValueModel.Answer> history(int group) {
+    History<KeyValueModel.Input, KeyValueModel.Output> history(int group) {
         return histories.computeIfAbsent(group, _ -> new History<>());
     }
 
@@ -29,7 +29,7 @@ final class SpaceChecks {
     }
 
     /** A write or a linearizable read begins. Returns what to run when it is answered. */
-    Runnable asked(String space, int group) {
+    Runnable requested(String space, int group) {
         int before = newest.getOrDefault(space, 0);
         return () -> {
             newest.merge(space, group, Math::max);
@@ -50,7 +50,7 @@ final class SpaceChecks {
         histories
                 .values()
                 .forEach(history -> Linearizability.requireByKey(
-                        new KeyValueModel(), history.operations(), KeyValueModel.Ask::key));
+                        new KeyValueModel(), history.operations(), KeyValueModel.Input::key));
         ages.values().forEach(StalenessChecker::require);
     }
 }

@@ -4,8 +4,10 @@ import java.util.List;
 import meridian.testkit.Canary;
 import meridian.testkit.Scenario;
 
-/** Several groups on five nodes in three regions that fail, and the mistakes that must be found there. They are not among
- * the tests of their room, since they need those of the store, which a build without tests does not have. */
+/**
+ * Scenarios with several groups on five nodes in three failing regions, and the injected bugs that they must detect.
+ * They are not among their module's tests, since they need the store's tests, which a build without tests lacks.
+ */
 public final class SpacesScenarios {
     public static final Scenario REGIONS = scenario("regions", Mistake.NONE);
 
@@ -13,14 +15,14 @@ public final class SpacesScenarios {
 
     private SpacesScenarios() {}
 
-    /** Built around the real code. */
+    /** Bugs injected around the real code. */
     enum Mistake {
         NONE,
-        /** The name of a deleted space is free at once, whoever may still serve it. */
+        /** The name of a deleted space is free at once, even if nodes still serve it. */
         NAME_FREE_AT_ONCE,
         /** A linearizable read is answered by the node's own replica. */
         READ_FROM_OWN_REPLICA,
-        /** So is one of bounded age, however old that replica is. */
+        /** So is a bounded-staleness read, however stale that replica is. */
         AGE_ONLY_CLAIMED
     }
 

@@ -66,7 +66,7 @@ class CampaignTest {
     }
 
     @Test
-    void what_goes_wrong_is_shown_and_counted_and_the_rest_goes_on() {
+    void a_failure_is_shown_and_counted_and_the_rest_continues() {
         assertThat(campaign().run(List.of(toy(2)), new Campaign.Plan(1, 3, FOREVER)))
                 .isFalse();
         assertThat(out.toString())
@@ -75,7 +75,7 @@ class CampaignTest {
     }
 
     @Test
-    void what_came_of_a_run_can_be_kept() {
+    void results_can_be_recorded() {
         Campaign campaign = campaign();
         campaign.run(List.of(toy(2)), new Campaign.Plan(1, 3, FOREVER));
         Path page = folder.resolve("page.md");
@@ -92,12 +92,12 @@ class CampaignTest {
     }
 
     @Test
-    void a_mistake_that_is_not_found_is_said() {
+    void an_undetected_bug_is_reported() {
         Canary loud = new Canary(toy(2), 5, List.of("broken"));
-        assertThat(campaign().findMistakes(List.of(loud))).isTrue();
+        assertThat(campaign().findBugs(List.of(loud))).isTrue();
         assertThat(out.toString()).contains("at seed 2: broken");
         Canary silent = new Canary(toy(9), 5, List.of("broken"));
-        assertThat(campaign().findMistakes(List.of(loud, silent))).isFalse();
+        assertThat(campaign().findBugs(List.of(loud, silent))).isFalse();
         assertThat(out.toString()).contains("NOT: the mistake toy was not found in 5 seeds");
     }
 }

@@ -52,7 +52,7 @@ class MainTest {
     }
 
     @Test
-    void a_name_that_is_none_is_answered_with_those_that_are() {
+    void an_unknown_name_is_refused_with_the_known_ones() {
         assertThat(execute("--only", "stroe")).isEqualTo(2);
         assertThat(errors.toString())
                 .contains("there is no stroe to run: choose one of [store, transactions, lock, recipes,");

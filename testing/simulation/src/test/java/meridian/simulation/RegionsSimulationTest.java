@@ -24,7 +24,7 @@ class RegionsSimulationTest {
                 .map(trial(SpacesScenarios.REGIONS)::run)
                 .reduce(Trial.Report.NOTHING, Trial.Report::plus);
         assertThat(report.traffic().operations() - report.traffic().unknown()).isGreaterThan(100);
-        if (Seeds.asked().isEmpty()) {
+        if (Seeds.requested().isEmpty()) {
             assertThat(report.faults().keySet())
                     .containsAll(List.of("region lost", "region cut off", "region cut one way"));
         }

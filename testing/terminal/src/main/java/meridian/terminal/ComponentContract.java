@@ -38,8 +38,8 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 
 /**
- * What every component with a port owes its users. A component extends this class in its own module and supplies a client;
- * a test in {@code app/main} fails if it does not. The tests share three nodes.
+ * Contract tests for every component with a port. A component extends this class in its own module and supplies a
+ * client; a test in {@code app/main} fails if it does not. The tests share three nodes.
  */
 @Tag("node")
 @Timeout(600)

@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import meridian.testkit.Dependencies.Kind;
-import meridian.testkit.History.Ending;
+import meridian.testkit.History.Completion;
 import meridian.testkit.History.Operation;
 import meridian.testkit.ListAppend.Anomaly;
 import meridian.testkit.ListAppend.Finding;
 import meridian.testkit.ListAppend.Step;
 
-/** The order of each list, taken from its longest read, and what follows from it for the transactions. */
+/** The version order of each list, from its longest read, and the resulting transaction dependencies. */
 final class AppendOrders {
     private final List<Operation<List<Step>, List<List<Long>>>> operations;
     private final Map<Element, Integer> writers = new HashMap<>();
@@ -26,7 +26,7 @@ final class AppendOrders {
     private final Map<String, List<Long>> longest = new TreeMap<>();
     private final List<Finding> findings = new ArrayList<>();
 
-    /** @param operations each at the place that its number says */
+    /** @param operations indexed by their numbers */
     AppendOrders(List<Operation<List<Step>, List<List<Long>>>> operations) {
         this.operations = List.copyOf(operations);
         for (int number = 0; number < operations.size(); number++) {
@@ -34,7 +34,7 @@ final class AppendOrders {
             collectReads(number);
         }
         reads.forEach(this::extend);
-        reads.forEach(this::judge);
+        reads.forEach(this::check);
     }
 
     private record Element(String key, long value) {}
@@ -70,7 +70,7 @@ final class AppendOrders {
     }
 
     private void collectReads(int number) {
-        if (!(operations.get(number).ending() instanceof Ending.Answered<List<List<Long>>>(var results, long _))) {
+        if (!(operations.get(number).ending() instanceof Completion.Responded<List<List<Long>>>(var results, long _))) {
             return;
         }
         Map<String, List<Long>> known = new HashMap<>();
@@ -112,7 +112,7 @@ final class AppendOrders {
         longest.merge(read.key, read.whole, (known, found) -> found.size() > known.size() ? found : known);
     }
 
-    private void judge(Seen read) {
+    private void check(Seen read) {
         List<Long> order = longestOf(read.key);
         if (new HashSet<>(read.whole).size() < read.whole.size()) {
             add(Anomaly.DUPLICATE, read.number, read.key + " has a value twice");
@@ -124,7 +124,7 @@ final class AppendOrders {
             Integer writer = writers.get(new Element(read.key, value));
             if (writer == null) {
                 add(Anomaly.PHANTOM, read.number, "nobody appended " + value + " to " + read.key);
-            } else if (operations.get(writer).ending() instanceof Ending.Never<?>) {
+            } else if (operations.get(writer).ending() instanceof Completion.Never<?>) {
                 add(Anomaly.G1A, read.number, value + " never happened: " + operations.get(writer));
             }
         }
@@ -155,7 +155,7 @@ final class AppendOrders {
         return dependencies;
     }
 
-    /** What was certainly appended and is in no read: it comes behind all that was read. */
+    /** Acknowledged appends that no read contains: they come after everything that was read. */
     private Map<String, List<Element>> unread() {
         Map<String, List<Element>> unread = new TreeMap<>();
         Set<Integer> happened = happened();
@@ -168,10 +168,13 @@ final class AppendOrders {
         return unread;
     }
 
-    /** The transactions that were answered, and those that left something behind. */
+    /** The transactions that were answered, and those with visible effects. */
     private Set<Integer> happened() {
         Set<Integer> happened = new HashSet<>();
-        operations.stream().filter(Operation::isAnswered).map(Operation::number).forEach(happened::add);
+        operations.stream()
+                .filter(Operation::hasResponse)
+                .map(Operation::number)
+                .forEach(happened::add);
         longest.forEach((key, order) ->
                 order.forEach(value -> writer(new Element(key, value)).ifPresent(happened::add)));
         return happened;
@@ -218,20 +221,20 @@ final class AppendOrders {
 
     private Optional<Integer> writer(Element element) {
         return Optional.ofNullable(writers.get(element))
-                .filter(it -> !(operations.get(it).ending() instanceof Ending.Never<?>));
+                .filter(it -> !(operations.get(it).ending() instanceof Completion.Never<?>));
     }
 
     private record Moment(long time, int number, boolean end) {}
 
-    /** Who had ended when another began; what follows from two such edges is left out. */
+    /** Adds real-time edges, without the transitive ones. */
     private void addRealTime(Dependencies dependencies) {
         List<Moment> moments = new ArrayList<>();
         for (int number = 0; number < operations.size(); number++) {
             Operation<List<Step>, List<List<Long>>> operation = operations.get(number);
-            if (!(operation.ending() instanceof Ending.Never<?>)) {
+            if (!(operation.ending() instanceof Completion.Never<?>)) {
                 moments.add(new Moment(operation.begin(), number, false));
             }
-            if (operation.isAnswered()) {
+            if (operation.hasResponse()) {
                 moments.add(new Moment(operation.end(), number, true));
             }
         }

@@ -3,7 +3,7 @@ package meridian.testkit;
 import java.util.Map;
 import java.util.Set;
 
-/** Checks that money moves and is neither made nor lost: every state that anybody reads has all of it. */
+/** Bank invariant checker: every state that is read has the same total. */
 public final class Bank {
     private final Set<String> accounts;
     private final long total;
@@ -13,7 +13,7 @@ public final class Bank {
         this.total = total;
     }
 
-    /** Throws unless the balances, all read at once, can be those of one moment. */
+    /** Throws unless the atomically read balances are a valid state. */
     public void require(Map<String, Long> balances) {
         if (!balances.keySet().equals(accounts)) {
             throw new AssertionError("the accounts are " + accounts + " and not those of " + balances);

@@ -5,10 +5,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A scenario with a known mistake built into it, which its checks must find: it tests the test.
+ * A scenario with an injected bug that its checks must detect.
  *
- * @param seedsMax how many seeds may pass before it is found
- * @param symptoms what the checks say when they find it, one of these
+ * @param seedsMax how many seeds may pass before it is detected
+ * @param symptoms the expected failure messages, any one of them
  */
 public record Canary(Scenario scenario, int seedsMax, List<String> symptoms) {
     public Canary {
@@ -19,10 +19,10 @@ public record Canary(Scenario scenario, int seedsMax, List<String> symptoms) {
         return scenario.name();
     }
 
-    /** Where it was found, and by what. */
+    /** The seed and the symptom that detected it. */
     public record Caught(long seed, String symptom) {}
 
-    /** Runs the seeds from 1 on until the mistake is found. Throws when something else is found, or nothing. */
+    /** Runs seeds from 1 until the bug is detected. Throws on another failure, or on none. */
     public Caught require(Trial trial) {
         List<String> others = new ArrayList<>();
         for (long seed = 1; seed <= seedsMax; seed++) {

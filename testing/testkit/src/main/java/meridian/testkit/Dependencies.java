@@ -13,11 +13,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Which transaction came before which, and why; and the circles in it. */
+/** The dependency graph of transactions, and its cycles. */
 final class Dependencies {
     private final Map<Integer, List<Edge>> edges = new TreeMap<>();
 
-    /** Why one transaction comes before another. */
+    /** The kind of dependency. */
     enum Kind {
         /** The other wrote the next version. */
         WW,
@@ -37,7 +37,7 @@ final class Dependencies {
         }
     }
 
-    /** A circle of such edges: the shortest through the first transaction that is in one. */
+    /** A cycle of such edges: the shortest through the first transaction that is in one. */
     Optional<List<Edge>> circle(Set<Kind> kinds) {
         Set<Integer> suspects = inOrBetweenCircles(kinds);
         return suspects.stream()
@@ -46,7 +46,7 @@ final class Dependencies {
                 .findFirst();
     }
 
-    /** A circle with exactly one edge of a kind, and others. */
+    /** A cycle with exactly one edge of a kind, and others. */
     Optional<List<Edge>> circleWithOne(Kind one, Set<Kind> others) {
         Set<Kind> all = new TreeSet<>(others);
         all.add(one);
@@ -63,7 +63,7 @@ final class Dependencies {
         return Optional.empty();
     }
 
-    /** Takes away what nothing leads to, again and again, until each that is left has one before it. */
+    /** Repeatedly removes nodes without incoming edges. */
     private Set<Integer> inOrBetweenCircles(Set<Kind> kinds) {
         Map<Integer, Integer> before = new HashMap<>();
         edges.values().stream()

@@ -3,15 +3,15 @@ package meridian.testkit;
 import java.time.Duration;
 
 /**
- * How bad the simulated world is; chances from 0 to 1.
+ * Fault rates of a simulation; probabilities from 0 to 1.
  *
- * @param delayMax the longest a message usually travels
+ * @param delayMax the usual maximum message delay
  * @param applyLagMax the longest a follower waits before it applies the next entry
- * @param requestLost a message to the leader does not arrive
- * @param replyLost the leader's reply does not arrive
- * @param duplicated a command arrives a second time, some time after the first
- * @param duplicateDelayMax how much later at most
- * @param refused the leader says that it has too much to do
+ * @param requestLost a message to the leader is lost
+ * @param replyLost the leader's reply is lost
+ * @param duplicated a command arrives a second time
+ * @param duplicateDelayMax the maximum delay of the duplicate
+ * @param refused the leader reports overload
  */
 public record Faults(
         Duration delayMax,
@@ -21,12 +21,12 @@ public record Faults(
         double duplicated,
         Duration duplicateDelayMax,
         double refused) {
-    /** Nothing goes wrong, but everything still takes its time. */
+    /** No faults, but normal delays. */
     public static Faults none() {
         return new Faults(Duration.ofMillis(2), Duration.ofMillis(3), 0, 0, 0, Duration.ZERO, 0);
     }
 
-    /** Everything goes wrong now and then. */
+    /** All faults occur occasionally. */
     public static Faults harsh() {
         return new Faults(Duration.ofMillis(20), Duration.ofMillis(100), 0.02, 0.03, 0.05, Duration.ofSeconds(5), 0.02);
     }

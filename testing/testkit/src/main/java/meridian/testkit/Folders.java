@@ -9,11 +9,11 @@ import java.util.stream.Stream;
 import meridian.raft.Position;
 import meridian.raft.StateMachine;
 
-/** Copies folders, for snapshots on their way and for what a crash leaves behind. */
+/** Copies folders, for snapshot transfers and crash images. */
 public final class Folders {
     private Folders() {}
 
-    /** Copies the whole state of a machine into a new folder and returns where in the log it stands. */
+    /** Copies the whole state of a machine into a new folder, and returns its log position. */
     static Position copy(StateMachine machine, Path to) {
         try (StateMachine.Snapshot snapshot = machine.snapshot()) {
             copy(snapshot.folder(), to);
@@ -21,7 +21,7 @@ public final class Folders {
         }
     }
 
-    /** Copies a folder with all that is in it to a place that does not exist yet. */
+    /** Copies a folder recursively to a path that does not exist yet. */
     public static void copy(Path from, Path to) {
         try (Stream<Path> paths = Files.walk(from)) {
             List<Path> sorted = paths.sorted().toList();

@@ -7,37 +7,37 @@ import java.util.function.Function;
 import meridian.base.Bytes;
 
 /**
- * Makes a value from randomness.
+ * Generator of random values.
  *
- * @param <T> what it makes
+ * @param <T> the value type
  */
 @FunctionalInterface
 public interface Gen<T> {
     /** @param size how large or odd the value may be, from 0 */
-    T make(SeededRandomness randomness, int size);
+    T create(SeededRandomness randomness, int size);
 
     default <R> Gen<R> map(Function<? super T, ? extends R> function) {
-        return (randomness, size) -> function.apply(make(randomness, size));
+        return (randomness, size) -> function.apply(create(randomness, size));
     }
 
     default <U, R> Gen<R> with(Gen<U> other, BiFunction<? super T, ? super U, ? extends R> function) {
-        return (randomness, size) -> function.apply(make(randomness, size), other.make(randomness, size));
+        return (randomness, size) -> function.apply(create(randomness, size), other.create(randomness, size));
     }
 
     /** Up to {@code size} of them. */
     default Gen<List<T>> list() {
         return (randomness, size) -> {
             int length = randomness.nextInt(size + 1);
-            List<T> made = new ArrayList<>(length);
+            List<T> created = new ArrayList<>(length);
             for (int i = 0; i < length; i++) {
-                made.add(make(randomness, size));
+                created.add(create(randomness, size));
             }
-            return made;
+            return created;
         };
     }
 
     static <T> Gen<T> oneOf(List<Gen<? extends T>> choices) {
-        return (randomness, size) -> randomness.pick(choices).make(randomness, size);
+        return (randomness, size) -> randomness.pick(choices).create(randomness, size);
     }
 
     static <T> Gen<T> elements(List<T> choices) {
@@ -48,7 +48,7 @@ public interface Gen<T> {
         return (randomness, _) -> randomness.between(least, most);
     }
 
-    /** Any number, often one at an edge: few bits set, or all but few. */
+    /** Any number, often an edge case: few bits set, or all but few. */
     static Gen<Long> longs() {
         return (randomness, _) -> {
             long some = randomness.nextLong() >>> randomness.nextInt(Long.SIZE);
@@ -65,12 +65,12 @@ public interface Gen<T> {
     static Gen<byte[]> byteArrays() {
         byte[] edges = {0, 1, 0x7f, (byte) 0x80, (byte) 0xff, 'a'};
         return (randomness, size) -> {
-            byte[] made = new byte[randomness.nextInt(size + 1)];
-            for (int i = 0; i < made.length; i++) {
-                made[i] =
+            byte[] created = new byte[randomness.nextInt(size + 1)];
+            for (int i = 0; i < created.length; i++) {
+                created[i] =
                         randomness.chance(0.5) ? edges[randomness.nextInt(edges.length)] : (byte) randomness.nextLong();
             }
-            return made;
+            return created;
         };
     }
 

@@ -8,13 +8,13 @@ import meridian.base.NodeId;
 import meridian.raft.Position;
 import meridian.raft.Role;
 
-/** What must hold in a group after each event, however bad the times are. */
+/** Invariants of a group, checked after each event. */
 final class GroupInvariants {
     private final Map<Long, NodeId> leaders = new HashMap<>();
     private final Map<NodeId, Reached> reached = new HashMap<>();
     private int committed;
 
-    /** How far one life of a node has come. */
+    /** The applied position of one incarnation of a node. */
     private record Reached(Replica life, Position applied) {}
 
     void check(SimulatedGroup group, Collection<Replica> replicas) {

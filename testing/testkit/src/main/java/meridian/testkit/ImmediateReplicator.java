@@ -26,7 +26,7 @@ import meridian.raft.Replicator;
 import meridian.raft.Role;
 import meridian.raft.StateMachine;
 
-/** A group of one that applies what comes at once, on one thread. Nothing goes wrong here, and nothing is kept. */
+/** A single-node group that applies commands immediately on one thread, without faults or persistence. */
 final class ImmediateReplicator implements Replicator {
     private static final NodeId SELF = new NodeId("n1");
     private static final int COMMANDS_PER_ENTRY_MAX = 256;
@@ -37,7 +37,7 @@ final class ImmediateReplicator implements Replicator {
     private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
     private final ExecutorService thread = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("immediate-replicator").factory());
-    private volatile Answerer answerer =
+    private volatile Responder answerer =
             _ -> CompletableFuture.failedFuture(new Unavailable("nobody answers questions yet"));
     private volatile Roster roster = Roster.of(1);
 
@@ -55,9 +55,9 @@ final class ImmediateReplicator implements Replicator {
         try {
             thread.execute(this::applyWaiting);
         } catch (RejectedExecutionException e) {
-            own.answer.complete(stopped());
+            own.response.complete(stopped());
         }
-        return own.answer;
+        return own.response;
     }
 
     private void applyWaiting() {
@@ -72,7 +72,7 @@ final class ImmediateReplicator implements Replicator {
         List<Command> commands = batch.stream().map(Waiting::command).toList();
         List<Bytes> results = machine.apply(new Entry(position, clock.next(batch.size()), commands));
         for (int i = 0; i < batch.size(); i++) {
-            batch.get(i).answer.complete(Outcome.applied(new Applied(position, results.get(i))));
+            batch.get(i).response.complete(Outcome.applied(new Applied(position, results.get(i))));
         }
     }
 
@@ -82,8 +82,8 @@ final class ImmediateReplicator implements Replicator {
     }
 
     @Override
-    public CompletableFuture<Bytes> askLeader(Bytes question) {
-        return onThread(() -> answerer.answer(question));
+    public CompletableFuture<Bytes> callLeader(Bytes question) {
+        return onThread(() -> answerer.respond(question));
     }
 
     private <T> CompletableFuture<T> onThread(Supplier<CompletableFuture<T>> action) {
@@ -95,7 +95,7 @@ final class ImmediateReplicator implements Replicator {
     }
 
     @Override
-    public void answer(Answerer newAnswerer) {
+    public void respond(Responder newAnswerer) {
         answerer = newAnswerer;
     }
 
@@ -143,5 +143,5 @@ final class ImmediateReplicator implements Replicator {
         return Outcome.notApplied(Refusal.STOPPED, "the node is stopped");
     }
 
-    private record Waiting(Command command, CompletableFuture<Outcome<Applied>> answer) {}
+    private record Waiting(Command command, CompletableFuture<Outcome<Applied>> response) {}
 }

@@ -2,32 +2,32 @@ package meridian.testkit;
 
 import java.util.Optional;
 import meridian.base.Bytes;
-import meridian.testkit.KeyValueModel.Answer;
-import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.KeyValueModel.Input;
+import meridian.testkit.KeyValueModel.Output;
 
-/** One key of a key-value store; histories of many keys are split by {@link Ask#key}. */
-public final class KeyValueModel implements Model<Optional<Bytes>, Ask, Answer> {
-    /** What clients of a key-value store ask. */
-    public sealed interface Ask {
+/** One key of a key-value store; histories of many keys are split by {@link Input#key}. */
+public final class KeyValueModel implements Model<Optional<Bytes>, Input, Output> {
+    /** A key-value request. */
+    public sealed interface Input {
         Bytes key();
 
-        record Get(Bytes key) implements Ask {}
+        record Get(Bytes key) implements Input {}
 
-        record Put(Bytes key, Bytes value) implements Ask {}
+        record Put(Bytes key, Bytes value) implements Input {}
 
-        record Delete(Bytes key) implements Ask {}
+        record Delete(Bytes key) implements Input {}
 
-        record PutIfAbsent(Bytes key, Bytes value) implements Ask {}
+        record PutIfAbsent(Bytes key, Bytes value) implements Input {}
 
-        record CompareAndSet(Bytes key, Bytes expected, Bytes value) implements Ask {}
+        record CompareAndSet(Bytes key, Bytes expected, Bytes value) implements Input {}
     }
 
-    /** What they are told. */
-    public sealed interface Answer {
-        record Value(Optional<Bytes> value) implements Answer {}
+    /** A key-value response. */
+    public sealed interface Output {
+        record Value(Optional<Bytes> value) implements Output {}
 
         /** Whether anything changed. */
-        record Changed(boolean changed) implements Answer {}
+        record Changed(boolean changed) implements Output {}
     }
 
     @Override
@@ -36,19 +36,19 @@ public final class KeyValueModel implements Model<Optional<Bytes>, Ask, Answer> 
     }
 
     @Override
-    public Next<Optional<Bytes>, Answer> next(Optional<Bytes> state, Ask ask) {
-        return switch (ask) {
-            case Ask.Get _ -> new Next<>(state, new Answer.Value(state));
-            case Ask.Put put -> write(Optional.of(put.value()), true, state);
-            case Ask.Delete _ -> write(Optional.empty(), state.isPresent(), state);
-            case Ask.PutIfAbsent put -> write(Optional.of(put.value()), state.isEmpty(), state);
-            case Ask.CompareAndSet swap ->
+    public Next<Optional<Bytes>, Output> next(Optional<Bytes> state, Input request) {
+        return switch (request) {
+            case Input.Get _ -> new Next<>(state, new Output.Value(state));
+            case Input.Put put -> write(Optional.of(put.value()), true, state);
+            case Input.Delete _ -> write(Optional.empty(), state.isPresent(), state);
+            case Input.PutIfAbsent put -> write(Optional.of(put.value()), state.isEmpty(), state);
+            case Input.CompareAndSet swap ->
                 write(Optional.of(swap.value()), state.equals(Optional.of(swap.expected())), state);
         };
     }
 
-    private static Next<Optional<Bytes>, Answer> write(
+    private static Next<Optional<Bytes>, Output> write(
             Optional<Bytes> written, boolean changes, Optional<Bytes> state) {
-        return new Next<>(changes ? written : state, new Answer.Changed(changes));
+        return new Next<>(changes ? written : state, new Output.Changed(changes));
     }
 }

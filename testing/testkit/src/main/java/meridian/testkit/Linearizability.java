@@ -12,32 +12,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import meridian.testkit.History.Ending;
+import meridian.testkit.History.Completion;
 import meridian.testkit.History.Operation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for one order of all calls that respects real time and that a model agrees with (Wing and Gong, "Testing and
- * verifying concurrent objects", 1993; Lowe, "Testing for linearizability", 2017: states seen before are not tried
- * again, and open calls are a linked list).
+ * Linearizability checker: searches for an order of all calls that respects real time and a model (Wing and Gong,
+ * "Testing and verifying concurrent objects", 1993; Lowe, "Testing for linearizability", 2017: visited states are
+ * cached, and open calls are a linked list).
  *
- * <p>Calls of unknown outcome may take their place anywhere after they began, or nowhere. Many of them still make the
- * search explode, so it has a limit, and giving up is no success. Who has an idea of the order, as by the positions that
- * came with the answers, says so: the search tries likely ones first, and takes nothing for granted.
+ * <p>Calls with unknown outcome may take effect any time after their invocation, or never. Many of them still make the
+ * search explode, so it has a limit, and giving up is not a success. A caller may pass a hint of the order, such as the
+ * positions in the responses: the search tries it first, but does not trust it.
  */
 public final class Linearizability {
     private static final long STEPS_MAX = 2_000_000;
 
     private Linearizability() {}
 
-    /** What the search found. */
+    /** The result of the search. */
     public sealed interface Verdict {
         record Linearizable() implements Verdict {}
 
-        /** No order works; {@code furthest} is the longest that does, then what could not follow it. */
+        /** No order works; {@code furthest} is the longest valid prefix, then the calls that could not follow it. */
         record Violation(String furthest) implements Verdict {}
 
-        /** Nobody knows: too many orders to try. */
+        /** Unknown: too many orders to try. */
         record GaveUp(long steps) implements Verdict {}
     }
 
@@ -45,18 +45,18 @@ public final class Linearizability {
         return check(model, operations, STEPS_MAX);
     }
 
-    /** @param stepsMax how many calls may be tried for a place */
+    /** @param stepsMax the maximum number of search steps */
     public static <S, I, O> Verdict check(Model<S, I, O> model, List<Operation<I, O>> operations, long stepsMax) {
         return new Search<>(model, operations, Comparator.comparingLong(Operation::begin), stepsMax).run();
     }
 
-    /** Checks the calls for each key alone, which is enough when no call is about two. Throws unless all is well. */
+    /** Checks each key separately, which suffices if no call involves two. Throws on a violation. */
     public static <S, I, O, K> void requireByKey(
             Model<S, I, O> model, List<Operation<I, O>> operations, Function<I, K> keyOf) {
         requireByKey(model, operations, keyOf, Comparator.comparingLong(Operation::begin));
     }
 
-    /** @param likely an idea of the order of the answered calls */
+    /** @param likely a hint of the order of the answered calls */
     public static <S, I, O, K> void requireByKey(
             Model<S, I, O> model,
             List<Operation<I, O>> operations,
@@ -75,20 +75,20 @@ public final class Linearizability {
         });
     }
 
-    /** A call or its answer, in a list ordered by time. */
+    /** An invocation or response, in a list ordered by time. */
     private static final class Node {
         private final int call;
-        private final boolean answer;
+        private final boolean response;
         private @Nullable Node before;
         private @Nullable Node after;
         private @Nullable Node match;
 
-        Node(int call, boolean answer) {
+        Node(int call, boolean response) {
             this.call = call;
-            this.answer = answer;
+            this.response = response;
         }
 
-        boolean isAnswered() {
+        boolean hasResponse() {
             return match != null;
         }
 
@@ -115,7 +115,7 @@ public final class Linearizability {
 
     private record Seen<S>(BitSet done, S state) {}
 
-    /** @param others what could have been instead and was not tried yet */
+    /** @param others the untried alternatives */
     private record Step<S>(Node node, S stateBefore, Iterator<Node> others) {}
 
     private static final class Search<S, I, O> {
@@ -128,7 +128,7 @@ public final class Linearizability {
         private final Set<Seen<S>> seen = new HashSet<>();
         private BitSet done = new BitSet();
         private S state;
-        private int answersLeft;
+        private int responsesLeft;
         private List<Integer> furthest = List.of();
 
         Search(
@@ -150,11 +150,11 @@ public final class Linearizability {
                 Operation<I, O> operation = operations.get(call);
                 Node begin = new Node(call, false);
                 moments.add(new Moment(operation.begin(), begin));
-                if (operation.isAnswered()) {
+                if (operation.hasResponse()) {
                     Node end = new Node(call, true);
                     begin.match = end;
                     moments.add(new Moment(operation.end(), end));
-                    answersLeft++;
+                    responsesLeft++;
                 }
             }
             moments.sort(Comparator.comparingLong(Moment::time));
@@ -167,8 +167,9 @@ public final class Linearizability {
         }
 
         /**
-         * Answered calls first. Most of the others never happened, and one that takes a place too early is missing where it
-         * is needed; also one that did happen, for where it did not matter it is left out, and in the way from then on.
+         * Answered calls first. Most others never happened, and one that is placed too early is missing where it is
+         * needed. That includes one that did happen: where it did not matter it is skipped, and obstructs the search
+         * from then on.
          */
         private static <I, O> int[] ranks(List<Operation<I, O>> operations, Comparator<Operation<I, O>> likely) {
             List<Integer> order = new ArrayList<>();
@@ -176,7 +177,7 @@ public final class Linearizability {
                 order.add(call);
             }
             order.sort(Comparator.<Integer, Boolean>comparing(
-                            call -> !operations.get(call).isAnswered())
+                            call -> !operations.get(call).hasResponse())
                     .thenComparing(operations::get, likely));
             int[] ranks = new int[operations.size()];
             for (int rank = 0; rank < ranks.length; rank++) {
@@ -187,7 +188,7 @@ public final class Linearizability {
 
         Verdict run() {
             Iterator<Node> candidates = candidates();
-            for (long steps = 0; answersLeft > 0; steps++) {
+            for (long steps = 0; responsesLeft > 0; steps++) {
                 if (steps >= stepsMax) {
                     return new Verdict.GaveUp(steps);
                 }
@@ -203,22 +204,22 @@ public final class Linearizability {
             return new Verdict.Linearizable();
         }
 
-        /** One of them must be next: they began before the first of the answers that are left. */
+        /** One of them must be next: they were invoked before the first remaining response. */
         private Iterator<Node> candidates() {
             List<Node> candidates = new ArrayList<>();
-            for (Node node = head.after; node != null && !node.answer; node = node.after) {
+            for (Node node = head.after; node != null && !node.response; node = node.after) {
                 candidates.add(node);
             }
             candidates.sort(Comparator.comparingInt(node -> ranks[node.call]));
             return candidates.iterator();
         }
 
-        /** Lets the call be the next in the order, if the model agrees and this was not tried before. */
+        /** Linearizes the call next, if the model agrees and this state is new. */
         private boolean tryNext(Node node, Iterator<Node> others) {
             Operation<I, O> operation = operations.get(node.call);
             Model.Next<S, O> next = model.next(state, operation.input());
-            if (operation.ending() instanceof Ending.Answered<O> answered
-                    ? !answered.output().equals(next.output())
+            if (operation.ending() instanceof Completion.Responded<O> responded
+                    ? !responded.output().equals(next.output())
                     : isIdle(operation, next.state())) {
                 return false;
             }
@@ -233,15 +234,14 @@ public final class Linearizability {
             node.takeOut();
             if (node.match != null) {
                 node.match.takeOut();
-                answersLeft--;
+                responsesLeft--;
             }
             return true;
         }
 
         /**
-         * Need a call of unknown outcome not be the next? Not if it changes nothing: without it, all else goes as well. So
-         * reads that nobody answered, of which an outage leaves many, do not burden the search. And not if it makes
-         * another such call right before it pointless: without that one, all else goes as well.
+         * Whether a call with unknown outcome can be pruned here. It can if it changes nothing, so the many unanswered
+         * reads of an outage do not burden the search. It also can if it makes such a call right before it redundant.
          */
         private boolean isIdle(Operation<I, O> operation, S after) {
             return after.equals(state) || isLastPointless(operation, after);
@@ -250,12 +250,12 @@ public final class Linearizability {
         private boolean isLastPointless(Operation<I, O> operation, S after) {
             Step<S> last = path.peek();
             return last != null
-                    && !last.node.isAnswered()
+                    && !last.node.hasResponse()
                     && after.equals(
                             model.next(last.stateBefore, operation.input()).state());
         }
 
-        /** What was tried last cannot be right; returns what could be instead. */
+        /** Backtracks, and returns the alternatives. */
         private Iterator<Node> takeBack() {
             if (path.size() > furthest.size()) {
                 furthest = path.reversed().stream().map(it -> it.node.call).toList();
@@ -264,7 +264,7 @@ public final class Linearizability {
             Node node = step.node;
             if (node.match != null) {
                 node.match.putBack();
-                answersLeft++;
+                responsesLeft++;
             }
             node.putBack();
             done = (BitSet) done.clone();
@@ -273,7 +273,7 @@ public final class Linearizability {
             return step.others;
         }
 
-        /** The longest order that works, then what was open when it could not go on. */
+        /** The longest valid order, then the calls that were open when it got stuck. */
         private String describe() {
             List<Operation<I, O>> rest = new ArrayList<>(operations);
             StringBuilder text = new StringBuilder();

@@ -10,20 +10,19 @@ import meridian.testkit.Dependencies.Kind;
 import meridian.testkit.History.Operation;
 
 /**
- * Checks transactions that append to lists and read them for strict serializability (Kingsbury and Alvaro, "Elle:
- * inferring isolation anomalies from experimental observations", 2020; names of anomalies from Adya, 1999). A list shows
- * who appended before whom, so each read tells which transactions came before it and which came later; a circle in this
- * order is an anomaly.
+ * Checks list-append transactions for strict serializability (Kingsbury and Alvaro, "Elle: inferring isolation
+ * anomalies from experimental observations", 2020; names of anomalies from Adya, 1999). A list reveals the order of its
+ * appends, so each read orders transactions before and after it; a cycle in this order is an anomaly.
  *
- * <p>Each value is appended once in the whole history. A transaction of unknown outcome happened if somebody read what
- * it appended; one that never happened must not be read at all.
+ * <p>Each value is appended once in the whole history. A transaction with unknown outcome happened if one of its
+ * appends was read; one that never happened must not be read at all.
  */
 public final class ListAppend {
     private static final int FINDINGS_SHOWN = 3;
 
     private ListAppend() {}
 
-    /** A part of a transaction. Its answer has one list for each of its reads. */
+    /** An operation of a transaction. The response has one list per read. */
     public sealed interface Step {
         String key();
 
@@ -32,34 +31,34 @@ public final class ListAppend {
         record Read(String key) implements Step {}
     }
 
-    /** What can be wrong; of the circles the first that is there. */
+    /** The anomalies; of the cycles only the first that applies is reported. */
     public enum Anomaly {
         /** A transaction does not see its own appends, or two states of one list. */
         INTERNAL,
         /** A list has a value twice. */
         DUPLICATE,
-        /** A list has a value that nobody appended. */
+        /** A list has a value that was never appended. */
         PHANTOM,
         /** Two reads disagree about the order of a list. */
         INCOMPATIBLE_ORDER,
-        /** A read of what never happened. */
+        /** Aborted read. */
         G1A,
-        /** A read of a state in the middle of another transaction. */
+        /** Intermediate read. */
         G1B,
-        /** Each of some transactions wrote before the next one, in a circle. */
+        /** A cycle of write-write dependencies. */
         G0,
-        /** As G0, but some of them read what the one before had written. */
+        /** As G0, but with write-read dependencies too. */
         G1C,
-        /** As G1c, but one of them read what the next one was still to change. */
+        /** As G1c, but with one anti-dependency. */
         G_SINGLE,
-        /** As G-single, with several such reads. */
+        /** As G-single, with several anti-dependencies. */
         G2
     }
 
     /**
-     * An anomaly that is there.
+     * A detected anomaly.
      *
-     * @param realTime whether it takes into account that one transaction had ended when another began
+     * @param realTime whether it involves real-time order
      */
     public record Finding(Anomaly anomaly, boolean realTime, String explanation) {
         Finding(Anomaly anomaly, String explanation) {
@@ -67,7 +66,7 @@ public final class ListAppend {
         }
     }
 
-    /** Throws unless all is well. */
+    /** Throws on a violation. */
     public static void require(List<Operation<List<Step>, List<List<Long>>>> everything) {
         List<Finding> findings = check(everything);
         if (!findings.isEmpty()) {

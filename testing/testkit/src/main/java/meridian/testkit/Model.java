@@ -1,11 +1,11 @@
 package meridian.testkit;
 
 /**
- * What a correct system would do, one call after the other.
+ * The sequential specification of a system.
  *
  * @param <S> its state, immutable and comparable by equals
- * @param <I> what is asked
- * @param <O> what is answered
+ * @param <I> the request type
+ * @param <O> the response type
  */
 public interface Model<S, I, O> {
     S initial();

@@ -6,9 +6,8 @@ import java.util.Optional;
 import meridian.base.Machine;
 
 /**
- * Checks that something holds for all values that a generator makes: a few hundred of them, small ones first, half from
- * a seed that is always the same and half from a fresh one. When a value fails, smaller ones are tried to find one that
- * fails too; the message shows it and says how to make exactly that one again.
+ * Property-based testing: checks a few hundred generated values, small ones first, half from a fixed seed and half from
+ * a fresh one. A failing value is shrunk; the message shows it and how to replay it.
  */
 public final class Property {
     private static final int COUNT = 300;
@@ -24,9 +23,9 @@ public final class Property {
     }
 
     public static <T> void forAll(int count, Gen<T> gen, Check<? super T> check) {
-        Optional<Long> asked = Seeds.asked();
-        if (asked.isPresent()) {
-            require(new Case<>(gen, check, asked.get(), Integer.getInteger(SIZE, SIZE_MAX)));
+        Optional<Long> requested = Seeds.requested();
+        if (requested.isPresent()) {
+            require(new Case<>(gen, check, requested.get(), Integer.getInteger(SIZE, SIZE_MAX)));
             return;
         }
         run(count / 2, FIXED_SEED, gen, check);
@@ -47,7 +46,7 @@ public final class Property {
         }
     }
 
-    /** What must hold: it throws when it does not. */
+    /** The property; throws if it does not hold. */
     @FunctionalInterface
     public interface Check<T> {
         void holds(T value) throws Exception;
@@ -55,7 +54,7 @@ public final class Property {
 
     private record Case<T>(Gen<T> gen, Check<? super T> check, long seed, int size) {
         T value() {
-            return gen.make(new SeededRandomness(seed), size);
+            return gen.create(new SeededRandomness(seed), size);
         }
 
         Optional<Throwable> problem() {

@@ -19,14 +19,14 @@ import meridian.base.Urgency;
 import meridian.raft.Command;
 import meridian.raft.Entry;
 import meridian.raft.Position;
-import meridian.raft.Replicator.Answerer;
 import meridian.raft.Replicator.Applied;
+import meridian.raft.Replicator.Responder;
 import meridian.raft.Replicator.Unavailable;
 import meridian.raft.Role;
 import meridian.raft.StateMachine;
 import org.jspecify.annotations.Nullable;
 
-/** One life of a node, from its start to its crash: applies the log, and leads when it is its turn. */
+/** One incarnation of a node, from start to crash: applies the log, and leads when elected. */
 final class Replica {
     private static final Duration BATCH_DELAY = Duration.ofNanos(200_000);
     private static final Duration COMPANY_DELAY_MAX = Duration.ofMillis(10);
@@ -38,11 +38,11 @@ final class Replica {
     private final HybridClock clock;
     private final Deque<Request> waiting = new ArrayDeque<>();
     private final List<Waiter> waiters = new ArrayList<>();
-    private Answerer answerer = _ -> CompletableFuture.failedFuture(new Unavailable("nobody answers questions yet"));
+    private Responder answerer = _ -> CompletableFuture.failedFuture(new Unavailable("nobody answers questions yet"));
     private @Nullable NodeId leader;
     private Role role;
     private long term;
-    private long heardNanos;
+    private long receivedNanos;
     private boolean alive = true;
     private boolean applying;
     private boolean installing;
@@ -80,19 +80,19 @@ final class Replica {
         return Optional.ofNullable(leader);
     }
 
-    Answerer answerer() {
+    Responder answerer() {
         return answerer;
     }
 
-    void answerer(Answerer newAnswerer) {
+    void answerer(Responder newAnswerer) {
         answerer = newAnswerer;
     }
 
-    Duration sinceLeaderHeard() {
+    Duration sinceLeaderContact() {
         if (leader != null && group.network().reaches(leader, self)) {
-            heardNanos = group.simulation().ticker().nanos();
+            receivedNanos = group.simulation().ticker().nanos();
         }
-        return group.simulation().ticker().since(heardNanos);
+        return group.simulation().ticker().since(receivedNanos);
     }
 
     /** The number of slots that the state machine has seen. */
@@ -104,7 +104,7 @@ final class Replica {
         alive = false;
     }
 
-    /** Does something after a while, if the process still lives then. */
+    /** Schedules an action, unless the process dies first. */
     void later(Duration delay, Runnable action) {
         group.simulation()
                 .after(
@@ -116,7 +116,7 @@ final class Replica {
                         }));
     }
 
-    /** Hears who leads. */
+    /** Learns the current leader. */
     void learn(long newTerm, NodeId newLeader, Role newRole) {
         if (newTerm < term || (newTerm == term && newRole == role && newLeader.equals(leader))) {
             return;
@@ -125,7 +125,7 @@ final class Replica {
         term = newTerm;
         leader = newLeader;
         role = newRole;
-        heardNanos = group.simulation().ticker().nanos();
+        receivedNanos = group.simulation().ticker().nanos();
         if (role == Role.LEADER) {
             clock.observe(group.log().lastTimestamp());
         } else {
@@ -138,25 +138,25 @@ final class Replica {
 
     private void refuseWaiting() {
         while (!waiting.isEmpty()) {
-            waiting.remove().answer.accept(Outcome.notApplied(Refusal.LEADER_CHANGED, self + " no longer leads"));
+            waiting.remove().response.accept(Outcome.notApplied(Refusal.LEADER_CHANGED, self + " no longer leads"));
         }
     }
 
-    /** A command arrives at the node that its sender believes to lead. */
-    void take(Command command, Urgency urgency, Consumer<Outcome<Applied>> answer) {
+    /** A command arrives at the presumed leader. */
+    void take(Command command, Urgency urgency, Consumer<Outcome<Applied>> response) {
         switch (urgency) {
-            case AT_ONCE -> take(command, answer);
-            case WITH_OTHERS -> later(group.network().upTo(COMPANY_DELAY_MAX), () -> take(command, answer));
+            case AT_ONCE -> take(command, response);
+            case WITH_OTHERS -> later(group.network().upTo(COMPANY_DELAY_MAX), () -> take(command, response));
         }
     }
 
-    void take(Command command, Consumer<Outcome<Applied>> answer) {
+    void take(Command command, Consumer<Outcome<Applied>> response) {
         if (role != Role.LEADER) {
-            answer.accept(Outcome.notApplied(Refusal.LEADER_CHANGED, self + " does not lead"));
+            response.accept(Outcome.notApplied(Refusal.LEADER_CHANGED, self + " does not lead"));
         } else if (group.network().chance(group.network().faults().refused())) {
-            answer.accept(Outcome.notApplied(Refusal.OVERLOADED, self + " has too much to do"));
+            response.accept(Outcome.notApplied(Refusal.OVERLOADED, self + " has too much to do"));
         } else {
-            waiting.add(new Request(command, answer));
+            waiting.add(new Request(command, response));
             if (waiting.size() == 1) {
                 later(BATCH_DELAY, this::writeWaiting);
             }
@@ -164,8 +164,8 @@ final class Replica {
     }
 
     /**
-     * Puts all that waits into entries. A leader that was replaced and does not know it writes into the void. Only from
-     * here on may a command arrive a second time: whoever is told "not applied" before must be right.
+     * Writes all pending commands to entries; those of a deposed leader are lost. Only from here on may a command be
+     * duplicated, so that an earlier "not applied" stays true.
      */
     private void writeWaiting() {
         while (!waiting.isEmpty()) {
@@ -184,12 +184,12 @@ final class Replica {
         List<Command> commands = batch.stream().map(Request::command).toList();
         group.write(clock.next(batch.size()), commands, (by, position, results) -> {
             for (int i = 0; group.leads(this) && by == this && i < batch.size(); i++) {
-                batch.get(i).answer.accept(Outcome.applied(new Applied(position, results.get(i))));
+                batch.get(i).response.accept(Outcome.applied(new Applied(position, results.get(i))));
             }
         });
     }
 
-    /** Goes on applying if there is something to apply. */
+    /** Applies pending entries. */
     void pump() {
         if (!alive || applying || installing || applied() >= group.mayApply(this) || !group.feeds(this)) {
             return;
@@ -216,7 +216,7 @@ final class Replica {
             group.sendSnapshot(self);
             return;
         }
-        heardNanos = group.simulation().ticker().nanos();
+        receivedNanos = group.simulation().ticker().nanos();
         SimulatedLog.Slot slot = group.log().slot(next);
         Entry entry = slot.entry();
         List<Bytes> results = List.of();
@@ -231,7 +231,7 @@ final class Replica {
         wake();
     }
 
-    /** Takes a received copy of the state over, unless the log went further meanwhile. */
+    /** Installs a received snapshot, unless the log has advanced past it. */
     void install(Path folder, Position position) {
         installing = false;
         if (position.index() > machine.applied().index()) {
@@ -243,7 +243,7 @@ final class Replica {
         pump();
     }
 
-    /** Takes the next entry as applied and does not apply it: a mistake that tests must find. */
+    /** Skips the next entry: an injected bug that tests must detect. */
     void missNext() {
         if (alive && applied() < group.log().committed()) {
             machine.skip(group.log().slot(applied()).entry().position());
@@ -274,6 +274,6 @@ final class Replica {
 
     private record Waiter(int slots, Runnable action) {}
 
-    /** A command that arrived, and who waits for its outcome. */
-    private record Request(Command command, Consumer<Outcome<Applied>> answer) {}
+    /** A received command, and the callback for its outcome. */
+    private record Request(Command command, Consumer<Outcome<Applied>> response) {}
 }

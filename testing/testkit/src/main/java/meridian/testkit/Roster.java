@@ -9,7 +9,7 @@ import meridian.base.NodeId;
 import meridian.raft.Member;
 import meridian.raft.Replicator.MemberChange;
 
-/** Who belongs to a group. */
+/** The members of a group. */
 record Roster(NavigableMap<NodeId, Member> byNode) {
     /** Voters n1 to n{@code size}. */
     static Roster of(int size) {

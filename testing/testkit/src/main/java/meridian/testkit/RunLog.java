@@ -11,7 +11,7 @@ import meridian.base.Clock;
 import meridian.base.Disk;
 import meridian.base.Machine;
 
-/** The page on which long runs leave what came of them, the newest at the end. */
+/** The page with the results of long runs, newest last. */
 public final class RunLog {
     private static final Path PAGE = Path.of("docs", "reliability.md");
     private static final DateTimeFormatter DAY = DateTimeFormatter.ISO_LOCAL_DATE.withZone(ZoneOffset.UTC);
@@ -34,7 +34,7 @@ public final class RunLog {
         return new RunLog(home.resolve(PAGE), commit(home), Machine.clock(), Machine.disk());
     }
 
-    /** Adds what came of a run. Returns the page. */
+    /** Appends a run's results. Returns the page. */
     public Path add(String title, String text) {
         String before = disk.exists(page) ? new String(disk.read(page), StandardCharsets.UTF_8) : "";
         String entry = "\n## %s, %s\n\nCommit %s. %s\n"
@@ -43,15 +43,15 @@ public final class RunLog {
         return page;
     }
 
-    /** Marked if the sources are not as they were committed. */
+    /** Marked if the working tree is dirty. */
     private static String commit(Path home) {
         try {
             Process git = new ProcessBuilder("git", "describe", "--always", "--dirty")
                     .directory(home.toFile())
                     .redirectError(ProcessBuilder.Redirect.DISCARD)
                     .start();
-            String answer = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
-            return git.waitFor() == 0 ? answer : "not known";
+            String response = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+            return git.waitFor() == 0 ? response : "not known";
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot ask git for the commit of " + home, e);
         } catch (InterruptedException e) {

@@ -3,12 +3,12 @@ package meridian.testkit;
 import java.nio.file.Path;
 
 /**
- * A kind of simulated world: the same for the same seed.
+ * A deterministic simulation scenario.
  *
  * @param name one word, by which a run is replayed
  */
 public record Scenario(String name, Beginning beginning) {
-    /** Makes a world and those who live in it. */
+    /** Creates a run. */
     @FunctionalInterface
     public interface Beginning {
         /** @param folder the run's own, which does not exist yet and is deleted when it is over */
@@ -19,11 +19,11 @@ public record Scenario(String name, Beginning beginning) {
         return beginning.begin(seed, folder);
     }
 
-    /** One world, from its beginning to the last check. */
+    /** One run, from its start to the last check. */
     public interface Run extends AutoCloseable {
         Simulation simulation();
 
-        /** Lets everything happen, and checks it. Throws when something is wrong. */
+        /** Runs and checks everything. Throws on a violation. */
         void play();
 
         Traffic traffic();
@@ -33,19 +33,19 @@ public record Scenario(String name, Beginning beginning) {
     }
 
     /**
-     * What clients asked.
+     * Client operation counts.
      *
-     * @param operations all that they asked
-     * @param unknown how many of them ended without anybody knowing whether they were done
+     * @param operations all requests
+     * @param unknown those with an unknown outcome
      */
     public record Traffic(long operations, long unknown) {
-        /** What a history has. */
+        /** The counts of a history. */
         public static Traffic of(History<?, ?> history) {
             return history.everything().stream().reduce(new Traffic(0, 0), Traffic::with, Traffic::plus);
         }
 
         private Traffic with(History.Operation<?, ?> operation) {
-            return plus(new Traffic(1, operation.ending() instanceof History.Ending.Unknown<?> ? 1 : 0));
+            return plus(new Traffic(1, operation.ending() instanceof History.Completion.Unknown<?> ? 1 : 0));
         }
 
         public Traffic plus(Traffic more) {

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.Invariant;
 import meridian.base.Randomness;
 
-/** The same numbers for the same seed (SplitMix64: Steele, Lea, Flood, "Fast splittable pseudorandom number generators"). */
+/** Seeded PRNG (SplitMix64: Steele, Lea, Flood, "Fast splittable pseudorandom number generators"). */
 public final class SeededRandomness implements Randomness {
     private static final long STEP = 0x9e3779b97f4a7c15L;
 
@@ -24,7 +24,7 @@ public final class SeededRandomness implements Randomness {
         return mixed ^ (mixed >>> 31);
     }
 
-    /** A source of its own, so that two parts of a test do not shift each other's numbers. */
+    /** An independent stream, so that two parts of a test do not shift each other's numbers. */
     public SeededRandomness fork() {
         return new SeededRandomness(nextLong());
     }

@@ -13,8 +13,8 @@ import meridian.base.Invariant;
 import meridian.base.Machine;
 
 /**
- * Which seeds a test runs with: always the same ones, so that two builds of one commit agree, and one fresh seed, so
- * that the builds together see more. {@code -Dmeridian.seed=…} replaces them all by one.
+ * The seeds of a test: fixed ones, so that builds of one commit agree, and one fresh seed for more coverage over time.
+ * {@code -Dmeridian.seed=…} replaces them all.
  */
 public final class Seeds {
     private static final String PROPERTY = "meridian.seed";
@@ -28,8 +28,8 @@ public final class Seeds {
     }
 
     /**
-     * The seeds that once failed, or that show a known mistake: the file {@code name.seeds} beside the class has one a
-     * line, and behind it why it is there.
+     * Regression seeds, and seeds that expose an injected bug: the file {@code name.seeds} beside the class has one per
+     * line, followed by its reason.
      */
     public static List<Long> known(Class<?> beside, String name) {
         try (InputStream file = beside.getResourceAsStream(name + ".seeds")) {
@@ -52,9 +52,9 @@ public final class Seeds {
 
     /** The seeds 1 to {@code fixed} and the fresh one of this run. */
     public static List<Long> of(int fixed) {
-        Optional<Long> asked = asked();
-        if (asked.isPresent()) {
-            return List.of(asked.get());
+        Optional<Long> requested = requested();
+        if (requested.isPresent()) {
+            return List.of(requested.get());
         }
         System.out.println("fresh seed of this run: " + replay(FRESH));
         List<Long> seeds =
@@ -64,7 +64,7 @@ public final class Seeds {
     }
 
     /** The seed that this run is to replay. */
-    public static Optional<Long> asked() {
+    public static Optional<Long> requested() {
         return Optional.ofNullable(Long.getLong(PROPERTY));
     }
 
@@ -73,7 +73,7 @@ public final class Seeds {
         return "-D" + PROPERTY + "=" + seed;
     }
 
-    /** Runs a test for each seed; what fails says how to replay it. */
+    /** Runs a test for each seed; a failure says how to replay it. */
     public static void forEach(List<Long> seeds, SeedTest test) {
         for (long seed : seeds) {
             try {

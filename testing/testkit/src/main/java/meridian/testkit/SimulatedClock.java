@@ -4,7 +4,7 @@ import java.time.Duration;
 import meridian.base.Clock;
 import meridian.base.Ticker;
 
-/** A time of day that follows a ticker, jumps when told to and can run too fast or too slow. */
+/** A simulated wall clock that follows a ticker, and can jump and drift. */
 public final class SimulatedClock implements Clock {
     /** 2026-01-01T00:00:00Z, when every simulated clock starts. */
     public static final long START_UNIX_MILLIS = 1_767_225_600_000L;

@@ -16,9 +16,9 @@ import meridian.testkit.SimulatedNames.Move;
 import meridian.testkit.SimulatedNames.Unlink;
 
 /**
- * A disk in memory that can fail and lose power. {@link #crashClone} is what the next start would find: all that was
- * forced, and of the rest what the seed decides. Of unforced bytes a prefix may be there, with holes; of the unforced
- * changes in a folder the first few may have happened.
+ * An in-memory disk with injectable failures and power loss. {@link #crashClone} is the state after a crash: all forced
+ * data, and a seeded part of the rest. A prefix of unforced bytes may survive, with holes, and so may the first few
+ * unforced changes of a folder.
  */
 public final class SimulatedDisk implements Disk {
     private final SeededRandomness randomness;
@@ -35,7 +35,7 @@ public final class SimulatedDisk implements Disk {
         this.names = names;
     }
 
-    /** What a disk is asked to do. */
+    /** A disk operation. */
     public enum Action {
         CREATE,
         APPEND,
@@ -48,17 +48,17 @@ public final class SimulatedDisk implements Disk {
         FORCE_FOLDER
     }
 
-    /** What would be there if the power went now. This disk goes on as if nothing had happened. */
+    /** The state after a power loss now. This disk is unaffected. */
     public synchronized SimulatedDisk crashClone() {
         return new SimulatedDisk(randomness.fork(), names.afterCrash(randomness));
     }
 
-    /** Lets the action fail once, the {@code nth} time (from 1) that it is asked of such a path from now on. */
+    /** Makes the action fail once, on its {@code nth} call (from 1) for such a path from now on. */
     public synchronized void fail(Action action, Predicate<Path> where, int nth) {
         failures.add(new Failure(action, where, nth));
     }
 
-    /** After this many further changes nothing works any more, as if the process had died. */
+    /** After this many further changes all operations fail, as if the process had died. */
     public synchronized void dieAfter(long changes) {
         changesLeft = changes;
     }
@@ -71,7 +71,7 @@ public final class SimulatedDisk implements Disk {
     @Override
     public synchronized Appender create(Path path) {
         Path file = absolute(path);
-        ask(Action.CREATE, file);
+        request(Action.CREATE, file);
         if (names.find(parent(file)).isEmpty()) {
             throw missing(parent(file));
         }
@@ -86,7 +86,7 @@ public final class SimulatedDisk implements Disk {
     @Override
     public synchronized Appender append(Path path) {
         Path file = absolute(path);
-        ask(Action.APPEND, file);
+        request(Action.APPEND, file);
         return new FileAppender(file, file(file));
     }
 
@@ -98,7 +98,7 @@ public final class SimulatedDisk implements Disk {
     @Override
     public synchronized byte[] read(Path path, long offset, int length) {
         Path file = absolute(path);
-        ask(Action.READ, file);
+        request(Action.READ, file);
         return file(file).read(offset, length);
     }
 
@@ -110,7 +110,7 @@ public final class SimulatedDisk implements Disk {
             throw refused(file + " ends before " + (offset + bytes.length));
         }
         try {
-            ask(Action.WRITE, file);
+            request(Action.WRITE, file);
         } catch (UncheckedIOException e) {
             content.overwrite((int) offset, bytes, (int) randomness.between(0, bytes.length));
             throw e;
@@ -128,7 +128,7 @@ public final class SimulatedDisk implements Disk {
         return names.find(absolute(path)).isPresent();
     }
 
-    /** There are no links, and each write to a file makes it a second younger. */
+    /** There are no links, and each write advances a file's modification time by a second. */
     @Override
     public synchronized Optional<Found> find(Path path) {
         Path real = absolute(path);
@@ -153,9 +153,9 @@ public final class SimulatedDisk implements Disk {
     }
 
     @Override
-    public synchronized void makeFolders(Path path) {
+    public synchronized void createFolders(Path path) {
         Path folder = absolute(path);
-        ask(Action.MAKE_FOLDERS, folder);
+        request(Action.MAKE_FOLDERS, folder);
         for (int depth = 1; depth <= folder.getNameCount(); depth++) {
             Path each = folder.getRoot().resolve(folder.subpath(0, depth));
             if (names.find(each).isEmpty()) {
@@ -171,7 +171,7 @@ public final class SimulatedDisk implements Disk {
     public synchronized void rename(Path from, Path to) {
         Path source = absolute(from);
         Path target = absolute(to);
-        ask(Action.RENAME, source);
+        request(Action.RENAME, source);
         if (names.find(source).isEmpty()) {
             throw missing(source);
         }
@@ -189,7 +189,7 @@ public final class SimulatedDisk implements Disk {
     @Override
     public synchronized void delete(Path path) {
         Path target = absolute(path);
-        ask(Action.DELETE, target);
+        request(Action.DELETE, target);
         if (names.find(target).isPresent()) {
             names.below(target).reversed().forEach(it -> names.change(new Unlink(it)));
             names.change(new Unlink(target));
@@ -199,7 +199,7 @@ public final class SimulatedDisk implements Disk {
     @Override
     public synchronized void forceFolder(Path path) {
         Path folder = absolute(path);
-        ask(Action.FORCE_FOLDER, folder);
+        request(Action.FORCE_FOLDER, folder);
         if (!(names.find(folder).orElseThrow(() -> missing(folder)) instanceof Folder)) {
             throw refused(folder + " is not a folder");
         }
@@ -213,8 +213,8 @@ public final class SimulatedDisk implements Disk {
         };
     }
 
-    /** Counts down to what is meant to go wrong. */
-    private void ask(Action action, Path path) {
+    /** Counts down to the injected failure. */
+    private void request(Action action, Path path) {
         if (action != Action.READ && action != Action.APPEND && changesLeft-- <= 0) {
             changesLeft = 0;
             throw refused("the process died before it could " + action + " " + path);
@@ -260,7 +260,7 @@ public final class SimulatedDisk implements Disk {
             synchronized (SimulatedDisk.this) {
                 needOpen();
                 try {
-                    ask(Action.WRITE, path);
+                    request(Action.WRITE, path);
                 } catch (UncheckedIOException e) {
                     file.write(bytes, (int) randomness.between(0, bytes.length));
                     throw e;
@@ -274,9 +274,9 @@ public final class SimulatedDisk implements Disk {
             synchronized (SimulatedDisk.this) {
                 needOpen();
                 try {
-                    ask(Action.FORCE, path);
+                    request(Action.FORCE, path);
                 } catch (UncheckedIOException e) {
-                    file.spoil();
+                    file.corrupt();
                     throw e;
                 }
                 file.force();
@@ -306,8 +306,8 @@ public final class SimulatedDisk implements Disk {
             this.left = nth;
         }
 
-        boolean meets(Action asked, Path path) {
-            return asked == action && where.test(path) && --left == 0;
+        boolean meets(Action requested, Path path) {
+            return requested == action && where.test(path) && --left == 0;
         }
     }
 }

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import meridian.base.Bytes;
 
-/** The bytes of a file: what programs see, and what would be there after a loss of power. */
+/** A simulated file: its visible bytes, and those that would survive a power loss. */
 final class SimulatedFile implements SimulatedNames.Node {
     private static final int SECTOR = 512;
 
@@ -35,9 +35,9 @@ final class SimulatedFile implements SimulatedNames.Node {
         writes++;
     }
 
-    /** What was there before something was written over it, which a crash may bring back. */
+    /** Overwritten bytes, which a crash may bring back. */
     private record Overwritten(Content content, int offset, Bytes before) {
-        /** From some place on the new bytes did not reach the disk. */
+        /** From some offset on, the new bytes did not reach the disk. */
         void restore(byte[] bytes, SeededRandomness randomness) {
             int from = (int) randomness.between(0, before.length());
             int length = Math.min(before.length() - from, bytes.length - offset - from);
@@ -67,12 +67,12 @@ final class SimulatedFile implements SimulatedNames.Node {
         }
     }
 
-    /** Forcing failed: from now on the system takes its pages as written, which they are not. */
-    void spoil() {
+    /** A failed fsync: the system now treats its pages as clean, although they were not written. */
+    void corrupt() {
         spoilt = true;
     }
 
-    /** What the next start would find. */
+    /** The state after a crash. */
     SimulatedFile afterCrash(SeededRandomness randomness) {
         boolean old = certain != seen && randomness.chance(0.5);
         byte[] bytes = old ? Arrays.copyOf(certain.bytes, certainLength) : torn(randomness);

@@ -24,11 +24,10 @@ import meridian.raft.StateMachine;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicas in a {@link Simulation} that agree on a log kept in memory. It stands in for the real log: what
- * is below the port is not simulated (votes, terms of single messages, files), what can be seen above it is: late and
- * lost answers, commands that arrive twice or after their sender gave up, leaders that were replaced and do not know
- * it yet, entries of a replaced leader that are committed after all or vanish, lagging followers, restarts from what
- * was durable, and copies of the state from another replica.
+ * Replicas in a {@link Simulation} that agree on an in-memory log. It replaces the real log: internals below the port
+ * (votes, terms of single messages, files) are not simulated, but everything visible above it is: late and lost
+ * responses, commands that arrive twice or after a timeout, deposed leaders that do not know it yet, their entries that
+ * later commit or vanish, lagging followers, restarts from durable state, and snapshots from another replica.
  */
 public final class SimulatedGroup {
     private static final Duration ELECTION_MIN = Duration.ofMillis(150);
@@ -38,7 +37,7 @@ public final class SimulatedGroup {
     private final SimulatedNetwork network;
     private final SeededRandomness randomness;
     private final Host host;
-    private final Flaw flaw;
+    private final InjectedBug defect;
     private final GroupInvariants invariants = new GroupInvariants();
     private final SimulatedLog log = new SimulatedLog();
     private final Map<NodeId, Position> kept = new TreeMap<>();
@@ -52,43 +51,43 @@ public final class SimulatedGroup {
 
     /** Starts nodes n1 to n{@code size}; a leader is elected when time passes. */
     public SimulatedGroup(Simulation simulation, Host host, int size) {
-        this(simulation, host, size, Flaw.NONE);
+        this(simulation, host, size, InjectedBug.NONE);
     }
 
-    /** A group with a mistake in it, for tests that must find it. */
-    public SimulatedGroup(Simulation simulation, Host host, int size, Flaw flaw) {
-        this(simulation, host, Roster.of(size), flaw);
+    /** A group with an injected bug, for tests that must detect it. */
+    public SimulatedGroup(Simulation simulation, Host host, int size, InjectedBug defect) {
+        this(simulation, host, Roster.of(size), defect);
         Invariant.check(size >= 1 && size <= 5, "a simulated group of %d nodes", size);
         roster.nodes().forEach(this::start);
     }
 
     /** A group of these voters and learners, none of which runs yet. */
     public SimulatedGroup(Simulation simulation, Host host, List<Member> members) {
-        this(simulation, host, Roster.of(members), Flaw.NONE);
+        this(simulation, host, Roster.of(members), InjectedBug.NONE);
     }
 
-    private SimulatedGroup(Simulation simulation, Host host, Roster roster, Flaw flaw) {
+    private SimulatedGroup(Simulation simulation, Host host, Roster roster, InjectedBug defect) {
         this.simulation = simulation;
         this.network = new SimulatedNetwork(simulation);
         this.randomness = simulation.fork();
         this.host = host;
-        this.flaw = flaw;
+        this.defect = defect;
         this.roster = roster;
         simulation.afterEachEvent(() -> invariants.check(this, replicas.values()));
     }
 
-    /** Mistakes that the group can make. */
-    public enum Flaw {
+    /** Bugs that can be injected. */
+    public enum InjectedBug {
         NONE,
-        /** A leader applies and answers what only it has, which is gone when it is replaced. */
+        /** A leader applies and acknowledges unreplicated entries, which are lost when it is replaced. */
         ACKNOWLEDGE_BEFORE_FSYNC,
-        /** A copy of the state ends one entry before the position that it is said to have. */
+        /** A snapshot ends one entry before its declared position. */
         SNAPSHOT_WITHOUT_THE_LAST_BATCH
     }
 
     /**
-     * A group of one node in real time, for tests with threads and real clients: a command is applied as soon as it
-     * comes, on a thread of the group's own.
+     * A single-node group in real time, for tests with threads and real clients: commands are applied immediately on
+     * the group's own thread.
      */
     public static Replicator immediate(StateMachine machine, Clock clock) {
         return new ImmediateReplicator(machine, clock);
@@ -102,7 +101,7 @@ public final class SimulatedGroup {
         return roster.members();
     }
 
-    /** The node's present life, if it runs. */
+    /** The node's current incarnation, if it is running. */
     public Optional<SimulatedReplicator> replicator(NodeId node) {
         return running(node).map(it -> new SimulatedReplicator(this, it));
     }
@@ -124,12 +123,12 @@ public final class SimulatedGroup {
         network.faults(faults);
     }
 
-    /** Has every node applied all that is committed, under a leader? */
+    /** Whether there is a leader, and every node has applied all committed entries. */
     public boolean isConverged() {
         return isConverged(roster.nodes());
     }
 
-    /** Have these nodes applied all that is committed, under a leader that they know? */
+    /** Whether these nodes know the leader, and have applied all committed entries. */
     public boolean isConverged(List<NodeId> some) {
         return leader != null
                 && isConfirmed(leader)
@@ -143,9 +142,9 @@ public final class SimulatedGroup {
         return replica.applied() == log.committed() && replica.leader().equals(leader());
     }
 
-    // What a test does to the group.
+    // Test controls.
 
-    /** Starts a node that does not run; it continues behind what its state machine has kept. */
+    /** Starts a stopped node, which resumes from its state machine's durable state. */
     public SimulatedReplicator start(NodeId node) {
         Invariant.check(running(node).isEmpty(), "%s runs already", node);
         simulation.note(node + " starts");
@@ -155,7 +154,7 @@ public final class SimulatedGroup {
         Invariant.check(begin.index() < log.committed(), "%s begins at %s, which nobody committed", node, begin);
         Invariant.check(begin.index() >= least.index(), "%s begins at %s and had %s durable", node, begin, least);
         replicas.put(node, replica);
-        tell(replica);
+        report(replica);
         progress();
         return new SimulatedReplicator(this, replica);
     }
@@ -171,7 +170,7 @@ public final class SimulatedGroup {
         });
     }
 
-    /** Kills a node and takes its data away. */
+    /** Kills a node and deletes its data. */
     public void loseData(NodeId node) {
         crash(node);
         simulation.note(node + " loses its data");
@@ -209,12 +208,12 @@ public final class SimulatedGroup {
     public void heal(NodeId node) {
         simulation.note(node + " is back");
         network.heal(node);
-        // Whoever could not hear this node may not know yet that it leads.
-        replicas.values().forEach(this::tell);
+        // Nodes that were cut off from this one may not know yet that it leads.
+        replicas.values().forEach(this::report);
         progress();
     }
 
-    /** Makes a node stand still, as a stopped process or a long collection of garbage does: it hears all, but later. */
+    /** Pauses a node, like SIGSTOP or a long GC pause: it receives everything, but later. */
     public void pause(NodeId node) {
         if (replicas.containsKey(node)) {
             simulation.note(node + " stands still");
@@ -224,15 +223,15 @@ public final class SimulatedGroup {
         }
     }
 
-    /** Lets a node that stands still go on, with everything that came meanwhile. */
+    /** Resumes a paused node, with everything that arrived meanwhile. */
     public void resume(NodeId node) {
         simulation.note(node + " goes on");
         network.resume(node);
-        running(node).ifPresent(this::tell);
+        running(node).ifPresent(this::report);
         progress();
     }
 
-    /** Runs what happens in a node's process: now, or when it goes on, or never if it dies before. */
+    /** Runs an action in a node's process: now, when it resumes, or never if it dies first. */
     public void whenAwake(NodeId node, Runnable action) {
         network.whenAwake(node, action);
     }
@@ -254,7 +253,7 @@ public final class SimulatedGroup {
         });
     }
 
-    /** Lets the leader forget the log that it no longer needs itself. */
+    /** Lets the leader purge the log that it no longer needs itself. */
     public void purge() {
         if (leader != null) {
             int from = (int) leader.machine().durable().index() + 1;
@@ -264,7 +263,7 @@ public final class SimulatedGroup {
         }
     }
 
-    /** Brings a node the newest state of the leader instead of the log. */
+    /** Sends a node the leader's snapshot instead of the log. */
     public void sendSnapshot(NodeId to) {
         Replica source = leader;
         Replica target = replicas.get(to);
@@ -277,13 +276,13 @@ public final class SimulatedGroup {
             simulation.note(to + " receives the state at " + position);
             simulation.fault("state replaced");
             target.install(folder, position);
-            if (flaw == Flaw.SNAPSHOT_WITHOUT_THE_LAST_BATCH) {
+            if (defect == InjectedBug.SNAPSHOT_WITHOUT_THE_LAST_BATCH) {
                 target.missNext();
             }
         });
     }
 
-    // What replicas ask.
+    // Called by replicas.
 
     Simulation simulation() {
         return simulation;
@@ -305,22 +304,22 @@ public final class SimulatedGroup {
         return leader == replica;
     }
 
-    /** Does it lead, and would a majority say so now? */
+    /** Whether it leads, and a majority would confirm that now. */
     boolean isConfirmed(Replica replica) {
         return leads(replica) && isMajority(partnersOf(replica.self()));
     }
 
     /** The number of slots that the replica may apply, as far as it gets them. */
     int mayApply(Replica replica) {
-        return flaw == Flaw.ACKNOWLEDGE_BEFORE_FSYNC && leads(replica) ? log.length() : log.committed();
+        return defect == InjectedBug.ACKNOWLEDGE_BEFORE_FSYNC && leads(replica) ? log.length() : log.committed();
     }
 
-    /** Can it get entries now? */
+    /** Whether it can receive entries now. */
     boolean feeds(Replica replica) {
         return leader != null && roster.has(replica.self()) && network.reaches(leader.self(), replica.self());
     }
 
-    /** A command arrives that arrived before; nobody waits for its outcome. */
+    /** Delivers a duplicate command, whose outcome is ignored. */
     void takeAgain(Command command) {
         leader().flatMap(this::running).ifPresent(current -> current.take(command, _ -> {}));
     }
@@ -328,7 +327,7 @@ public final class SimulatedGroup {
     /** The leader writes an entry; it commits after a while, if the leader still leads then. */
     void write(Timestamp timestamp, List<Command> commands, SimulatedLog.Receipt receipt) {
         int length = log.append(term, timestamp, commands, receipt);
-        if (flaw == Flaw.ACKNOWLEDGE_BEFORE_FSYNC) {
+        if (defect == InjectedBug.ACKNOWLEDGE_BEFORE_FSYNC) {
             replicas.values().forEach(Replica::pump);
         }
         long writtenIn = term;
@@ -340,7 +339,7 @@ public final class SimulatedGroup {
         });
     }
 
-    /** Commits what had its time, if a majority is there. */
+    /** Commits the due entries, if a majority is available. */
     private void commit() {
         if (leader != null && isConfirmed(leader) && due > log.committed()) {
             log.commit(due);
@@ -357,15 +356,15 @@ public final class SimulatedGroup {
         return Outcome.applied(target);
     }
 
-    void change(Replica from, MemberChange change, Consumer<Outcome<List<Member>>> answer) {
+    void change(Replica from, MemberChange change, Consumer<Outcome<List<Member>>> response) {
         if (!leads(from)) {
-            answer.accept(Outcome.notApplied(Refusal.LEADER_CHANGED, from.self() + " does not lead"));
+            response.accept(Outcome.notApplied(Refusal.LEADER_CHANGED, from.self() + " does not lead"));
             return;
         }
         write(Timestamp.ZERO, List.of(), (by, _, _) -> {
             if (by == from) {
                 change(change);
-                answer.accept(Outcome.applied(members()));
+                response.accept(Outcome.applied(members()));
             }
         });
     }
@@ -376,13 +375,13 @@ public final class SimulatedGroup {
         if (change instanceof MemberChange.Remove(NodeId node)) {
             running(node).ifPresent(this::stop);
         }
-        replicas.values().forEach(this::tell);
+        replicas.values().forEach(this::report);
         progress();
     }
 
     // Elections.
 
-    /** Something about who is there changed: see whether what waits can go on now. */
+    /** Called after a change of availability, to resume pending work. */
     private void progress() {
         if (leader == null || !isConfirmed(leader)) {
             electSoon();
@@ -414,11 +413,11 @@ public final class SimulatedGroup {
         leader = next;
         next.learn(term, next.self(), Role.LEADER);
         write(Timestamp.ZERO, List.of(), (_, _, _) -> {});
-        replicas.values().forEach(this::tell);
+        replicas.values().forEach(this::report);
     }
 
-    /** Lets a node hear who leads, some time from now. */
-    private void tell(Replica replica) {
+    /** Notifies a node of the leader after a delay. */
+    private void report(Replica replica) {
         Replica current = leader;
         if (current == null || current == replica) {
             return;

@@ -9,7 +9,7 @@ import meridian.raft.Command;
 import meridian.raft.Entry;
 import meridian.raft.Position;
 
-/** The one order of a simulated group: what is committed for ever, and behind it what the leader hopes to commit. */
+/** The log of a simulated group: the committed entries, followed by the leader's uncommitted ones. */
 final class SimulatedLog {
     private final List<Slot> slots = new ArrayList<>();
     private int committed;
@@ -49,13 +49,13 @@ final class SimulatedLog {
         committed = Math.max(committed, count);
     }
 
-    /** Takes back what was not committed. */
+    /** Drops uncommitted entries. */
     void truncate(int length) {
         Invariant.check(length >= committed, "slot %d is committed", length);
         slots.subList(length, slots.size()).clear();
     }
 
-    /** The last timestamp that the log gave away. */
+    /** The last timestamp that the log assigned. */
     Timestamp lastTimestamp() {
         for (int i = slots.size() - 1; i >= 0; i--) {
             Slot slot = slots.get(i);
@@ -66,13 +66,13 @@ final class SimulatedLog {
         return Timestamp.ZERO;
     }
 
-    /** Who wants to know when a slot is applied by the replica that wrote it as the leader. */
+    /** Callback for when the leader that wrote a slot applies it. */
     @FunctionalInterface
     interface Receipt {
         void applied(Replica by, Position position, List<Bytes> results);
     }
 
-    /** An entry and what the first replica to apply it answered. */
+    /** An entry, and the results of the first replica that applied it. */
     static final class Slot {
         private final Entry entry;
         private final Receipt receipt;

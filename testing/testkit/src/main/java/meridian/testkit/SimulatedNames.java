@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Which names lead to which files: as programs see it, and as it would be after a loss of power. */
+/** A simulated directory tree: as visible, and as it would be after a power loss. */
 final class SimulatedNames {
     private final NavigableMap<Path, Node> seen;
     private final NavigableMap<Path, Node> certain;
@@ -29,7 +29,7 @@ final class SimulatedNames {
         return path.getParent() == null ? Optional.of(new Folder()) : Optional.ofNullable(seen.get(path));
     }
 
-    /** All that is directly or deeper in a folder, sorted. */
+    /** All descendants of a folder, sorted. */
     List<Path> below(Path folder) {
         return below(seen, folder);
     }
@@ -55,7 +55,7 @@ final class SimulatedNames {
         });
     }
 
-    /** What the next start would find: of the changes in each folder that were not forced, the first few. */
+    /** The state after a crash: a prefix of each folder's unforced changes survives. */
     SimulatedNames afterCrash(SeededRandomness randomness) {
         NavigableMap<Path, Node> names = new TreeMap<>(certain);
         Map<Path, Boolean> lost = new HashMap<>();
@@ -75,7 +75,7 @@ final class SimulatedNames {
         return new SimulatedNames(names);
     }
 
-    /** Does what the change says, as far as what came before it is there. */
+    /** Applies the change, if its prerequisites exist. */
     private static void apply(Change change, NavigableMap<Path, Node> names) {
         switch (change) {
             case Link(Path path, Node node) -> {
@@ -114,14 +114,14 @@ final class SimulatedNames {
         names.putAll(nodes);
     }
 
-    /** What a name stands for. */
+    /** A file or folder. */
     sealed interface Node permits Folder, SimulatedFile {}
 
     record Folder() implements Node {}
 
-    /** A change of a folder that is only certain after the folder was forced. */
+    /** A change of a folder that is durable only after the folder was forced. */
     sealed interface Change {
-        /** The folder whose forcing makes it certain. */
+        /** The folder whose forcing makes it durable. */
         Path folder();
 
         default boolean touches(Path folder) {

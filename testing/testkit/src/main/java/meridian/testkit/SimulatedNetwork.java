@@ -11,8 +11,8 @@ import java.util.TreeMap;
 import meridian.base.NodeId;
 
 /**
- * Carries messages between nodes: late, in any order, and not at all to or from a node that is cut off when they would
- * arrive, or over a link that is. What comes to a node that stands still waits there.
+ * A simulated network: messages are delayed and reordered, and dropped if their node or link is cut at arrival.
+ * Messages to a paused node are queued.
  */
 final class SimulatedNetwork {
     private static final Duration DELAY_MIN = Duration.ofNanos(50_000);
@@ -44,7 +44,7 @@ final class SimulatedNetwork {
         isolated.add(node);
     }
 
-    /** Lets nothing through in this direction; the other one works. */
+    /** Cuts only this direction. */
     void cut(NodeId from, NodeId to) {
         cut.add(new Link(from, to));
     }
@@ -59,12 +59,12 @@ final class SimulatedNetwork {
         paused.putIfAbsent(node, new ArrayList<>());
     }
 
-    /** Everything that waits at the node happens now. */
+    /** Delivers everything queued at the node. */
     void resume(NodeId node) {
         forget(node).forEach(it -> simulation.after(Duration.ZERO, it));
     }
 
-    /** Nothing that waits at the node will ever happen. */
+    /** Drops everything queued at the node. */
     List<Runnable> forget(NodeId node) {
         return Optional.ofNullable(paused.remove(node)).orElse(List.of());
     }
@@ -78,17 +78,17 @@ final class SimulatedNetwork {
         }
     }
 
-    /** Does it run, and can it be reached by others? */
+    /** Whether it is running and reachable. */
     boolean isThere(NodeId node) {
         return !isolated.contains(node) && !paused.containsKey(node);
     }
 
-    /** Would the one hear from the other now? */
+    /** Whether a message would arrive now. */
     boolean reaches(NodeId from, NodeId to) {
         return !paused.containsKey(from) && !paused.containsKey(to) && connects(from, to);
     }
 
-    /** Could the one ask the other and be answered now? */
+    /** Whether a round trip would succeed now. */
     boolean converses(NodeId one, NodeId other) {
         return reaches(one, other) && reaches(other, one);
     }
@@ -115,7 +115,7 @@ final class SimulatedNetwork {
         });
     }
 
-    /** Lets a message arrive once more, later, if it is one of the unlucky ones. */
+    /** Delivers a delayed duplicate, with the configured probability. */
     void sendAgain(Runnable delivery) {
         if (chance(faults.duplicated())) {
             simulation.fault("command repeated");

@@ -16,8 +16,8 @@ import meridian.raft.Replicator;
 import meridian.raft.StateMachine;
 
 /**
- * A simulated group seen from one life of one of its nodes: the second implementation of the port. It belongs to the
- * simulation's thread. After the node's crash its futures stay open for ever, as those of a dead process do.
+ * The simulated implementation of the port, for one incarnation of a node. Confined to the simulation's thread. After
+ * the node's crash its futures never complete.
  */
 public final class SimulatedReplicator implements Replicator {
     /** How long a caller waits for the leader. */
@@ -57,7 +57,7 @@ public final class SimulatedReplicator implements Replicator {
 
     @Override
     public CompletableFuture<Position> readBarrier() {
-        CompletableFuture<Position> done = asking();
+        CompletableFuture<Position> done = requesting();
         atLeader(
                 leader -> {
                     if (group.isConfirmed(leader)) {
@@ -71,14 +71,14 @@ public final class SimulatedReplicator implements Replicator {
     }
 
     @Override
-    public CompletableFuture<Bytes> askLeader(Bytes question) {
-        CompletableFuture<Bytes> done = asking();
+    public CompletableFuture<Bytes> callLeader(Bytes question) {
+        CompletableFuture<Bytes> done = requesting();
         atLeader(
                 leader -> leader.answerer()
-                        .answer(question)
-                        .whenComplete((answer, problem) -> reply(leader, () -> {
+                        .respond(question)
+                        .whenComplete((response, problem) -> reply(leader, () -> {
                             if (problem == null) {
-                                done.complete(answer);
+                                done.complete(response);
                             } else {
                                 done.completeExceptionally(new Unavailable("the leader could not answer: " + problem));
                             }
@@ -88,7 +88,7 @@ public final class SimulatedReplicator implements Replicator {
     }
 
     @Override
-    public void answer(Answerer answerer) {
+    public void respond(Responder answerer) {
         replica.answerer(answerer);
     }
 
@@ -103,12 +103,12 @@ public final class SimulatedReplicator implements Replicator {
                 applied,
                 applied.index(),
                 group.members(),
-                replica.sinceLeaderHeard());
+                replica.sinceLeaderContact());
     }
 
     @Override
     public CompletableFuture<Integer> commonFeatureLevel() {
-        CompletableFuture<Integer> common = asking();
+        CompletableFuture<Integer> common = requesting();
         List<Replica> members = group.members().stream()
                 .flatMap(member -> group.running(member.node()).stream())
                 .toList();
@@ -149,8 +149,8 @@ public final class SimulatedReplicator implements Replicator {
         group.stop(replica);
     }
 
-    /** Runs something at the node that this one believes to lead, if the message gets there. */
-    private void atLeader(Consumer<Replica> action, Consumer<String> nobodyLeads) {
+    /** Runs an action at the presumed leader, if the message arrives. */
+    private void atLeader(Consumer<Replica> action, Consumer<String> noLeader) {
         if (!replica.isAlive()) {
             return;
         }
@@ -161,7 +161,7 @@ public final class SimulatedReplicator implements Replicator {
                                 leader,
                                 network.faults().requestLost(),
                                 () -> group.running(leader).ifPresent(action)),
-                        () -> replica.later(Duration.ZERO, () -> nobodyLeads.accept("nobody leads the group")));
+                        () -> replica.later(Duration.ZERO, () -> noLeader.accept("nobody leads the group")));
     }
 
     private void reply(Replica leader, Runnable arrival) {
@@ -178,7 +178,7 @@ public final class SimulatedReplicator implements Replicator {
         return done;
     }
 
-    private <T> CompletableFuture<T> asking() {
+    private <T> CompletableFuture<T> requesting() {
         CompletableFuture<T> done = new CompletableFuture<>();
         Unavailable problem = new Unavailable("no answer from the leader within " + TIMEOUT);
         replica.later(TIMEOUT, () -> done.completeExceptionally(problem));

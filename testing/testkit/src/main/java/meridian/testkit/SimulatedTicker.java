@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.Invariant;
 import meridian.base.Ticker;
 
-/** Counts only when it is told to. */
+/** A manually advanced ticker. */
 public final class SimulatedTicker implements Ticker {
     private final AtomicLong nanos = new AtomicLong();
 

@@ -12,11 +12,11 @@ import java.util.function.BooleanSupplier;
 import meridian.base.Ticker;
 
 /**
- * A world of its own on one thread: events happen in the order of a virtual time that jumps from one to the next, and
- * those of the same moment in an order that the seed chooses. The same seed gives the same transcript.
+ * A single-threaded discrete-event simulation in virtual time. The seed orders simultaneous events, and the same seed
+ * gives the same transcript.
  */
 public final class Simulation {
-    /** A run that takes more events than this is taken as one that never ends. */
+    /** A run with more events than this counts as non-terminating. */
     private static final long EVENTS_MAX = 20_000_000;
 
     private final long seed;
@@ -41,7 +41,7 @@ public final class Simulation {
         return seed;
     }
 
-    /** Randomness for one part of the world, decided by the seed and by the order in which the parts ask for theirs. */
+    /** Randomness for one component, determined by the seed and the order of the calls. */
     public SeededRandomness fork() {
         return randomness.fork();
     }
@@ -50,7 +50,7 @@ public final class Simulation {
         return ticker;
     }
 
-    /** The virtual time since the world began. */
+    /** The elapsed virtual time. */
     public Duration now() {
         return Duration.ofNanos(ticker.nanos());
     }
@@ -64,7 +64,7 @@ public final class Simulation {
         checks.add(check);
     }
 
-    /** Lets the next event happen. */
+    /** Runs the next event. */
     public boolean step() {
         Event next = events.poll();
         if (next == null) {
@@ -80,12 +80,12 @@ public final class Simulation {
         return true;
     }
 
-    /** Lets everything happen until nothing is left to happen. */
+    /** Runs until no events are left. */
     public void runUntilQuiet() {
         while (step()) {}
     }
 
-    /** Lets everything happen that happens until then, and sets the time to it. */
+    /** Runs all events up to that time, and advances the clock to it. */
     public void runUntil(Duration time) {
         while (nextIsBy(time)) {
             step();
@@ -114,17 +114,17 @@ public final class Simulation {
         return next != null && next.nanos() <= time.toNanos();
     }
 
-    /** How many events there were. */
+    /** The number of events so far. */
     public long events() {
         return happened;
     }
 
-    /** Counts something that went wrong. */
+    /** Counts an injected fault. */
     public void fault(String kind) {
         faults.merge(kind, 1L, Long::sum);
     }
 
-    /** How often each kind of thing went wrong. */
+    /** The number of injected faults, by kind. */
     public Map<String, Long> faults() {
         return Collections.unmodifiableMap(faults);
     }

@@ -6,13 +6,13 @@ import java.util.function.Supplier;
 import meridian.base.NodeId;
 import meridian.raft.Position;
 
-/** Checks that replicas which applied the same entries have the same state, by a hash of it every so many entries. */
+/** Checks by periodic state hashes that replicas with the same applied entries have the same state. */
 public final class StateHashes {
-    /** Often enough to say roughly where two replicas parted, seldom enough for a large state. */
+    /** Frequent enough to locate a divergence roughly, rare enough for a large state. */
     public static final int ENTRIES_PER_HASH = 1_000;
 
     private final int every;
-    private final Map<Long, Told> known = new HashMap<>();
+    private final Map<Long, Reported> known = new HashMap<>();
 
     public StateHashes() {
         this(ENTRIES_PER_HASH);
@@ -23,18 +23,18 @@ public final class StateHashes {
         this.every = every;
     }
 
-    private record Told(NodeId node, Object hash) {}
+    private record Reported(NodeId node, Object hash) {}
 
-    /** A node has applied an entry: throws if its state is due and is not that of another node there. */
+    /** Called after a node has applied an entry: throws if a hash is due and differs from another node's. */
     public void applied(NodeId node, Position position, Supplier<?> hash) {
         if (position.index() % every != 0) {
             return;
         }
-        Told told = new Told(node, hash.get());
-        Told first = known.putIfAbsent(position.index(), told);
-        if (first != null && !first.hash.equals(told.hash)) {
-            throw new AssertionError("replicas differ behind " + position + ": " + node + " has " + told.hash + " and "
-                    + first.node + " has " + first.hash);
+        Reported reported = new Reported(node, hash.get());
+        Reported first = known.putIfAbsent(position.index(), reported);
+        if (first != null && !first.hash.equals(reported.hash)) {
+            throw new AssertionError("replicas differ behind " + position + ": " + node + " has " + reported.hash
+                    + " and " + first.node + " has " + first.hash);
         }
     }
 }

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Rows of words and numbers, for a screen or for a page; the first column is of words, the others are of numbers. */
+/** A text or Markdown table; the first column is text, the others are numbers. */
 public final class Table {
     private final List<List<String>> rows = new ArrayList<>();
 
-    /** The first row is the head. */
+    /** The first row is the header. */
     public Table row(Object... cells) {
         rows.add(List.of(cells).stream().map(Table::cell).toList());
         return this;

@@ -8,8 +8,8 @@ import java.util.TreeMap;
 import meridian.base.Machine;
 
 /**
- * Runs scenarios seed by seed. What fails says in one line how to replay it, and leaves a transcript; one seed in ten is
- * run twice, and both runs must have the same transcript.
+ * Runs scenarios seed by seed. A failure prints a replay command and leaves a transcript; one seed in ten is run twice,
+ * and both transcripts must be equal.
  */
 public final class Trial {
     private static final int SEEDS_PER_REPETITION = 10;
@@ -28,7 +28,7 @@ public final class Trial {
         this.evidence = evidence;
     }
 
-    /** What happened in the runs of some seeds. */
+    /** Statistics of the runs of some seeds. */
     public record Report(long seeds, long events, Scenario.Traffic traffic, Map<String, Long> faults) {
         public static final Report NOTHING = new Report(0, 0, new Scenario.Traffic(0, 0), Map.of());
 
@@ -43,10 +43,10 @@ public final class Trial {
         }
     }
 
-    /** Runs these seeds, and then fresh ones until so many events have happened; or only the seed that is asked for. */
+    /** Runs these seeds, then fresh ones up to this many events; or only the requested seed. */
     public Report smoke(List<Long> known, long freshEvents) {
-        if (Seeds.asked().isPresent()) {
-            return run(Seeds.asked().get());
+        if (Seeds.requested().isPresent()) {
+            return run(Seeds.requested().get());
         }
         Report report = known.stream().map(this::run).reduce(Report.NOTHING, Report::plus);
         System.out.println("fresh seeds of " + scenario.name() + " from " + Seeds.fresh());
@@ -57,7 +57,7 @@ public final class Trial {
         return report.plus(fresh);
     }
 
-    /** Throws an AssertionError when something is wrong with it. */
+    /** Throws an AssertionError on a violation. */
     public Report run(long seed) {
         Outcome first = once(seed);
         if (seed % SEEDS_PER_REPETITION == 0) {
@@ -101,7 +101,7 @@ public final class Trial {
                 cause);
     }
 
-    /** What to type to run this seed again. */
+    /** The command that replays this seed. */
     private String replay(long seed) {
         return "./meridian simulate --only " + scenario.name() + " --from " + seed + " --seeds 1";
     }
@@ -109,7 +109,7 @@ public final class Trial {
     private Path write(long seed, String suffix, List<String> transcript) {
         Path file =
                 evidence.resolve(scenario.name() + "-" + seed + suffix + ".txt").toAbsolutePath();
-        Machine.disk().makeFolders(evidence.toAbsolutePath());
+        Machine.disk().createFolders(evidence.toAbsolutePath());
         Machine.disk().replace(file, (String.join("\n", transcript) + "\n").getBytes(StandardCharsets.UTF_8));
         return file;
     }

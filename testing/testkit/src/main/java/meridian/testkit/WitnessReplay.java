@@ -5,15 +5,15 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import meridian.testkit.History.Ending;
+import meridian.testkit.History.Completion;
 import meridian.testkit.History.Operation;
 
 /**
- * Checks a history whose answers say at which revision they took effect: replayed in that order the model gives the
- * same answers, and no call took effect before one that had ended when it began. There is nothing to search.
+ * Checks a history whose responses carry their revisions, without a search: replayed in that order the model gives the
+ * same responses, and the order respects real time.
  *
- * <p>Writes of unknown outcome that did happen must be handed over with the revision that the system's own log of
- * changes shows; those that are not in it did not happen.
+ * <p>Applied writes with unknown outcome must be passed with the revision from the system's change log; those not in it
+ * did not happen.
  */
 public final class WitnessReplay {
     private WitnessReplay() {}
@@ -25,13 +25,13 @@ public final class WitnessReplay {
      */
     public record Witnessed<I, O>(Operation<I, O> operation, long revision, boolean write) {}
 
-    /** Throws unless both are well. */
+    /** Throws unless both checks pass. */
     public static <S, I, O> void require(Model<S, I, O> model, List<Witnessed<I, O>> calls) {
         requireReplay(model, calls);
         requireRealTime(calls);
     }
 
-    /** The calls in the order in which they say that they took effect. */
+    /** The calls in revision order. */
     public static <I, O> List<Witnessed<I, O>> inOrder(List<Witnessed<I, O>> calls) {
         List<Witnessed<I, O>> ordered = new ArrayList<>(calls);
         ordered.sort(Comparator.comparingLong((Witnessed<I, O> it) -> it.revision)
@@ -40,7 +40,7 @@ public final class WitnessReplay {
         return ordered;
     }
 
-    /** Throws unless the model gives the same answers in the order of the revisions. */
+    /** Throws unless the model gives the same responses in revision order. */
     public static <S, I, O> void requireReplay(Model<S, I, O> model, List<Witnessed<I, O>> calls) {
         S state = model.initial();
         long lastWrite = Long.MIN_VALUE;
@@ -50,8 +50,8 @@ public final class WitnessReplay {
             }
             lastWrite = call.write ? call.revision : lastWrite;
             Model.Next<S, O> next = model.next(state, call.operation.input());
-            if (call.operation.ending() instanceof Ending.Answered<O> answered
-                    && !answered.output().equals(next.output())) {
+            if (call.operation.ending() instanceof Completion.Responded<O> responded
+                    && !responded.output().equals(next.output())) {
                 throw new AssertionError("at revision " + call.revision + " the model answers " + next.output()
                         + " and not as in: " + call.operation);
             }
@@ -65,7 +65,7 @@ public final class WitnessReplay {
         Map<Long, Witnessed<I, O>> moments = new TreeMap<>();
         for (Witnessed<I, O> call : calls) {
             begins.put(call.operation.begin(), call);
-            if (call.operation.isAnswered()) {
+            if (call.operation.hasResponse()) {
                 moments.put(call.operation.end(), call);
             }
         }

@@ -1,6 +1,6 @@
 /**
- * What tests stand on: seeds and properties, simulated ports, a simulated group of replicas, checkers of histories.
- * Nothing here runs in production.
+ * Test infrastructure: seeds and properties, simulated ports, a simulated replica group, history checkers. Nothing here
+ * runs in production.
  */
 @NullMarked
 package meridian.testkit;

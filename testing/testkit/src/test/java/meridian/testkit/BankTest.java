@@ -10,13 +10,13 @@ class BankTest {
     private final Bank bank = new Bank(Set.of("ada", "bob"), 100);
 
     @Test
-    void money_that_moves_is_right() {
+    void transfers_pass() {
         bank.require(Map.of("ada", 50L, "bob", 50L));
         bank.require(Map.of("ada", 0L, "bob", 100L));
     }
 
     @Test
-    void money_that_is_on_its_way_nowhere_is_found() {
+    void a_wrong_total_is_found() {
         wrong("there is 100 in the bank and not 90", Map.of("ada", 40L, "bob", 50L));
         wrong("there is 100 in the bank and not 110", Map.of("ada", 60L, "bob", 50L));
     }

@@ -11,7 +11,7 @@ import java.util.List;
 import meridian.base.Disk;
 import org.junit.jupiter.api.Test;
 
-/** What every disk does. */
+/** The contract of every disk. */
 abstract class DiskContract {
     abstract Disk disk();
 
@@ -53,7 +53,7 @@ abstract class DiskContract {
     }
 
     @Test
-    void what_is_there_is_found_with_its_size_and_time() {
+    void an_existing_file_is_found_with_its_size_and_time() {
         write("a", "one");
         Disk.Found file = disk().find(root().resolve("a")).orElseThrow();
         assertThat(file.real().getFileName()).hasToString("a");
@@ -101,7 +101,7 @@ abstract class DiskContract {
     }
 
     @Test
-    void a_closed_file_takes_nothing_more() {
+    void a_closed_file_refuses_writes() {
         Disk.Appender appender = disk().create(root().resolve("a"));
         appender.close();
         assertThatThrownBy(() -> appender.write(bytes("late"))).isInstanceOf(UncheckedIOException.class);
@@ -111,7 +111,7 @@ abstract class DiskContract {
     void a_listing_has_the_plain_files_in_order() {
         write("b", "");
         write("a", "");
-        disk().makeFolders(root().resolve("folder/inner"));
+        disk().createFolders(root().resolve("folder/inner"));
         write("folder/c", "");
         assertThat(disk().list(root())).isEqualTo(List.of(root().resolve("a"), root().resolve("b")));
         assertThat(disk().list(root().resolve("missing"))).isEmpty();
@@ -120,10 +120,10 @@ abstract class DiskContract {
 
     @Test
     void folders_can_be_made_twice_but_not_over_a_file() {
-        disk().makeFolders(root().resolve("x/y/z"));
-        disk().makeFolders(root().resolve("x/y/z"));
+        disk().createFolders(root().resolve("x/y/z"));
+        disk().createFolders(root().resolve("x/y/z"));
         write("file", "");
-        assertThatThrownBy(() -> disk().makeFolders(root().resolve("file"))).isInstanceOf(UncheckedIOException.class);
+        assertThatThrownBy(() -> disk().createFolders(root().resolve("file"))).isInstanceOf(UncheckedIOException.class);
     }
 
     @Test
@@ -137,7 +137,7 @@ abstract class DiskContract {
 
     @Test
     void a_folder_moves_with_what_is_in_it() {
-        disk().makeFolders(root().resolve("x/y"));
+        disk().createFolders(root().resolve("x/y"));
         write("x/y/a", "one");
         disk().rename(root().resolve("x"), root().resolve("z"));
         assertThat(text("z/y/a")).isEqualTo("one");
@@ -145,8 +145,8 @@ abstract class DiskContract {
     }
 
     @Test
-    void deleting_takes_all_that_is_inside() {
-        disk().makeFolders(root().resolve("x/y"));
+    void deleting_is_recursive() {
+        disk().createFolders(root().resolve("x/y"));
         write("x/y/a", "one");
         write("xy", "neighbour");
         disk().delete(root().resolve("x"));

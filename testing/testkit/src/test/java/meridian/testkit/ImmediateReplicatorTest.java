@@ -44,13 +44,13 @@ class ImmediateReplicatorTest {
 
     @Test
     void commands_are_applied_in_the_order_they_came() {
-        List<CompletableFuture<Outcome<Applied>>> answers = new ArrayList<>();
+        List<CompletableFuture<Outcome<Applied>>> responses = new ArrayList<>();
         for (int i = 0; i < 1_000; i++) {
-            answers.add(replicator.submit(new Command(1, i + 1, 0, Bytes.utf8("line " + i))));
+            responses.add(replicator.submit(new Command(1, i + 1, 0, Bytes.utf8("line " + i))));
         }
         long index = 0;
-        for (int i = 0; i < answers.size(); i++) {
-            Applied applied = applied(answers.get(i).join());
+        for (int i = 0; i < responses.size(); i++) {
+            Applied applied = applied(responses.get(i).join());
             assertThat(applied.result().toUtf8()).isEqualTo(Integer.toString(i));
             assertThat(applied.position().index()).isGreaterThanOrEqualTo(index);
             index = applied.position().index();
@@ -69,12 +69,12 @@ class ImmediateReplicatorTest {
     }
 
     @Test
-    void questions_go_to_its_own_answerer() {
-        assertThatThrownBy(() -> replicator.askLeader(Bytes.EMPTY).get())
+    void queries_go_to_its_own_handler() {
+        assertThatThrownBy(() -> replicator.callLeader(Bytes.EMPTY).get())
                 .isInstanceOf(ExecutionException.class)
                 .hasCauseInstanceOf(Replicator.Unavailable.class);
-        replicator.answer(question -> CompletableFuture.completedFuture(question.successor()));
-        assertThat(replicator.askLeader(Bytes.utf8("a")).join()).isEqualTo(Bytes.utf8("a\0"));
+        replicator.respond(question -> CompletableFuture.completedFuture(question.successor()));
+        assertThat(replicator.callLeader(Bytes.utf8("a")).join()).isEqualTo(Bytes.utf8("a\0"));
     }
 
     @Test
@@ -86,7 +86,7 @@ class ImmediateReplicatorTest {
     }
 
     @Test
-    void after_the_end_nothing_is_applied() {
+    void nothing_is_applied_after_close() {
         replicator.close();
         assertThat(replicator.submit(Command.sessionless(Bytes.EMPTY)).join())
                 .isEqualTo(Outcome.notApplied(Refusal.STOPPED, "the node is stopped"));

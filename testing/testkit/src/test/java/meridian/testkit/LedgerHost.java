@@ -12,7 +12,7 @@ import meridian.raft.StateMachine;
 final class LedgerHost implements Host {
     private final Path root;
     private final boolean forgetful;
-    private int copies;
+    private int replicas;
 
     LedgerHost(Path root, boolean forgetful) {
         this.root = root;
@@ -38,6 +38,6 @@ final class LedgerHost implements Host {
 
     @Override
     public Path incoming(NodeId node) {
-        return root.resolve("incoming-" + node + "-" + ++copies);
+        return root.resolve("incoming-" + node + "-" + ++replicas);
     }
 }

@@ -17,7 +17,7 @@ import meridian.raft.Position;
 import meridian.raft.Role;
 import meridian.raft.StateMachine;
 
-/** Writes down every command body once, in order, and answers with its line number. */
+/** Records every command body once, in order, and returns its line number. */
 final class LedgerMachine implements StateMachine {
     private final Path folder;
     private final boolean forgetful;
@@ -27,7 +27,7 @@ final class LedgerMachine implements StateMachine {
     private Position applied = Position.START;
     private Position durable = Position.START;
 
-    /** @param forgetful does not notice requests that arrive twice */
+    /** @param forgetful does not deduplicate requests */
     LedgerMachine(Path folder, boolean forgetful) {
         this.folder = folder;
         this.forgetful = forgetful;

@@ -9,10 +9,10 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import meridian.base.Bytes;
-import meridian.testkit.History.Ending;
+import meridian.testkit.History.Completion;
 import meridian.testkit.History.Operation;
-import meridian.testkit.KeyValueModel.Answer;
-import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.KeyValueModel.Input;
+import meridian.testkit.KeyValueModel.Output;
 import meridian.testkit.Linearizability.Verdict;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
@@ -20,28 +20,28 @@ import org.junit.jupiter.api.Test;
 class LinearizabilityTest {
     private static final KeyValueModel MODEL = new KeyValueModel();
     private static final Bytes KEY = Bytes.utf8("key");
-    private static final Ask GET = new Ask.Get(KEY);
-    private static final Answer CHANGED = new Answer.Changed(true);
+    private static final Input GET = new Input.Get(KEY);
+    private static final Output CHANGED = new Output.Changed(true);
 
-    private final History<Ask, Answer> history = new History<>();
+    private final History<Input, Output> history = new History<>();
 
     @Test
-    void nothing_is_linearizable() {
+    void an_empty_history_is_linearizable() {
         assertThat(verdict()).isEqualTo(new Verdict.Linearizable());
     }
 
     @Test
     void a_read_sees_the_write_that_ended_before() {
-        history.invoke("a", put("1")).answered(CHANGED);
-        history.invoke("b", GET).answered(value("1"));
+        history.invoke("a", put("1")).responded(CHANGED);
+        history.invoke("b", GET).responded(value("1"));
         assertThat(verdict()).isEqualTo(new Verdict.Linearizable());
     }
 
     @Test
-    void a_stale_read_is_found_out() {
-        history.invoke("a", put("1")).answered(CHANGED);
-        history.invoke("a", put("2")).answered(CHANGED);
-        history.invoke("b", GET).answered(value("1"));
+    void a_stale_read_is_detected() {
+        history.invoke("a", put("1")).responded(CHANGED);
+        history.invoke("a", put("2")).responded(CHANGED);
+        history.invoke("b", GET).responded(value("1"));
         assertThat(verdict())
                 .isInstanceOfSatisfying(
                         Verdict.Violation.class,
@@ -51,47 +51,47 @@ class LinearizabilityTest {
     }
 
     @Test
-    void a_read_may_see_a_write_that_goes_on() {
+    void a_read_may_see_a_concurrent_write() {
         var write = history.invoke("a", put("1"));
-        history.invoke("b", GET).answered(value("1"));
-        write.answered(CHANGED);
+        history.invoke("b", GET).responded(value("1"));
+        write.responded(CHANGED);
         assertThat(verdict()).isEqualTo(new Verdict.Linearizable());
     }
 
     @Test
     void two_reads_may_not_see_a_write_come_and_go() {
         var write = history.invoke("a", put("1"));
-        history.invoke("b", GET).answered(value("1"));
-        history.invoke("b", GET).answered(new Answer.Value(Optional.empty()));
-        write.answered(CHANGED);
+        history.invoke("b", GET).responded(value("1"));
+        history.invoke("b", GET).responded(new Output.Value(Optional.empty()));
+        write.responded(CHANGED);
         assertThat(verdict()).isInstanceOf(Verdict.Violation.class);
     }
 
     @Test
     void an_unknown_write_may_take_effect_much_later_or_never() {
         history.invoke("a", put("1"));
-        history.invoke("b", GET).answered(new Answer.Value(Optional.empty()));
+        history.invoke("b", GET).responded(new Output.Value(Optional.empty()));
         assertThat(verdict()).isEqualTo(new Verdict.Linearizable());
-        history.invoke("b", GET).answered(value("1"));
+        history.invoke("b", GET).responded(value("1"));
         assertThat(verdict()).isEqualTo(new Verdict.Linearizable());
-        history.invoke("b", GET).answered(new Answer.Value(Optional.empty()));
+        history.invoke("b", GET).responded(new Output.Value(Optional.empty()));
         assertThat(verdict()).isInstanceOf(Verdict.Violation.class);
     }
 
     @Test
     void a_write_that_never_happened_must_not_be_seen() {
         history.invoke("a", put("1")).neverHappened();
-        history.invoke("b", GET).answered(value("1"));
+        history.invoke("b", GET).responded(value("1"));
         assertThat(verdict()).isInstanceOf(Verdict.Violation.class);
     }
 
     @Test
     void only_one_of_two_swaps_can_win() {
-        history.invoke("a", put("1")).answered(CHANGED);
-        var one = history.invoke("a", new Ask.CompareAndSet(KEY, Bytes.utf8("1"), Bytes.utf8("2")));
-        var other = history.invoke("b", new Ask.CompareAndSet(KEY, Bytes.utf8("1"), Bytes.utf8("3")));
-        one.answered(CHANGED);
-        other.answered(CHANGED);
+        history.invoke("a", put("1")).responded(CHANGED);
+        var one = history.invoke("a", new Input.CompareAndSet(KEY, Bytes.utf8("1"), Bytes.utf8("2")));
+        var other = history.invoke("b", new Input.CompareAndSet(KEY, Bytes.utf8("1"), Bytes.utf8("3")));
+        one.responded(CHANGED);
+        other.responded(CHANGED);
         assertThat(verdict()).isInstanceOf(Verdict.Violation.class);
     }
 
@@ -100,45 +100,45 @@ class LinearizabilityTest {
         for (int i = 0; i < 12; i++) {
             history.invoke("client " + i, put(Integer.toString(i)));
         }
-        history.invoke("reader", GET).answered(value("no such value"));
+        history.invoke("reader", GET).responded(value("no such value"));
         assertThat(Linearizability.check(MODEL, history.operations(), 10)).isEqualTo(new Verdict.GaveUp(10));
     }
 
-    /** Which of the two writes came last shows only behind all the reads, as it does behind an outage. */
+    /** The order of the two writes shows only after all the reads, as after an outage. */
     @Test
-    void reads_that_nobody_answered_are_no_burden() {
+    void unanswered_reads_do_not_slow_the_search() {
         var first = history.invoke("a", put("1"));
-        history.invoke("b", put("2")).answered(CHANGED);
-        first.answered(CHANGED);
+        history.invoke("b", put("2")).responded(CHANGED);
+        first.responded(CHANGED);
         for (int i = 0; i < 40; i++) {
             history.invoke("lost" + i, GET);
         }
-        history.invoke("c", GET).answered(value("1"));
+        history.invoke("c", GET).responded(value("1"));
         assertThat(Linearizability.check(MODEL, history.operations(), 1_000)).isEqualTo(new Verdict.Linearizable());
     }
 
     @Test
-    void unknown_writes_do_not_take_a_place_before_they_are_needed() {
+    void unknown_writes_are_not_linearized_before_they_are_needed() {
         for (int i = 0; i < 14; i++) {
             history.invoke("lost" + i, put("lost" + i));
         }
         for (int i = 0; i < 20; i++) {
-            history.invoke("a", put("" + i)).answered(CHANGED);
+            history.invoke("a", put("" + i)).responded(CHANGED);
         }
-        history.invoke("b", GET).answered(value("lost5"));
-        history.invoke("a", put("20")).answered(CHANGED);
-        history.invoke("b", GET).answered(value("lost3"));
+        history.invoke("b", GET).responded(value("lost5"));
+        history.invoke("a", put("20")).responded(CHANGED);
+        history.invoke("b", GET).responded(value("lost3"));
         assertThat(Linearizability.check(MODEL, history.operations(), 5_000)).isEqualTo(new Verdict.Linearizable());
     }
 
     @Test
-    void each_key_is_checked_for_itself() {
+    void each_key_is_checked_separately() {
         for (String key : List.of("x", "y")) {
-            history.invoke("a", new Ask.Put(Bytes.utf8(key), Bytes.utf8("1"))).answered(CHANGED);
+            history.invoke("a", new Input.Put(Bytes.utf8(key), Bytes.utf8("1"))).responded(CHANGED);
         }
-        Linearizability.requireByKey(MODEL, history.operations(), Ask::key);
-        history.invoke("a", new Ask.Get(Bytes.utf8("y"))).answered(value("0"));
-        assertThatThrownBy(() -> Linearizability.requireByKey(MODEL, history.operations(), Ask::key))
+        Linearizability.requireByKey(MODEL, history.operations(), Input::key);
+        history.invoke("a", new Input.Get(Bytes.utf8("y"))).responded(value("0"));
+        assertThatThrownBy(() -> Linearizability.requireByKey(MODEL, history.operations(), Input::key))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("the history of y is not linearizable");
     }
@@ -148,7 +148,7 @@ class LinearizabilityTest {
         SeededRandomness randomness = new SeededRandomness(1);
         int violations = 0;
         for (int i = 0; i < 6_000; i++) {
-            List<Operation<Ask, Answer>> operations = randomHistory(randomness);
+            List<Operation<Input, Output>> operations = randomHistory(randomness);
             boolean right = triesEveryOrder(operations);
             violations += right ? 0 : 1;
             assertThat(Linearizability.check(MODEL, operations) instanceof Verdict.Linearizable)
@@ -158,16 +158,16 @@ class LinearizabilityTest {
         assertThat(violations).isBetween(1_000, 5_000);
     }
 
-    /** The random number of each call, so that every run takes the same ideas. */
+    /** A random number per call, so that every run uses the same hints. */
     @Test
-    void an_idea_of_the_order_changes_nothing_about_the_verdict() {
+    void an_order_hint_does_not_change_the_verdict() {
         SeededRandomness randomness = new SeededRandomness(3);
         for (int i = 0; i < 2_000; i++) {
-            List<Operation<Ask, Answer>> operations = randomHistory(randomness);
+            List<Operation<Input, Output>> operations = randomHistory(randomness);
             long salt = randomness.nextLong();
-            Comparator<Operation<Ask, Answer>> idea =
+            Comparator<Operation<Input, Output>> idea =
                     Comparator.comparingLong(it -> new SeededRandomness(salt + it.number()).nextLong());
-            ThrowingCallable check = () -> Linearizability.requireByKey(MODEL, operations, Ask::key, idea);
+            ThrowingCallable check = () -> Linearizability.requireByKey(MODEL, operations, Input::key, idea);
             if (triesEveryOrder(operations)) {
                 assertThatCode(check).as("history %d", i).doesNotThrowAnyException();
             } else {
@@ -178,11 +178,11 @@ class LinearizabilityTest {
 
     @Test
     void a_long_history_is_checked_and_one_wrong_answer_in_it_is_found() {
-        List<Operation<Ask, Answer>> operations = longHistory(new SeededRandomness(2), 2_000);
+        List<Operation<Input, Output>> operations = longHistory(new SeededRandomness(2), 2_000);
         assertThat(Linearizability.check(MODEL, operations)).isEqualTo(new Verdict.Linearizable());
-        List<Operation<Ask, Answer>> spoilt = new ArrayList<>(operations);
-        Operation<Ask, Answer> victim = operations.stream()
-                .filter(it -> it.number() > 1_500 && it.input() instanceof Ask.Get)
+        List<Operation<Input, Output>> spoilt = new ArrayList<>(operations);
+        Operation<Input, Output> victim = operations.stream()
+                .filter(it -> it.number() > 1_500 && it.input() instanceof Input.Get)
                 .findFirst()
                 .orElseThrow();
         spoilt.set(
@@ -192,93 +192,94 @@ class LinearizabilityTest {
                         victim.client(),
                         victim.input(),
                         victim.begin(),
-                        new Ending.Answered<>(value("wrong"), victim.end())));
+                        new Completion.Responded<>(value("wrong"), victim.end())));
         assertThat(Linearizability.check(MODEL, spoilt)).isInstanceOf(Verdict.Violation.class);
     }
 
-    /** Up to six calls with few values, so that right ones and wrong ones are both common. */
-    private static List<Operation<Ask, Answer>> randomHistory(SeededRandomness randomness) {
-        History<Ask, Answer> history = new History<>();
-        List<History.Call<Ask, Answer>> open = new ArrayList<>();
-        List<Ask> asked = new ArrayList<>();
+    /** Up to six calls with few values, so that valid and invalid histories are both common. */
+    private static List<Operation<Input, Output>> randomHistory(SeededRandomness randomness) {
+        History<Input, Output> history = new History<>();
+        List<History.Call<Input, Output>> open = new ArrayList<>();
+        List<Input> requested = new ArrayList<>();
         int calls = randomness.nextInt(6) + 1;
         for (int begun = 0; begun < calls || !open.isEmpty(); ) {
             if (begun < calls && (open.isEmpty() || randomness.chance(0.5))) {
-                asked.add(randomAsk(randomness));
-                open.add(history.invoke("c" + begun++, asked.getLast()));
+                requested.add(randomAsk(randomness));
+                open.add(history.invoke("c" + begun++, requested.getLast()));
             } else {
                 int index = randomness.nextInt(open.size());
-                History.Call<Ask, Answer> call = open.remove(index);
-                Ask ask = asked.remove(index);
+                History.Call<Input, Output> call = open.remove(index);
+                Input request = requested.remove(index);
                 if (randomness.chance(0.85)) {
-                    call.answered(randomAnswer(randomness, ask));
+                    call.responded(randomAnswer(randomness, request));
                 }
             }
         }
         return history.operations();
     }
 
-    private static Ask randomAsk(SeededRandomness randomness) {
+    private static Input randomAsk(SeededRandomness randomness) {
         Bytes value = Bytes.utf8(Integer.toString(randomness.nextInt(2)));
         return switch (randomness.nextInt(5)) {
-            case 0 -> new Ask.Put(KEY, value);
-            case 1 -> new Ask.Delete(KEY);
-            case 2 -> new Ask.PutIfAbsent(KEY, value);
-            case 3 -> new Ask.CompareAndSet(KEY, value, Bytes.utf8(Integer.toString(randomness.nextInt(2))));
+            case 0 -> new Input.Put(KEY, value);
+            case 1 -> new Input.Delete(KEY);
+            case 2 -> new Input.PutIfAbsent(KEY, value);
+            case 3 -> new Input.CompareAndSet(KEY, value, Bytes.utf8(Integer.toString(randomness.nextInt(2))));
             default -> GET;
         };
     }
 
-    private static Answer randomAnswer(SeededRandomness randomness, Ask ask) {
-        return switch (ask) {
-            case Ask.Get _ ->
-                randomness.chance(0.3) ? new Answer.Value(Optional.empty()) : value("" + randomness.nextInt(2));
-            case Ask.Put _ -> CHANGED;
-            case Ask.Delete _, Ask.PutIfAbsent _, Ask.CompareAndSet _ -> new Answer.Changed(randomness.chance(0.6));
+    private static Output randomAnswer(SeededRandomness randomness, Input request) {
+        return switch (request) {
+            case Input.Get _ ->
+                randomness.chance(0.3) ? new Output.Value(Optional.empty()) : value("" + randomness.nextInt(2));
+            case Input.Put _ -> CHANGED;
+            case Input.Delete _, Input.PutIfAbsent _, Input.CompareAndSet _ ->
+                new Output.Changed(randomness.chance(0.6));
         };
     }
 
-    /** A right history by construction: each call takes effect at some moment between its two ends. */
-    private static List<Operation<Ask, Answer>> longHistory(SeededRandomness randomness, int calls) {
-        History<Ask, Answer> history = new History<>();
-        List<History.Call<Ask, Answer>> open = new ArrayList<>();
-        List<Answer> answers = new ArrayList<>();
+    /** A valid history by construction: each call takes effect between its invocation and its response. */
+    private static List<Operation<Input, Output>> longHistory(SeededRandomness randomness, int calls) {
+        History<Input, Output> history = new History<>();
+        List<History.Call<Input, Output>> open = new ArrayList<>();
+        List<Output> responses = new ArrayList<>();
         Optional<Bytes> state = Optional.empty();
         for (int i = 0; i < calls; i++) {
-            Ask ask = randomAsk(randomness);
-            open.add(history.invoke("c", ask));
-            Model.Next<Optional<Bytes>, Answer> next = MODEL.next(state, ask);
+            Input request = randomAsk(randomness);
+            open.add(history.invoke("c", request));
+            Model.Next<Optional<Bytes>, Output> next = MODEL.next(state, request);
             state = next.state();
-            answers.add(next.output());
+            responses.add(next.output());
             while (open.size() > randomness.nextInt(5)) {
                 int index = randomness.nextInt(open.size());
-                History.Call<Ask, Answer> call = open.remove(index);
-                Answer answer = answers.remove(index);
+                History.Call<Input, Output> call = open.remove(index);
+                Output response = responses.remove(index);
                 if (randomness.chance(0.998)) {
-                    call.answered(answer);
+                    call.responded(response);
                 }
             }
         }
         return history.operations();
     }
 
-    private static boolean triesEveryOrder(List<Operation<Ask, Answer>> operations) {
+    private static boolean triesEveryOrder(List<Operation<Input, Output>> operations) {
         return triesEveryOrder(operations, new ArrayList<>(), MODEL.initial());
     }
 
     private static boolean triesEveryOrder(
-            List<Operation<Ask, Answer>> operations, List<Operation<Ask, Answer>> order, Optional<Bytes> state) {
-        if (order.containsAll(operations.stream().filter(Operation::isAnswered).toList())) {
+            List<Operation<Input, Output>> operations, List<Operation<Input, Output>> order, Optional<Bytes> state) {
+        if (order.containsAll(operations.stream().filter(Operation::hasResponse).toList())) {
             return true;
         }
-        for (Operation<Ask, Answer> candidate : operations) {
+        for (Operation<Input, Output> candidate : operations) {
             if (order.contains(candidate)
                     || operations.stream().anyMatch(it -> !order.contains(it) && it.end() < candidate.begin())) {
                 continue;
             }
-            Model.Next<Optional<Bytes>, Answer> next = MODEL.next(state, candidate.input());
-            if (candidate.ending() instanceof Ending.Answered<Answer> answered
-                    && !answered.output().equals(next.output())) {
+            Model.Next<Optional<Bytes>, Output> next = MODEL.next(state, candidate.input());
+            if (candidate.ending() instanceof Completion.Responded<Output> responded
+                    && !responded.output().equals(next.output())) {
                 continue;
             }
             order.add(candidate);
@@ -294,11 +295,11 @@ class LinearizabilityTest {
         return Linearizability.check(MODEL, history.operations());
     }
 
-    private static Ask put(String value) {
-        return new Ask.Put(KEY, Bytes.utf8(value));
+    private static Input put(String value) {
+        return new Input.Put(KEY, Bytes.utf8(value));
     }
 
-    private static Answer value(String value) {
-        return new Answer.Value(Optional.of(Bytes.utf8(value)));
+    private static Output value(String value) {
+        return new Output.Value(Optional.of(Bytes.utf8(value)));
     }
 }

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
-import meridian.testkit.History.Ending;
+import meridian.testkit.History.Completion;
 import meridian.testkit.History.Operation;
 import meridian.testkit.ListAppend.Anomaly;
 import meridian.testkit.ListAppend.Finding;
@@ -37,18 +37,18 @@ class ListAppendTest {
         add(
                 begin,
                 steps,
-                new Ending.Answered<>(
+                new Completion.Responded<>(
                         Arrays.stream(found)
                                 .map(it -> Arrays.stream(it).boxed().toList())
                                 .toList(),
                         end));
     }
 
-    private void add(long begin, List<Step> steps, Ending<List<List<Long>>> ending) {
+    private void add(long begin, List<Step> steps, Completion<List<List<Long>>> ending) {
         history.add(new Operation<>(history.size(), "c" + history.size(), steps, begin, ending));
     }
 
-    /** Somebody reads the lists when all is over. */
+    /** A final read of the lists. */
     private void finallyRead(List<String> keys, long[]... found) {
         done(
                 1_000 + history.size(),
@@ -67,7 +67,7 @@ class ListAppendTest {
     }
 
     @Test
-    void one_after_the_other_is_right() {
+    void a_serial_history_passes() {
         done(0, 1, List.of(append("x", 1), append("y", 1)));
         done(2, 3, List.of(read("x"), append("x", 2), read("x")), list(1), list(1, 2));
         done(4, 5, List.of(read("y"), read("x")), list(1), list(1, 2));
@@ -76,7 +76,7 @@ class ListAppendTest {
     }
 
     @Test
-    void what_happens_at_once_may_come_in_any_order() {
+    void concurrent_transactions_may_have_any_order() {
         done(0, 10, List.of(append("x", 1), read("y")), EMPTY);
         done(1, 9, List.of(append("y", 1), read("x")), list(1));
         done(2, 11, List.of(read("x"), read("y")), EMPTY, EMPTY);
@@ -84,17 +84,17 @@ class ListAppendTest {
     }
 
     @Test
-    void what_is_unknown_may_be_there_or_not() {
-        add(0, List.of(append("x", 1), append("y", 1)), new Ending.Unknown<>());
-        add(1, List.of(append("x", 2)), new Ending.Unknown<>());
+    void an_unknown_transaction_may_be_applied_or_not() {
+        add(0, List.of(append("x", 1), append("y", 1)), new Completion.Unknown<>());
+        add(1, List.of(append("x", 2)), new Completion.Unknown<>());
         done(2, 3, List.of(read("x"), read("y")), EMPTY, EMPTY);
         done(4, 5, List.of(read("x"), read("y")), list(1), list(1));
         assertThat(ListAppend.check(history)).isEmpty();
     }
 
     @Test
-    void an_unknown_transaction_that_is_half_there_is_found() {
-        add(0, List.of(append("x", 1), append("y", 1)), new Ending.Unknown<>());
+    void a_partly_applied_unknown_transaction_is_found() {
+        add(0, List.of(append("x", 1), append("y", 1)), new Completion.Unknown<>());
         done(4, 5, List.of(read("x"), read("y")), list(1), EMPTY);
         done(6, 7, List.of(read("y")), list(1));
         wrong(Anomaly.G_SINGLE, false);
@@ -102,7 +102,7 @@ class ListAppendTest {
 
     @Test
     void an_unknown_transaction_of_which_a_part_is_never_read_is_found() {
-        add(0, List.of(append("x", 1), append("y", 1)), new Ending.Unknown<>());
+        add(0, List.of(append("x", 1), append("y", 1)), new Completion.Unknown<>());
         done(4, 5, List.of(read("x"), read("y")), list(1), EMPTY);
         wrong(Anomaly.G_SINGLE, false);
     }
@@ -121,14 +121,14 @@ class ListAppendTest {
     }
 
     @Test
-    void a_value_that_is_there_twice_is_found() {
+    void a_duplicate_value_is_found() {
         done(0, 1, List.of(append("x", 1)));
         done(2, 3, List.of(read("x")), list(1, 1));
         wrong(Anomaly.DUPLICATE, false);
     }
 
     @Test
-    void a_value_that_nobody_appended_is_found() {
+    void a_value_that_was_never_appended_is_found() {
         done(2, 3, List.of(read("x")), list(7));
         wrong(Anomaly.PHANTOM, false);
     }
@@ -143,8 +143,8 @@ class ListAppendTest {
     }
 
     @Test
-    void g1a_a_read_of_what_never_happened_is_found() {
-        add(0, List.of(append("x", 1)), new Ending.Never<>());
+    void g1a_an_aborted_read_is_found() {
+        add(0, List.of(append("x", 1)), new Completion.Never<>());
         done(2, 3, List.of(read("x")), list(1));
         wrong(Anomaly.G1A, false);
     }
@@ -157,7 +157,7 @@ class ListAppendTest {
     }
 
     @Test
-    void g0_writes_that_came_before_each_other_are_found() {
+    void g0_a_write_cycle_is_found() {
         done(0, 9, List.of(append("x", 1), append("y", 1)));
         done(1, 8, List.of(append("x", 2), append("y", 2)));
         finallyRead(List.of("x", "y"), list(1, 2), list(2, 1));
@@ -211,7 +211,7 @@ class ListAppendTest {
     }
 
     @Test
-    void an_acknowledged_append_that_nobody_ever_reads_is_found() {
+    void an_acknowledged_append_that_is_never_read_is_found() {
         done(0, 1, List.of(append("x", 1)));
         finallyRead(List.of("x"), EMPTY);
         wrong(Anomaly.G_SINGLE, true);
@@ -232,7 +232,7 @@ class ListAppendTest {
         assertThatThrownBy(() -> ListAppend.check(history)).hasMessageContaining("once only");
     }
 
-    /** Whatever a system does that runs one transaction after the other is right; with one answer changed it is not. */
+    /** Any history of a serial system is valid; with one response changed it is not. */
     @Test
     void random_histories_of_a_right_system_are_right_and_torn_ones_are_not() {
         Property.forAll((randomness, size) -> new Serial(randomness, 3 + size).run(), serial -> {
@@ -248,9 +248,9 @@ class ListAppendTest {
     private static List<Operation<List<Step>, List<List<Long>>>> withOneReadCut(
             List<Operation<List<Step>, List<List<Long>>>> right) {
         Operation<List<Step>, List<List<Long>>> last = right.getLast();
-        if (!(last.ending() instanceof Ending.Answered<List<List<Long>>>(List<List<Long>> found, long end))
+        if (!(last.ending() instanceof Completion.Responded<List<List<Long>>>(List<List<Long>> found, long end))
                 || found.getFirst().isEmpty()
-                || !isAnswered(right, found.getFirst().getLast())) {
+                || !hasResponse(right, found.getFirst().getLast())) {
             return right;
         }
         List<List<Long>> less = new ArrayList<>(found);
@@ -259,15 +259,19 @@ class ListAppendTest {
         changed.set(
                 right.size() - 1,
                 new Operation<>(
-                        last.number(), last.client(), last.input(), last.begin(), new Ending.Answered<>(less, end)));
+                        last.number(),
+                        last.client(),
+                        last.input(),
+                        last.begin(),
+                        new Completion.Responded<>(less, end)));
         return changed;
     }
 
-    private static boolean isAnswered(List<Operation<List<Step>, List<List<Long>>>> history, long value) {
-        return history.stream().anyMatch(it -> it.isAnswered() && it.input().contains(append("x", value)));
+    private static boolean hasResponse(List<Operation<List<Step>, List<List<Long>>>> history, long value) {
+        return history.stream().anyMatch(it -> it.hasResponse() && it.input().contains(append("x", value)));
     }
 
-    /** A system that does one transaction after the other, at some moment between its begin and its end. */
+    /** A system that runs transactions serially, each between its invocation and its response. */
     private static final class Serial {
         private static final List<String> KEYS = List.of("x", "y", "z");
 
@@ -291,7 +295,11 @@ class ListAppendTest {
             }
             List<Step> reads = KEYS.stream().map(ListAppendTest::read).toList();
             history.add(new Operation<>(
-                    count, "last", reads, 1_000_000, new Ending.Answered<>(List.copyOf(lists.values()), 1_000_001)));
+                    count,
+                    "last",
+                    reads,
+                    1_000_000,
+                    new Completion.Responded<>(List.copyOf(lists.values()), 1_000_001)));
             return history;
         }
 
@@ -312,13 +320,13 @@ class ListAppendTest {
                     found.add(lists.getOrDefault(key, List.of()));
                 }
             }
-            Ending<List<List<Long>>> answered = new Ending.Answered<>(List.copyOf(found), end);
+            Completion<List<List<Long>>> responded = new Completion.Responded<>(List.copyOf(found), end);
             return new Operation<>(
                     number,
                     "c" + number,
                     steps,
                     begin,
-                    never ? new Ending.Never<>() : unknown ? new Ending.Unknown<>() : answered);
+                    never ? new Completion.Never<>() : unknown ? new Completion.Unknown<>() : responded);
         }
 
         private static List<Long> with(List<Long> list, long value) {

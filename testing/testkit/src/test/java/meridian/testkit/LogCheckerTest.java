@@ -4,8 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import java.util.OptionalLong;
-import meridian.testkit.LogChecker.Read;
-import meridian.testkit.LogChecker.Sent;
+import meridian.testkit.check.LogChecker;
+import meridian.testkit.check.LogChecker.Read;
+import meridian.testkit.check.LogChecker.Sent;
 import org.junit.jupiter.api.Test;
 
 class LogCheckerTest {
@@ -22,7 +23,7 @@ class LogCheckerTest {
     }
 
     @Test
-    void what_nobody_knows_may_be_there_or_not() {
+    void unacknowledged_messages_may_be_present_or_not() {
         assertThat(LogChecker.problems(
                         List.of(sent(1, 0), unknown(2), unknown(3), sent(4, 5)),
                         List.of(read(0, 1), read(3, 3), read(5, 4))))

@@ -11,7 +11,7 @@ class PropertyTest {
     private static final Gen<List<Long>> LISTS = Gen.longs(0, 9).list();
 
     @Test
-    void what_holds_passes() {
+    void a_true_property_passes() {
         Property.forAll(LISTS, list -> assertThat(list).allMatch(it -> it <= 9));
     }
 
@@ -24,7 +24,7 @@ class PropertyTest {
     }
 
     @Test
-    void what_fails_is_made_small_and_can_be_replayed() {
+    void a_failing_value_is_shrunk_and_can_be_replayed() {
         assertThatThrownBy(() -> Property.forAll(LISTS, list -> assertThat(list).doesNotContain(7L)))
                 .isInstanceOf(AssertionError.class)
                 .hasMessageContaining("fails for [7]; to replay: -Dmeridian.seed=")
@@ -34,7 +34,7 @@ class PropertyTest {
     @Test
     void a_replayed_case_is_the_same_value() {
         Gen<List<Long>> gen = Gen.longs().list();
-        assertThat(gen.make(new SeededRandomness(5), 20)).isEqualTo(gen.make(new SeededRandomness(5), 20));
+        assertThat(gen.create(new SeededRandomness(5), 20)).isEqualTo(gen.create(new SeededRandomness(5), 20));
     }
 
     @Test

@@ -20,9 +20,9 @@ class SimulatedDiskTest extends DiskContract {
     private final SimulatedDisk disk = empty(1);
 
     private static SimulatedDisk empty(long seed) {
-        SimulatedDisk made = new SimulatedDisk(new SeededRandomness(seed));
-        made.makeFolders(ROOT);
-        return made;
+        SimulatedDisk created = new SimulatedDisk(new SeededRandomness(seed));
+        created.createFolders(ROOT);
+        return created;
     }
 
     @Override
@@ -36,7 +36,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void what_was_written_over_and_not_forced_may_be_old_new_or_both_after_a_crash() {
+    void an_unforced_overwrite_may_be_old_new_or_mixed_after_a_crash() {
         Set<String> found = new TreeSet<>();
         for (int seed = 0; seed < 200; seed++) {
             SimulatedDisk old = empty(seed);
@@ -48,7 +48,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void what_was_forced_survives() {
+    void forced_data_survives() {
         Set<String> left = afterCrashes(it -> {
             try (Disk.Appender appender = it.create(FILE)) {
                 appender.write(bytes("sure"));
@@ -60,7 +60,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void what_was_not_forced_survives_in_part() {
+    void unforced_data_survives_in_part() {
         Set<String> left = afterCrashes(it -> {
             try (Disk.Appender appender = it.create(FILE)) {
                 it.forceFolder(ROOT);
@@ -75,7 +75,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void a_name_is_not_certain_before_its_folder_was_forced() {
+    void a_name_is_not_durable_before_its_folder_was_forced() {
         Set<String> left = afterCrashes(it -> {
             try (Disk.Appender appender = it.create(FILE)) {
                 appender.write(bytes("sure"));
@@ -118,7 +118,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void a_replacement_that_forgets_to_force_is_found_out() {
+    void a_replacement_without_force_is_detected() {
         Set<String> left = afterCrashes(it -> {
             it.replace(FILE, bytes("old"));
             try (Disk.Appender appender = it.create(ROOT.resolve("draft"))) {
@@ -131,7 +131,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void the_disk_goes_on_after_its_clone_was_taken() {
+    void the_disk_is_unaffected_by_its_clone() {
         disk.replace(FILE, bytes("one"));
         SimulatedDisk clone = disk.crashClone();
         disk.replace(FILE, bytes("two"));
@@ -151,7 +151,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void what_failed_to_be_forced_is_never_certain() {
+    void data_of_a_failed_force_never_becomes_durable() {
         Set<String> left = afterCrashes(it -> {
             try (Disk.Appender appender = it.create(FILE)) {
                 it.forceFolder(ROOT);
@@ -178,8 +178,8 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void a_folder_that_was_made_is_certain() {
-        disk.makeFolders(ROOT.resolve("a/b"));
+    void a_created_folder_is_durable() {
+        disk.createFolders(ROOT.resolve("a/b"));
         assertThat(disk.crashClone().exists(ROOT.resolve("a/b"))).isTrue();
     }
 

@@ -35,9 +35,9 @@ class SimulatedGroupTest {
     void a_command_is_applied_by_every_replica() {
         Simulation simulation = new Simulation(1);
         SimulatedGroup group = group(simulation, 3);
-        CompletableFuture<Outcome<Applied>> answer = submit(group, N1, 1);
+        CompletableFuture<Outcome<Applied>> response = submit(group, N1, 1);
         simulation.runUntilQuiet();
-        assertThat(answer).isCompletedWithValueMatching(it -> it instanceof Outcome.Applied<Applied>);
+        assertThat(response).isCompletedWithValueMatching(it -> it instanceof Outcome.Applied<Applied>);
         assertThat(group.isConverged()).isTrue();
         assertThat(group.nodes())
                 .allSatisfy(node -> assertThat(ledger(group, node).lines()).containsExactly(Bytes.utf8("command 1")));
@@ -49,9 +49,9 @@ class SimulatedGroupTest {
         SimulatedGroup group = new SimulatedGroup(simulation, new LedgerHost(folder, false), 3);
         group.crash(new NodeId("n2"));
         group.crash(new NodeId("n3"));
-        CompletableFuture<Outcome<Applied>> answer = submit(group, N1, 1);
+        CompletableFuture<Outcome<Applied>> response = submit(group, N1, 1);
         simulation.runUntilQuiet();
-        assertThat(answer).isCompletedWithValueMatching(it -> it instanceof Outcome.NotApplied<Applied>);
+        assertThat(response).isCompletedWithValueMatching(it -> it instanceof Outcome.NotApplied<Applied>);
         assertThat(ledger(group, N1).lines()).isEmpty();
     }
 
@@ -76,7 +76,7 @@ class SimulatedGroupTest {
     }
 
     @Test
-    void a_leader_that_speaks_and_does_not_hear_is_replaced_and_told_so() {
+    void a_leader_that_can_only_send_is_replaced_and_notified() {
         Simulation simulation = new Simulation(5);
         SimulatedGroup group = group(simulation, 3);
         NodeId old = group.leader().orElseThrow();
@@ -94,7 +94,7 @@ class SimulatedGroupTest {
     }
 
     @Test
-    void a_follower_that_hears_and_cannot_speak_applies_what_the_others_agree_on() {
+    void a_follower_that_can_only_receive_applies_committed_entries() {
         Simulation simulation = new Simulation(3);
         SimulatedGroup group = group(simulation, 3);
         NodeId leader = group.leader().orElseThrow();
@@ -144,7 +144,7 @@ class SimulatedGroupTest {
     }
 
     @Test
-    void a_machine_that_does_not_notice_repeated_requests_is_found_out() {
+    void a_machine_without_deduplication_is_detected() {
         assertThat(IntStream.range(0, 20)).anySatisfy(seed -> {
             Run run = run(seed, true);
             assertThat(Set.copyOf(run.lines)).hasSizeLessThan(run.lines.size());
@@ -165,7 +165,7 @@ class SimulatedGroupTest {
     }
 
     @Test
-    void a_replica_that_answers_differently_is_found_out() {
+    void a_diverging_replica_is_detected() {
         Simulation simulation = new Simulation(3);
         SimulatedGroup group = group(simulation, 3);
         ledger(group, N1)
@@ -179,7 +179,7 @@ class SimulatedGroupTest {
 
     private record Run(List<String> transcript, List<Bytes> lines, List<Bytes> acknowledged, Set<String> outcomes) {}
 
-    /** Commands under everything that can go wrong, then peace. */
+    /** Commands under all faults, then a fault-free period. */
     private Run run(long seed, boolean forgetful) {
         Simulation simulation = new Simulation(seed);
         Path own = folder.resolve("run-" + forgetful + seed + "-" + System.identityHashCode(simulation));

@@ -23,7 +23,7 @@ class SimulationTest {
     }
 
     @Test
-    void the_seed_orders_what_happens_at_once() {
+    void the_seed_orders_simultaneous_events() {
         Set<String> orders = new HashSet<>();
         for (int seed = 0; seed < 50; seed++) {
             assertThat(order(seed)).isEqualTo(order(seed));

@@ -83,7 +83,7 @@ class TrialTest {
     }
 
     @Test
-    void a_smoke_runs_what_is_known_and_then_fresh_seeds_for_so_many_events() {
+    void a_smoke_test_runs_known_seeds_and_then_fresh_ones_up_to_an_event_count() {
         Trial.Report report = trial(toy(_ -> false, false)).smoke(List.of(1L, 2L), 10);
         assertThat(report.seeds()).isEqualTo(7);
         assertThat(runs.stream().distinct()).startsWith(1L, 2L, Seeds.fresh(), Seeds.fresh() + 1);
@@ -97,7 +97,7 @@ class TrialTest {
     }
 
     @Test
-    void a_canary_that_goes_on_singing_is_an_error() {
+    void an_undetected_canary_is_an_error() {
         Scenario broken = toy(seed -> seed == 2, false);
         assertThatThrownBy(() -> new Canary(broken, 3, List.of("is whole")).require(trial(broken)))
                 .hasMessageContaining("the mistake toy was not found in 3 seeds by any of [is whole]")

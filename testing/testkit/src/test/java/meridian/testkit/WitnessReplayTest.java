@@ -7,10 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.base.Bytes;
-import meridian.testkit.History.Ending;
+import meridian.testkit.History.Completion;
 import meridian.testkit.History.Operation;
-import meridian.testkit.KeyValueModel.Answer;
-import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.KeyValueModel.Input;
+import meridian.testkit.KeyValueModel.Output;
 import meridian.testkit.Linearizability.Verdict;
 import meridian.testkit.WitnessReplay.Witnessed;
 import org.junit.jupiter.api.Test;
@@ -18,9 +18,9 @@ import org.junit.jupiter.api.Test;
 class WitnessReplayTest {
     private static final KeyValueModel MODEL = new KeyValueModel();
     private static final Bytes KEY = Bytes.utf8("key");
-    private static final Answer CHANGED = new Answer.Changed(true);
+    private static final Output CHANGED = new Output.Changed(true);
 
-    private final List<Witnessed<Ask, Answer>> calls = new ArrayList<>();
+    private final List<Witnessed<Input, Output>> calls = new ArrayList<>();
 
     @Test
     void answers_in_the_order_of_their_revisions_are_right() {
@@ -32,14 +32,14 @@ class WitnessReplayTest {
     }
 
     @Test
-    void an_answer_that_the_model_does_not_give_is_found_out() {
+    void a_response_that_contradicts_the_model_is_detected() {
         write(1, 0, 1, "a");
         read(1, 2, 3, "b");
         assertThatThrownBy(this::require).hasMessageContaining("at revision 1 the model answers");
     }
 
     @Test
-    void a_read_older_than_an_acknowledged_write_is_found_out() {
+    void a_read_older_than_an_acknowledged_write_is_detected() {
         write(1, 0, 1, "a");
         write(2, 2, 3, "b");
         read(1, 4, 5, "a");
@@ -62,7 +62,7 @@ class WitnessReplayTest {
 
     @Test
     void an_unknown_write_counts_where_the_log_shows_it() {
-        calls.add(new Witnessed<>(new Operation<>(0, "c", put("a"), 0, new Ending.Unknown<>()), 7, true));
+        calls.add(new Witnessed<>(new Operation<>(0, "c", put("a"), 0, new Completion.Unknown<>()), 7, true));
         read(7, 1, 2, "a");
         write(8, 3, 4, "b");
         WitnessReplay.require(MODEL, calls);
@@ -76,7 +76,7 @@ class WitnessReplayTest {
             calls.clear();
             randomCalls(randomness);
             boolean replays = replays();
-            List<Operation<Ask, Answer>> operations =
+            List<Operation<Input, Output>> operations =
                     calls.stream().map(Witnessed::operation).toList();
             boolean found = Linearizability.check(MODEL, operations) instanceof Verdict.Linearizable;
             assertThat(!replays || found).as("%s", calls).isTrue();
@@ -114,31 +114,31 @@ class WitnessReplayTest {
     }
 
     private void write(long revision, long begin, long end, String value) {
-        Operation<Ask, Answer> operation =
-                new Operation<>(calls.size(), "c", put(value), 10 * begin, new Ending.Answered<>(CHANGED, 10 * end));
+        Operation<Input, Output> operation = new Operation<>(
+                calls.size(), "c", put(value), 10 * begin, new Completion.Responded<>(CHANGED, 10 * end));
         calls.add(new Witnessed<>(shifted(operation), revision, true));
     }
 
     private void read(long revision, long begin, long end, String value) {
-        Answer answer = new Answer.Value(Optional.of(Bytes.utf8(value)));
-        Operation<Ask, Answer> operation = new Operation<>(
-                calls.size(), "c", new Ask.Get(KEY), 10 * begin, new Ending.Answered<>(answer, 10 * end));
+        Output response = new Output.Value(Optional.of(Bytes.utf8(value)));
+        Operation<Input, Output> operation = new Operation<>(
+                calls.size(), "c", new Input.Get(KEY), 10 * begin, new Completion.Responded<>(response, 10 * end));
         calls.add(new Witnessed<>(shifted(operation), revision, false));
     }
 
     /** No two things happen at the same moment. */
-    private Operation<Ask, Answer> shifted(Operation<Ask, Answer> it) {
+    private Operation<Input, Output> shifted(Operation<Input, Output> it) {
         int shift = calls.size();
-        Ending.Answered<Answer> ending = (Ending.Answered<Answer>) it.ending();
+        Completion.Responded<Output> ending = (Completion.Responded<Output>) it.ending();
         return new Operation<>(
                 it.number(),
                 it.client(),
                 it.input(),
                 it.begin() + shift,
-                new Ending.Answered<>(ending.output(), ending.moment() + shift));
+                new Completion.Responded<>(ending.output(), ending.moment() + shift));
     }
 
-    private static Ask put(String value) {
-        return new Ask.Put(KEY, Bytes.utf8(value));
+    private static Input put(String value) {
+        return new Input.Put(KEY, Bytes.utf8(value));
     }
 }

@@ -42,15 +42,15 @@ record Authority(X509Certificate certificate, PrivateKey key) {
     private static final Duration OWN_LIFE = Duration.ofDays(3650);
     private static final Duration LIFE = Duration.ofDays(825);
 
-    /** Clocks differ: a fresh certificate must not be one of the future elsewhere. */
+    /** Backdating for clock skew, so that a new certificate is already valid on other machines. */
     private static final Duration HEAD_START = Duration.ofHours(1);
 
     private static final String SIGNATURE = "SHA256withECDSA";
     private static final Base64.Encoder PEM = Base64.getMimeEncoder(64, new byte[] {'\n'});
 
-    /** What a certificate is for. */
+    /** Key usage of a certificate. */
     enum Purpose {
-        /** To serve, and to talk to other nodes. */
+        /** Server and peer authentication. */
         NODE,
         CLIENT;
 
@@ -93,7 +93,7 @@ record Authority(X509Certificate certificate, PrivateKey key) {
         write(folder, name, certificate, key, disk);
     }
 
-    /** Makes a key and a certificate and writes both. */
+    /** Generates and writes a key and a certificate. */
     void issue(Path folder, String file, String name, List<GeneralName> hosts, Purpose purpose, Disk disk) {
         KeyPair keys = newKeys();
         X509v3CertificateBuilder builder = builder(commonName(), keys, name, LIFE);
@@ -121,7 +121,7 @@ record Authority(X509Certificate certificate, PrivateKey key) {
             generator.initialize(new ECGenParameterSpec("secp256r1"));
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every Java has this curve", e);
+            throw new IllegalStateException("every JDK supports this curve", e);
         }
     }
 
@@ -143,7 +143,7 @@ record Authority(X509Certificate certificate, PrivateKey key) {
             return new JcaX509CertificateConverter()
                     .getCertificate(builder.build(new JcaContentSignerBuilder(SIGNATURE).build(key)));
         } catch (OperatorCreationException | GeneralSecurityException e) {
-            throw new IllegalStateException("every Java signs with " + SIGNATURE, e);
+            throw new IllegalStateException("every JDK supports " + SIGNATURE, e);
         }
     }
 
@@ -151,11 +151,11 @@ record Authority(X509Certificate certificate, PrivateKey key) {
         try {
             Path keyFile = folder.resolve(name + ".key");
             disk.replace(keyFile, wrap("PRIVATE KEY", key.getEncoded()));
-            // The folder is hidden, but the key may be copied to a node's machine, together with who may read it.
+            // The folder is owner-only, but the key may be copied to a node's machine with its permissions.
             disk.hide(keyFile);
             disk.replace(folder.resolve(name + ".crt"), wrap("CERTIFICATE", certificate.getEncoded()));
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("a certificate just made can be encoded", e);
+            throw new IllegalStateException("a newly issued certificate is encodable", e);
         }
     }
 

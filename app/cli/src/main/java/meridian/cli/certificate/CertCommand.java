@@ -18,10 +18,10 @@ public final class CertCommand {
 
     @Command(
             name = "init",
-            description = "Makes private authorities for a cluster, and certificates for its nodes and for root.",
+            description = "Creates private CAs for a cluster, and certificates for its nodes and for root.",
             footer = {
                 "",
-                "They go to the folder certs in the cluster's folder. Nodes and clients have an authority each.",
+                "They are written to certs in the cluster's folder. Nodes and clients have separate CAs.",
                 "",
                 "Examples:",
                 "  meridian cert init",
@@ -43,7 +43,7 @@ public final class CertCommand {
                 names = "--hosts",
                 paramLabel = "HOST",
                 split = ",",
-                description = "Names and addresses that clients find nodes under, besides those of this machine.")
+                description = "Host names and addresses that clients use for the nodes, besides this machine's.")
         private List<String> hosts = List.of();
 
         private final Installation installation;
@@ -61,15 +61,15 @@ public final class CertCommand {
             Certificates certificates = Certificates.in(cluster.folder(installation), disk);
             certificates.create();
             nodes.forEach(id -> certificates.issueNode(id, hosts));
-            screen.say("Made certificates for " + String.join(", ", nodes) + " and for root in " + certificates.folder()
-                    + ". Whoever can read that folder is root.");
+            screen.print("Created certificates for " + String.join(", ", nodes) + " and for root in "
+                    + certificates.folder() + ". Read access to that folder grants root access.");
             return ExitCode.OK;
         }
     }
 
     @Command(
             name = "node",
-            description = "Makes a certificate for one more node.",
+            description = "Issues a certificate for an additional node.",
             footer = {"", "Examples:", "  meridian cert node n4 --hosts 10.0.0.4"})
     public static final class Node implements Callable<Integer> {
         @Mixin
@@ -82,7 +82,7 @@ public final class CertCommand {
                 names = "--hosts",
                 paramLabel = "HOST",
                 split = ",",
-                description = "Names and addresses that clients find it under, besides those of this machine.")
+                description = "Host names and addresses that clients use for the node, besides this machine's.")
         private List<String> hosts = List.of();
 
         private final Installation installation;
@@ -99,14 +99,14 @@ public final class CertCommand {
         public Integer call() {
             Certificates certificates = Certificates.in(cluster.folder(installation), disk);
             certificates.issueNode(id, hosts);
-            screen.say("Made " + certificates.certificate(id) + " and its key.");
+            screen.print("Created " + certificates.certificate(id) + " and its key.");
             return ExitCode.OK;
         }
     }
 
     @Command(
             name = "client",
-            description = "Makes a certificate for a client, who is then the user of that name.",
+            description = "Issues a client certificate that authenticates as the user of that name.",
             footer = {"", "Examples:", "  meridian cert client anna"})
     public static final class Client implements Callable<Integer> {
         @Mixin
@@ -129,7 +129,7 @@ public final class CertCommand {
         public Integer call() {
             Certificates certificates = Certificates.in(cluster.folder(installation), disk);
             certificates.issueClient(name);
-            screen.say("Made " + certificates.certificate(Certificates.clientFile(name)) + " and its key.");
+            screen.print("Created " + certificates.certificate(Certificates.clientFile(name)) + " and its key.");
             return ExitCode.OK;
         }
     }

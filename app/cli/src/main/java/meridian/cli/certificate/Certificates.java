@@ -9,11 +9,11 @@ import meridian.command.Failure;
 import org.bouncycastle.asn1.x509.GeneralName;
 
 /**
- * The certificates of a cluster, in one folder that only its owner can look into. Nodes and clients have an authority
- * each, so that no client can pass for a node.
+ * The certificates of a cluster, in an owner-only folder. Nodes and clients have separate CAs, so that a client cannot
+ * impersonate a node.
  */
 public record Certificates(Path folder, Disk disk) {
-    /** Whose certificate is as good as root's password. */
+    /** The user whose certificate is equivalent to root's password. */
     public static final String ROOT = "root";
 
     private static final String NODES = "nodes-authority";
@@ -51,17 +51,18 @@ public record Certificates(Path folder, Disk disk) {
         return "client-" + name;
     }
 
-    /** Makes the authorities, which must not be there yet, and a client's certificate for root. */
+    /** Creates the CAs, which must not exist yet, and a client certificate for root. */
     public void create() {
         if (exist()) {
-            throw new Failure("There are certificates in " + folder + " already. To make new ones, move that folder"
-                    + " away; what was signed before is then worth nothing.");
+            throw new Failure(
+                    "There are certificates in " + folder
+                            + " already. To create new ones, move that folder away; all certificates issued so far become invalid.");
         }
-        disk.makeFolders(folder);
+        disk.createFolders(folder);
         disk.hide(folder);
         Authority.create("meridian clients").write(folder, CLIENTS, disk);
         issueClient(ROOT);
-        // The last of them, because it tells that all are there.
+        // Written last, because it marks the set as complete.
         Authority.create("meridian nodes").write(folder, NODES, disk);
     }
 
@@ -79,7 +80,7 @@ public record Certificates(Path folder, Disk disk) {
 
     private Authority authority(String name) {
         if (!disk.exists(certificate(name))) {
-            throw new Failure("There is no authority in " + folder + ". Make one: ./meridian cert init");
+            throw new Failure("There is no authority in " + folder + ". Create one: ./meridian cert init");
         }
         return Authority.read(folder, name, disk);
     }

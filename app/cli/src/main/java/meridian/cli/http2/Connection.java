@@ -32,7 +32,7 @@ final class Connection implements AutoCloseable {
     private final DataOutputStream out;
     private boolean hasSpoken;
 
-    /** Connects, and lets the other side send as much as it likes: whoever asks has a limit of his own. */
+    /** Connects and opens the flow-control window fully: the caller enforces its own limit. */
     Connection(Address address, Deadline deadline) throws IOException {
         this.deadline = deadline;
         this.socket = new Socket();
@@ -60,7 +60,7 @@ final class Connection implements AutoCloseable {
         write(Frame.WINDOW_UPDATE, 0, 0, window.array());
     }
 
-    /** Goes out with the next {@link #flush}. */
+    /** Buffers a frame until the next {@link #flush}. */
     void write(int type, int flags, int stream, byte[] content) throws IOException {
         write(type, flags, stream, content, 0, content.length);
     }
@@ -78,15 +78,15 @@ final class Connection implements AutoCloseable {
         out.flush();
     }
 
-    /** Waits for the next one as long as the deadline allows. */
+    /** Reads the next frame, waiting until the deadline. */
     Frame read() throws IOException {
         socket.setSoTimeout(millisLeft());
         int length = in.readUnsignedByte() << Short.SIZE | in.readUnsignedShort();
         if (length > FRAME_MAX && !hasSpoken) {
-            throw new ProtocolException("whoever listens there does not speak HTTP/2: is it the port for clients?");
+            throw new ProtocolException("the server does not speak HTTP/2: is this the client port?");
         }
         if (length > FRAME_MAX) {
-            throw new IOException("a frame of " + length + " bytes came, which nobody asked for");
+            throw new IOException("a frame of " + length + " bytes exceeds the maximum frame size");
         }
         hasSpoken = true;
         int type = in.readUnsignedByte();
@@ -94,7 +94,7 @@ final class Connection implements AutoCloseable {
         int stream = in.readInt() & Integer.MAX_VALUE;
         byte[] content = in.readNBytes(length);
         if (content.length < length) {
-            throw new EOFException("it ended within a frame");
+            throw new EOFException("connection closed in the middle of a frame");
         }
         return new Frame(type, flags, stream, ByteBuffer.wrap(content));
     }
@@ -102,7 +102,7 @@ final class Connection implements AutoCloseable {
     private int millisLeft() throws SocketTimeoutException {
         long left = deadline.timeRemaining(TimeUnit.MILLISECONDS);
         if (left <= 0) {
-            throw new SocketTimeoutException("no time is left");
+            throw new SocketTimeoutException("deadline exceeded");
         }
         return (int) Math.min(left, Integer.MAX_VALUE);
     }

@@ -16,7 +16,7 @@ import org.apache.hc.core5.http2.hpack.HPackEncoder;
 import org.apache.hc.core5.http2.hpack.HPackException;
 import org.apache.hc.core5.util.ByteArrayBuffer;
 
-/** A request and its answer, on the first stream of a connection. */
+/** One request and its response, on the first stream of a connection. */
 final class Exchange {
     private static final int STREAM = 1;
     private static final int TABLE_BYTES = 4096;
@@ -31,7 +31,7 @@ final class Exchange {
     private boolean isLast;
     private boolean done;
 
-    /** How much the other side takes now, of this stream and in all, and of a new stream. */
+    /** The peer's flow-control windows: for this stream, for the connection, and the initial one. */
     private long streamWindow = Connection.WINDOW_DEFAULT;
 
     private long connectionWindow = Connection.WINDOW_DEFAULT;
@@ -49,7 +49,7 @@ final class Exchange {
                 take(connection.read());
             }
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw new IOException("the answer breaks the rules of HTTP/2", e);
+            throw new IOException("the response violates HTTP/2", e);
         }
         return new Response(httpStatus, metadata, new ByteArrayInputStream(body.toByteArray()));
     }
@@ -72,7 +72,7 @@ final class Exchange {
         }
     }
 
-    /** An answer may come before all is sent, which then is of no interest. */
+    /** The response may arrive early; the rest of the body is then not sent. */
     private void sendBody(byte[] request) throws IOException {
         int sent = 0;
         while (sent < request.length && !done) {
@@ -95,16 +95,16 @@ final class Exchange {
     private void take(Frame frame) throws IOException {
         switch (frame.type()) {
             case Frame.SETTINGS -> settings(frame);
-            case Frame.PING -> answer(frame, frame.content().array());
+            case Frame.PING -> respond(frame, frame.content().array());
             case Frame.WINDOW_UPDATE -> widen(frame);
             case Frame.HEADERS, Frame.CONTINUATION -> fields(frame);
             case Frame.DATA -> data(frame);
             case Frame.RST_STREAM ->
-                throw new IOException("the request was refused with HTTP/2's error "
+                throw new IOException("the request was refused with HTTP/2 error "
                         + frame.content().getInt());
             case Frame.GOAWAY -> goAway(frame.content());
             default -> {
-                // Whatever it is, RFC 9113 lets us leave it alone (section 5.5).
+                // Other frame types may be ignored (RFC 9113, section 5.5).
             }
         }
     }
@@ -122,10 +122,10 @@ final class Exchange {
                 initialWindow = value;
             }
         }
-        answer(frame, new byte[0]);
+        respond(frame, new byte[0]);
     }
 
-    private void answer(Frame frame, byte[] content) throws IOException {
+    private void respond(Frame frame, byte[] content) throws IOException {
         if (!frame.has(Frame.ACK)) {
             connection.write(frame.type(), Frame.ACK, 0, content);
             connection.flush();
@@ -156,11 +156,11 @@ final class Exchange {
                 keep(field.getName(), field.getValue());
             }
         } catch (HPackException e) {
-            throw new IOException("the head of the answer cannot be read", e);
+            throw new IOException("cannot decode the response headers", e);
         }
     }
 
-    /** Nobody asks for binary ones here. */
+    /** Binary headers are not needed here. */
     private void keep(String name, String value) {
         if (name.equals(":status")) {
             httpStatus = value;
@@ -180,10 +180,10 @@ final class Exchange {
         to.writeBytes(bytes);
     }
 
-    /** What was begun before is still answered. */
+    /** Streams opened before GOAWAY still get a response. */
     private static void goAway(ByteBuffer content) throws IOException {
         if ((content.getInt() & Integer.MAX_VALUE) < STREAM) {
-            throw new IOException("the node takes no more requests");
+            throw new IOException("the node accepts no more requests");
         }
     }
 }

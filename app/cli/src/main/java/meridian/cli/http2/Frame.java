@@ -3,7 +3,7 @@ package meridian.cli.http2;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 
-/** What both sides of an HTTP/2 connection send each other (RFC 9113, section 6). */
+/** An HTTP/2 frame (RFC 9113, section 6). */
 record Frame(int type, int flags, int stream, ByteBuffer content) {
     static final int DATA = 0;
     static final int HEADERS = 1;
@@ -25,13 +25,13 @@ record Frame(int type, int flags, int stream, ByteBuffer content) {
         return (flags & flag) != 0;
     }
 
-    /** The content of DATA or HEADERS, without what may stand around it. */
+    /** The payload of DATA or HEADERS, without padding and priority fields. */
     ByteBuffer payload() throws IOException {
         ByteBuffer payload = content.duplicate();
         int padding = has(PADDED) && payload.hasRemaining() ? payload.get() & 0xff : 0;
         int front = type == HEADERS && has(PRIORITY) ? PRIORITY_BYTES : 0;
         if (front + padding > payload.remaining()) {
-            throw new IOException("a frame consists of more than padding");
+            throw new IOException("frame padding exceeds the payload");
         }
         return payload.position(payload.position() + front).limit(payload.limit() - padding);
     }

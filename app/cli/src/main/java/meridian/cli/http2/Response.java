@@ -3,5 +3,5 @@ package meridian.cli.http2;
 import io.grpc.Metadata;
 import java.io.InputStream;
 
-/** @param metadata all fields that came, those before the body and those behind it */
+/** @param metadata headers and trailers */
 record Response(String httpStatus, Metadata metadata, InputStream body) {}

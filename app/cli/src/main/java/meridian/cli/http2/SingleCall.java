@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import meridian.base.Address;
 import org.jspecify.annotations.Nullable;
 
-/** One request and its answer as gRPC frames them (github.com/grpc/grpc, doc/PROTOCOL-HTTP2.md). */
+/** A unary gRPC call (github.com/grpc/grpc, doc/PROTOCOL-HTTP2.md). */
 final class SingleCall<Q, A> extends ClientCall<Q, A> {
     private static final int PREFIX_BYTES = 5;
     private static final Metadata.Key<String> STATUS = Metadata.Key.of("grpc-status", Metadata.ASCII_STRING_MARSHALLER);
@@ -60,7 +60,7 @@ final class SingleCall<Q, A> extends ClientCall<Q, A> {
         }
     }
 
-    /** Returns when the answer is there. */
+    /** Blocks until the response arrives. */
     @Override
     public void halfClose() {
         Listener<A> caller = Objects.requireNonNull(listener, "started before");
@@ -103,11 +103,11 @@ final class SingleCall<Q, A> extends ClientCall<Q, A> {
         String code = response.metadata().get(STATUS);
         if (code == null) {
             return Status.UNAVAILABLE.withDescription(
-                    "whoever listens there does not speak gRPC: it answered with HTTP status " + response.httpStatus());
+                    "the server does not speak gRPC: it responded with HTTP status " + response.httpStatus());
         }
         Status status = Status.fromCodeValue(Integer.parseInt(code));
         String message = response.metadata().get(MESSAGE);
-        // Percent-encoded, and a plus sign is a plus sign.
+        // Percent-encoded; a plus sign is literal.
         return message == null
                 ? status
                 : status.withDescription(URLDecoder.decode(message.replace("+", "%2B"), StandardCharsets.UTF_8));
@@ -118,18 +118,18 @@ final class SingleCall<Q, A> extends ClientCall<Q, A> {
         boolean compressed = frame.readBoolean();
         int length = frame.readInt();
         if (compressed || length != frame.available()) {
-            throw new IOException("the answer is not the one message that was asked for");
+            throw new IOException("the response is not exactly one message");
         }
         return method.parseResponse(frame);
     }
 
     @Override
     public void request(int messages) {
-        // There is one answer, and it is wanted.
+        // A unary call needs no flow control.
     }
 
     @Override
     public void cancel(@Nullable String message, @Nullable Throwable cause) {
-        // The answer is there before anybody can call this.
+        // The response arrives before this can be called.
     }
 }

@@ -9,14 +9,14 @@ import java.util.function.Supplier;
 import meridian.base.Address;
 
 /**
- * A channel that opens a connection for each request, sends it and reads its one answer, all on the caller's thread. What
- * streams, or may take for ever, goes through gRPC's own transport, which is made when it is first needed.
+ * A channel for unary calls: one connection per request, all on the caller's thread. Streaming calls and calls without
+ * a deadline use gRPC's own transport, which is created lazily.
  */
 public final class SingleCalls extends Channel {
     private final Address address;
     private final Supplier<? extends Channel> transport;
 
-    /** @param transport gRPC's own to the same address */
+    /** @param transport gRPC's own channel to the same address */
     public SingleCalls(Address address, Supplier<? extends Channel> transport) {
         this.address = address;
         this.transport = transport;

@@ -1,4 +1,4 @@
-/** gRPC for commands that send one request and end: HTTP/2 on a plain socket, which takes no time to load. */
+/** Minimal gRPC client for single-request commands: HTTP/2 on a plain socket, which loads quickly. */
 @NullMarked
 package meridian.cli.http2;
 

@@ -7,7 +7,7 @@ import meridian.cli.ConfigFile;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Which nodes of this machine a command is about. */
+/** Options that select local nodes. */
 public final class ClusterOptions {
     @Option(
             names = "--data",
@@ -38,19 +38,19 @@ public final class ClusterOptions {
                 .orElse("");
     }
 
-    /** Was it said which ones, or is it left to the defaults? */
+    /** Whether an option selected the nodes, rather than the defaults. */
     public boolean isNamed() {
         return data != null || config != null;
     }
 
-    /** Does {@code --config} describe one particular node? */
+    /** Whether {@code --config} describes one specific node. */
     public boolean namesNode(Installation installation, Disk disk) {
         return config().filter(file ->
                         ConfigFile.read(file, installation.components(), disk).namesNode())
                 .isPresent();
     }
 
-    /** What a command has to be told to be about the same nodes. */
+    /** The arguments that select the same nodes in another command. */
     public String asArguments(Installation installation, Disk disk) {
         if (namesNode(installation, disk)) {
             return " --config " + config().orElseThrow();

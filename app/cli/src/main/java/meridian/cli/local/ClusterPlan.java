@@ -11,7 +11,7 @@ import meridian.command.Failure;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The shape that a new cluster on this machine is to have. */
+/** Topology options of a new local cluster. */
 public final class ClusterPlan {
     public static final int PORT_STEP = 10;
     private static final int NODES_DEFAULT = 3;
@@ -20,7 +20,7 @@ public final class ClusterPlan {
     private static final int BASE_PORT_MAX = 65_000;
     private static final String REGION_DEFAULT = "local";
 
-    @Option(names = "--nodes", paramLabel = "N", description = "How many nodes a new cluster gets (default: 3).")
+    @Option(names = "--nodes", paramLabel = "N", description = "Number of nodes in a new cluster (default: 3).")
     private @Nullable Integer nodes;
 
     @Option(
@@ -33,17 +33,17 @@ public final class ClusterPlan {
             names = "--regions",
             paramLabel = "REGION",
             split = ",",
-            description = "The regions of a new cluster's nodes, one after the other (default: local).")
+            description = "The regions of a new cluster's nodes, in order (default: local).")
     private @Nullable List<String> regions;
 
     @Option(
             names = "--round-trips",
             paramLabel = "A-B=MS",
             split = ",",
-            description = "Makes the links between a new cluster's regions so long, such as eu-us=80.")
+            description = "Simulated round-trip times in ms between a new cluster's regions, such as eu-us=80.")
     private Map<String, Integer> roundTrips = new LinkedHashMap<>();
 
-    /** Throws {@link Failure} if the numbers make no sense. */
+    /** Throws {@link Failure} if the options are invalid. */
     public List<NodeFile.Place> places(boolean foreground) {
         int count = nodes().orElse(foreground ? 1 : NODES_DEFAULT);
         int base = Optional.ofNullable(basePort).orElse(BASE_PORT_DEFAULT);
@@ -70,7 +70,7 @@ public final class ClusterPlan {
         }
     }
 
-    /** Each way takes half. */
+    /** The one-way delay is half the round-trip time. */
     private Map<String, Duration> delays(int from, int count) {
         Map<String, Duration> delays = new TreeMap<>();
         for (int to = 0; to < count && !roundTrips.isEmpty(); to++) {
@@ -91,7 +91,7 @@ public final class ClusterPlan {
         return regions == null ? REGION_DEFAULT : regions.get(index % regions.size());
     }
 
-    /** Throws {@link Failure} if the cluster that is there has another shape than the one asked for. */
+    /** Throws {@link Failure} if the existing cluster's topology differs from the requested one. */
     void refuseOtherThan(LocalCluster existing) {
         LocalNode first = existing.nodes().getFirst();
         boolean sameCount = nodes == null || nodes == existing.nodes().size();

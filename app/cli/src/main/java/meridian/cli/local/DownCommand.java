@@ -17,10 +17,10 @@ import picocli.CommandLine.Mixin;
 
 @Command(
         name = "down",
-        description = "Stops the nodes of this machine; their data stays.",
+        description = "Stops this machine's nodes and keeps their data.",
         footer = {"", "Examples:", "  meridian down", "  meridian down --data /tmp/trial"})
 public final class DownCommand implements Callable<Integer> {
-    /** On top of what a node allows itself for an orderly stop. */
+    /** Added to the node's own graceful shutdown timeout. */
     private static final Duration GRACE = Duration.ofSeconds(5);
 
     private static final Duration KILL_MAX = Duration.ofSeconds(10);
@@ -44,13 +44,13 @@ public final class DownCommand implements Callable<Integer> {
         Map<LocalNode, ProcessHandle> running = new LinkedHashMap<>();
         local.nodes().forEach(node -> node.process().ifPresent(process -> running.put(node, process)));
         if (running.isEmpty()) {
-            screen.say("No node runs in " + local.folder() + ".");
+            screen.print("No node runs in " + local.folder() + ".");
             return ExitCode.OK;
         }
         running.values().forEach(ProcessHandle::destroy);
         running.forEach(this::awaitEnd);
         List<String> stopped = running.keySet().stream().map(LocalNode::id).toList();
-        screen.say("Stopped " + String.join(", ", stopped) + ". The data stays in " + local.folder() + ".");
+        screen.print("Stopped " + String.join(", ", stopped) + ". The data stays in " + local.folder() + ".");
         return ExitCode.OK;
     }
 
@@ -58,7 +58,7 @@ public final class DownCommand implements Callable<Integer> {
         Duration limit = node.config().node().stopTimeout().plus(GRACE);
         if (!hasEnded(process, limit)) {
             screen.remark(node.id() + " (process " + process.pid() + ") did not stop within " + limit.toSeconds()
-                    + " s and is killed. Nothing acknowledged is lost by that.");
+                    + " s and is killed. No acknowledged write is lost.");
             process.destroyForcibly();
             if (!hasEnded(process, KILL_MAX)) {
                 throw new Failure("Process " + process.pid() + " of " + node.id() + " cannot be killed.");
@@ -76,7 +76,7 @@ public final class DownCommand implements Callable<Integer> {
             throw new Failure("Cannot wait for process " + process.pid() + ": " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new Failure("Interrupted; the nodes were told to stop.", e);
+            throw new Failure("Interrupted; the nodes were signaled to stop.", e);
         }
     }
 }

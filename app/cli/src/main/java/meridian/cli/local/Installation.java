@@ -9,12 +9,12 @@ import meridian.command.Screen;
 import meridian.component.Component;
 
 /**
- * A build of Meridian and how Java is started from it; the launcher says by system properties which one this process is.
+ * A Meridian installation and its JVM command lines; the launcher identifies it by system properties.
  *
- * @param home the folder that holds what is kept by default: the project's, or one of the user's
- * @param build the folder that the launcher assembled the build in
- * @param data where clusters of this machine are, unless a command is told otherwise
- * @param components what its nodes run
+ * @param home the default folder for state: the project's, or one of the user's
+ * @param build the folder in which the launcher assembled the build
+ * @param data the default folder of local clusters
+ * @param components the components that its nodes run
  */
 public record Installation(Path home, Path build, Path data, List<Component<?>> components) {
     static final String DATA = "MERIDIAN_DATA";
@@ -47,7 +47,7 @@ public record Installation(Path home, Path build, Path data, List<Component<?>> 
         return Path.of(System.getProperty(property, "")).toAbsolutePath();
     }
 
-    /** What users type to call it. */
+    /** The command name that users type. */
     public static String calledAs() {
         return System.getProperty(COMMAND, Screen.COMMAND);
     }

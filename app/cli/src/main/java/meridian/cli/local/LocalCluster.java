@@ -22,9 +22,7 @@ import meridian.node.FolderLock;
 import meridian.node.NodeConfig;
 import meridian.server.config.InvalidConfigException;
 
-/**
- * The nodes of this machine that one folder tells about: each {@code <id>.yaml} in it is a node's configuration file.
- */
+/** A local cluster: each {@code <id>.yaml} in its folder is a node's configuration file. */
 public final class LocalCluster {
     private static final String SUFFIX = ".yaml";
 
@@ -50,8 +48,8 @@ public final class LocalCluster {
     }
 
     /**
-     * Where the nodes answer clients that serve now and have their data beside their files, as {@code up} arranges it. The
-     * files themselves say it too, but take longer to read than most commands run.
+     * Client URLs of the running nodes whose data is next to their files, as {@code up} lays it out. Parsing the
+     * configuration files instead would take longer than most commands run.
      */
     public static List<String> clientUrls(Path folder, Disk disk) {
         return disk.list(folder).stream()
@@ -63,7 +61,7 @@ public final class LocalCluster {
                 .toList();
     }
 
-    /** A node whose configuration file lies anywhere. */
+    /** A single node with a configuration file at any path. */
     static LocalCluster of(Path file, List<Component<?>> components, Disk disk) {
         Path absolute = file.toAbsolutePath();
         return new LocalCluster(absolute.resolveSibling(""), disk, false, List.of(load(absolute, components, disk)));
@@ -107,18 +105,18 @@ public final class LocalCluster {
                         + nodes.stream().map(LocalNode::id).toList() + "."));
     }
 
-    /** Forgets a node's data; its configuration stays. */
+    /** Deletes a node's data and keeps its configuration. */
     void wipe(LocalNode node) {
         DataFolder.delete(node.config(), disk);
     }
 
-    /** Forgets all data; of the configuration files those that were written here. */
+    /** Deletes all data and the generated configuration files. */
     public void clear() {
         nodes.forEach(this::wipe);
         deleteFiles();
     }
 
-    /** Takes back the configuration files if they were written here, and leaves the data. */
+    /** Deletes the generated configuration files and keeps the data. */
     public void deleteFiles() {
         if (filesAreOurs) {
             for (LocalNode node : nodes) {
@@ -129,17 +127,18 @@ public final class LocalCluster {
         }
     }
 
-    /** Asks each node for a page of its operators' port: see {@link meridian.command.LocalNodes}. */
-    public Map<String, Optional<JsonNode>> ask(String page, Duration timeout) {
+    /** Fetches a page from each node's admin port: see {@link meridian.command.LocalNodes}. */
+    public Map<String, Optional<JsonNode>> request(String page, Duration timeout) {
         if (isEmpty()) {
             throw new Failure("There is no cluster in " + folder + ". Start one: ./meridian up");
         }
-        Map<String, Optional<JsonNode>> answers = new LinkedHashMap<>();
-        nodes.forEach(node -> answers.put(node.id(), node.isRunning() ? node.ask(page, timeout) : Optional.empty()));
-        return answers;
+        Map<String, Optional<JsonNode>> responses = new LinkedHashMap<>();
+        nodes.forEach(
+                node -> responses.put(node.id(), node.isRunning() ? node.request(page, timeout) : Optional.empty()));
+        return responses;
     }
 
-    /** As below, in plain text. */
+    /** As below, without TLS. */
     public static LocalCluster create(
             Path folder, String settings, List<NodeFile.Place> places, List<Component<?>> components, Disk disk) {
         return create(folder, settings, places, Optional.empty(), components, disk);
@@ -148,8 +147,8 @@ public final class LocalCluster {
     /**
      * Writes the nodes' configuration files.
      *
-     * @param settings what holds for all nodes
-     * @param certificates those that the nodes are to use; none for plain text
+     * @param settings common to all nodes
+     * @param certificates the nodes' certificates; empty for plaintext
      */
     public static LocalCluster create(
             Path folder,
@@ -159,14 +158,14 @@ public final class LocalCluster {
             List<Component<?>> components,
             Disk disk) {
         if (certificates.isEmpty()) {
-            makeSecret(folder, disk);
+            createSecret(folder, disk);
         }
         Map<Path, byte[]> files = new LinkedHashMap<>();
         for (NodeFile.Place place : places) {
             NodeFile file = NodeFile.write(settings, place, places, folder, certificates, components);
             files.put(folder.resolve(file.id() + SUFFIX), file.yaml().getBytes(StandardCharsets.UTF_8));
         }
-        // All or none: some of them would pass for a cluster, and wait for the others for ever.
+        // All or none: a subset would look like a cluster and wait forever for the other nodes.
         disk.replace(files);
         return new LocalCluster(
                 folder,
@@ -177,11 +176,14 @@ public final class LocalCluster {
                         .toList());
     }
 
-    /** What keeps other users of this machine from passing for a node. Its folder is hidden before there is anything in it. */
-    private static void makeSecret(Path folder, Disk disk) {
+    /**
+     * Creates the peer secret, which keeps other local users from impersonating a node. Its folder is made owner-only
+     * first.
+     */
+    private static void createSecret(Path folder, Disk disk) {
         Path file = NodeFile.secret(folder);
         Path hidden = file.resolveSibling("");
-        disk.makeFolders(hidden);
+        disk.createFolders(hidden);
         disk.hide(hidden);
         Randomness randomness = Machine.randomness();
         String secret = HexFormat.of().toHexDigits(randomness.nextLong())

@@ -19,7 +19,7 @@ public record LocalNode(Path file, NodeConfig config) {
         return config.node().id().name();
     }
 
-    /** The process, if it runs: whoever has the data folder locked. */
+    /** The process that holds the data folder's lock, if any. */
     Optional<ProcessHandle> process() {
         return FolderLock.holder(config.node().data()).flatMap(used -> ProcessHandle.of(used.pid()));
     }
@@ -28,7 +28,7 @@ public record LocalNode(Path file, NodeConfig config) {
         return process().isPresent();
     }
 
-    /** What went to the process's standard output and error: why it did not start, if it did not. */
+    /** The process's stdout and stderr, which show startup errors. */
     Path output() {
         return file.resolveSibling(id() + ".out");
     }
@@ -49,19 +49,19 @@ public record LocalNode(Path file, NodeConfig config) {
         return config.metrics().plainOnLoopback().url();
     }
 
-    /** What the node says about itself; empty if it does not answer in time. */
+    /** The node's status; empty on timeout. */
     Optional<JsonNode> status(Duration timeout) {
-        return ask("/status", timeout);
+        return request("/status", timeout);
     }
 
     public boolean isHealthy(Duration timeout) {
-        return ask("/health", timeout)
+        return request("/health", timeout)
                 .filter(health -> health.path("health").asText().equals("true"))
                 .isPresent();
     }
 
-    /** What it says on a page of its operators' port; empty if it does not answer in time. */
-    Optional<JsonNode> ask(String page, Duration timeout) {
+    /** Fetches a page from the admin port; empty on timeout. */
+    Optional<JsonNode> request(String page, Duration timeout) {
         return HttpJson.get(
                 metricsUrl() + page,
                 timeout,

@@ -8,7 +8,7 @@ import meridian.base.Disk;
 import meridian.command.LocalNodes;
 import picocli.CommandLine.Mixin;
 
-/** Which nodes of this machine a command asks. */
+/** Options that select the local nodes to query. */
 public final class LocalNodesOptions implements LocalNodes {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
@@ -22,7 +22,7 @@ public final class LocalNodesOptions implements LocalNodes {
     }
 
     @Override
-    public Map<String, Optional<JsonNode>> ask(String page, Duration timeout) {
-        return cluster.cluster(installation, disk).ask(page, timeout);
+    public Map<String, Optional<JsonNode>> request(String page, Duration timeout) {
+        return cluster.cluster(installation, disk).request(page, timeout);
     }
 }

@@ -17,7 +17,7 @@ import meridian.command.Failure;
 import meridian.component.Component;
 import meridian.component.PortSpec;
 
-/** The configuration file that {@code up} writes for a node: the operator's settings plus what tells nodes apart. */
+/** The configuration file that {@code up} writes for a node: the operator's settings plus per-node values. */
 public record NodeFile(String id, String yaml) {
     private static final ObjectMapper YAML = YAMLMapper.builder()
             .disable(YAMLGenerator.Feature.WRITE_DOC_START_MARKER)
@@ -28,9 +28,9 @@ public record NodeFile(String id, String yaml) {
     private static final String HEADER = "# Written by `meridian up`; give it settings of your own with --config.\n";
 
     /**
-     * @param settings a configuration file with what holds for all nodes, or nothing
-     * @param places all nodes of the cluster, this one among them
-     * @param certificates those that the nodes are to use; none for plain text
+     * @param settings YAML common to all nodes, or empty
+     * @param places all nodes of the cluster, including this one
+     * @param certificates the nodes' certificates; empty for plaintext
      */
     static NodeFile write(
             String settings,
@@ -70,7 +70,7 @@ public record NodeFile(String id, String yaml) {
         }
     }
 
-    /** Where the secret lies that the nodes of a cluster in this folder share. */
+    /** The path of the shared peer secret of the cluster in this folder. */
     static Path secret(Path folder) {
         return folder.resolve("peers").resolve("secret");
     }
@@ -119,7 +119,7 @@ public record NodeFile(String id, String yaml) {
     }
 
     /**
-     * Where one node of a cluster on this machine is.
+     * Region and ports of one local node.
      *
      * @param base the client port; the peer and admin ports follow it
      */

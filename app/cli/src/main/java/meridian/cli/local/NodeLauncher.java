@@ -37,7 +37,7 @@ public final class NodeLauncher {
         this.disk = disk;
     }
 
-    /** Returns when all of them answer reads of what is newest; throws {@link Failure} when one does not start. */
+    /** Returns when all nodes serve linearizable reads; throws {@link Failure} if one fails to start. */
     void start(List<LocalNode> nodes, List<String> javaOptions) {
         refusePortsInUse(nodes);
         List<Started> started =
@@ -52,20 +52,20 @@ public final class NodeLauncher {
         }
     }
 
-    /** A sentence for each port of the nodes that cannot be had. */
+    /** One message for each node port that cannot be bound. */
     public static List<String> portsInUse(List<LocalNode> nodes) {
         List<String> problems = new ArrayList<>();
         for (LocalNode node : nodes) {
-            lookAt("client.listen", node.config().client().listen(), problems);
-            lookAt("peer.listen", node.config().peer().port().listen(), problems);
-            lookAt("metrics.listen", node.config().metrics().listen(), problems);
+            inspect("client.listen", node.config().client().listen(), problems);
+            inspect("peer.listen", node.config().peer().port().listen(), problems);
+            inspect("metrics.listen", node.config().metrics().listen(), problems);
         }
         return problems;
     }
 
-    private static void lookAt(String setting, Address address, List<String> problems) {
+    private static void inspect(String setting, Address address, List<String> problems) {
         try (ServerSocket socket = new ServerSocket()) {
-            // As servers do: a port with connections that are still being wound up can be had.
+            // As servers do, so that a port with connections in TIME_WAIT can be bound.
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(address.host(), address.port()));
         } catch (IOException e) {
@@ -77,7 +77,7 @@ public final class NodeLauncher {
         // It holds messages, objects and the audit log, and other users of this machine may be able to enter its
         // parent.
         Path data = node.config().node().data();
-        disk.makeFolders(data);
+        disk.createFolders(data);
         disk.hide(data);
         List<String> command = new ArrayList<>();
         // In a session of its own, so that closing the terminal or Ctrl-C in it does not reach the node.
@@ -91,7 +91,7 @@ public final class NodeLauncher {
                     .redirectInput(new java.io.File("/dev/null"))
                     .redirectErrorStream(true)
                     .redirectOutput(node.output().toFile());
-            // A node needs none of them, and who may look at its process could read them there for as long as it runs.
+            // A node does not need them, and they would be readable in its process environment.
             builder.environment().keySet().removeAll(PasswordSource.VARIABLES);
             Process process = builder.start();
             return new Started(node, process);
@@ -115,14 +115,14 @@ public final class NodeLauncher {
         }
     }
 
-    /** Lets a moment pass, or less if the node ends. */
+    /** Waits briefly, or until the node exits. */
     private static void pause(List<Started> waiting) {
         if (!waiting.isEmpty()) {
             try {
                 waiting.getFirst().process().waitFor(PAUSE_MILLIS, TimeUnit.MILLISECONDS);
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new Failure("Interrupted; the nodes go on starting.", e);
+                throw new Failure("Interrupted; the nodes continue to start.", e);
             }
         }
     }
@@ -135,12 +135,12 @@ public final class NodeLauncher {
         }
     }
 
-    /** Whoever is killed cannot say why, nor who has no room to write it down; the log may know what came before. */
+    /** A node that was killed or has a full disk prints nothing; its log may show the preceding events. */
     private String silence(Started started) {
         Path log = started.node().config().node().data().resolve("node.log");
-        return "it ended with exit code " + started.process().exitValue()
-                + " and without a word. Was it killed, or is its disk full? "
-                + lastError(log).map(line -> "Its log says last: " + line).orElse("Its log: " + log);
+        return "it exited with code " + started.process().exitValue()
+                + " and no output. It may have been killed, or its disk may be full. "
+                + lastError(log).map(line -> "Last log line: " + line).orElse("Its log: " + log);
     }
 
     private Optional<String> lastError(Path log) {

@@ -9,7 +9,7 @@ import meridian.command.Screen;
 
 /** The short table of a cluster's nodes. */
 record NodeTable(Screen screen) {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(5);
 
     /** Returns a line for each node that does not respond, and for each component that has failed. */
     List<String> show(List<LocalNode> nodes) {
@@ -17,7 +17,7 @@ record NodeTable(Screen screen) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("NODE", "REGION", "ROLE", "PID", "CLIENT", "METRICS", "DATA"));
         for (LocalNode node : nodes) {
-            Optional<JsonNode> status = node.isRunning() ? node.status(ANSWER_MAX) : Optional.empty();
+            Optional<JsonNode> status = node.isRunning() ? node.status(RESPONSE_MAX) : Optional.empty();
             status.map(StatusCommand::failures)
                     .orElse(List.of("does not respond"))
                     .forEach(error -> errors.add(node.id() + ": " + error));
@@ -34,7 +34,7 @@ record NodeTable(Screen screen) {
         return errors;
     }
 
-    /** What a node does in its group, or why that is not known. */
+    /** The node's Raft role, or why it is unknown. */
     static String role(LocalNode node, Optional<JsonNode> status) {
         return status.map(json -> json.path("role").asText())
                 .orElseGet(() -> node.isRunning() ? "no answer" : "stopped");

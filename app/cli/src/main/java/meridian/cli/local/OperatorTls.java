@@ -12,8 +12,8 @@ import meridian.command.Failure;
 import meridian.server.TlsFiles;
 
 /**
- * TLS to a node of this machine for whoever can read its files: both sides show the node's own certificate, and take that
- * alone.
+ * Mutual TLS to a local node for a user who can read its files: both sides present and trust only the node's own
+ * certificate.
  */
 final class OperatorTls {
     private OperatorTls() {}
@@ -21,7 +21,8 @@ final class OperatorTls {
     /** Throws {@link Failure} when the node's files cannot be read. */
     static SSLContext of(TlsFiles tls) {
         try {
-            // Unlike the JDK's it shows the certificate whomever the node names as issuers.
+            // Unlike the JDK's key manager, this presents the certificate regardless of the issuers that the node
+            // requests.
             AdvancedTlsX509KeyManager own = new AdvancedTlsX509KeyManager();
             own.updateIdentityCredentials(tls.certificate().toFile(), tls.key().toFile());
             AdvancedTlsX509TrustManager trust = AdvancedTlsX509TrustManager.newBuilder()
@@ -33,9 +34,7 @@ final class OperatorTls {
             return context;
         } catch (IOException | GeneralSecurityException e) {
             throw new Failure(
-                    "The node answers only who can read the files of its client.tls, and they cannot be read: "
-                            + e.getMessage(),
-                    e);
+                    "Connecting to the node requires its client.tls files, which cannot be read: " + e.getMessage(), e);
         }
     }
 }

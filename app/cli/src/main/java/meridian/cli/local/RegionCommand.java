@@ -13,9 +13,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** Plays the loss of a region with the nodes of this machine. */
+/** Simulates a region failure with local nodes. */
 public abstract class RegionCommand implements Callable<Integer> {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
 
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
@@ -33,7 +33,7 @@ public abstract class RegionCommand implements Callable<Integer> {
         this.disk = disk;
     }
 
-    /** Returns what has become of the region. */
+    /** Returns a description of the region's new state. */
     abstract String play(List<LocalNode> inside, List<LocalNode> outside);
 
     @Override
@@ -64,12 +64,12 @@ public abstract class RegionCommand implements Callable<Integer> {
     private static void shape(LocalNode from, LocalNode to, boolean cut) {
         if (!from.config().links().shapingAllowed()) {
             throw new Failure("The links of " + from.id()
-                    + " are as they are: start a cluster with --round-trips, or set links.shaping-allowed.");
+                    + " are unchanged: start a cluster with --round-trips, or set links.shaping-allowed.");
         }
         String url = "http://" + from.config().metrics().listen() + "/links";
         if (from.isRunning()
-                && !HttpJson.post(url, Json.object().put("to", to.id()).put("cut", cut), ANSWER_MAX)) {
-            throw new Failure(from.id() + " does not answer at " + url + ".");
+                && !HttpJson.post(url, Json.object().put("to", to.id()).put("cut", cut), RESPONSE_MAX)) {
+            throw new Failure(from.id() + " does not respond at " + url + ".");
         }
     }
 
@@ -86,14 +86,14 @@ public abstract class RegionCommand implements Callable<Integer> {
         @Override
         String play(List<LocalNode> inside, List<LocalNode> outside) {
             shape(inside, outside, true);
-            return "is cut off; its nodes and their clients go on.";
+            return "is cut off; its nodes and their clients keep running.";
         }
     }
 
     /** {@code region heal}. */
     @Command(
             name = "heal",
-            description = "Connects a region again that was cut off.",
+            description = "Reconnects a region that was cut off.",
             footer = {"", "Examples:", "  meridian region heal us"})
     public static final class Heal extends RegionCommand {
         public Heal(Installation installation, Screen screen, Disk disk) {
@@ -123,7 +123,7 @@ public abstract class RegionCommand implements Callable<Integer> {
                     inside.stream().flatMap(node -> node.process().stream()).toList();
             processes.forEach(ProcessHandle::destroyForcibly);
             processes.forEach(process -> process.onExit().join());
-            return "is gone, until ./meridian up starts it again.";
+            return "is down until ./meridian up restarts it.";
         }
     }
 }

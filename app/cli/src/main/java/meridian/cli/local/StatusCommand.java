@@ -31,10 +31,10 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "status",
-        description = "Shows how the members of the cluster are, wherever they run.",
+        description = "Shows the status of all cluster members, local or remote.",
         footer = {
             "",
-            "Exits with 0 if all of them run and know a leader, and no component has failed; else with 1.",
+            "Exits with 0 if all are running and have a leader, and no component has failed; otherwise with 1.",
             "With --config FILE it shows that one node.",
             "",
             "Examples:",
@@ -43,7 +43,7 @@ import picocli.CommandLine.Option;
             "  meridian status --output json"
         })
 public final class StatusCommand implements Callable<Integer> {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private static final int CERTIFICATE_DAYS_MIN = 30;
@@ -56,7 +56,7 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
-            description = "Wait up to so long for that, and for all data to be fully replicated.")
+            description = "Wait up to this long for that, and for all data to be fully replicated.")
     private int waitSeconds;
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
@@ -84,7 +84,7 @@ public final class StatusCommand implements Callable<Integer> {
                 screen.table(rows(seen));
                 List<List<String>> components = components(seen);
                 if (components.size() > 1) {
-                    screen.say("");
+                    screen.print("");
                     screen.table(components);
                 }
                 seen.forEach(this::warn);
@@ -102,7 +102,7 @@ public final class StatusCommand implements Callable<Integer> {
                     return seen;
                 }
             } catch (Failure e) {
-                // A wrong login stays wrong, and would be locked out. Anything else the last look tells.
+                // Retrying bad credentials would cause a lockout. The final poll reports any other error.
                 if (Status.fromThrowable(e).getCode() == Status.Code.INVALID_ARGUMENT) {
                     throw e;
                 }
@@ -112,7 +112,7 @@ public final class StatusCommand implements Callable<Integer> {
         return poll();
     }
 
-    /** Nodes of this machine are asked one by one, which needs no login. One of them asks members elsewhere. */
+    /** Local nodes are queried directly, which needs no login. One of them queries the remote members. */
     private List<Seen> poll() {
         if (!remote.hosts().isEmpty()) {
             return members();
@@ -139,7 +139,7 @@ public final class StatusCommand implements Callable<Integer> {
                 .toList();
     }
 
-    /** What the nodes' components say, with heads; what several nodes say alike stands in one row. */
+    /** Component status rows with a header; identical statuses of several nodes share a row. */
     private static List<List<String>> components(List<Seen> seen) {
         Map<List<String>, List<String>> nodes = new LinkedHashMap<>();
         for (Seen node : seen) {
@@ -192,9 +192,10 @@ public final class StatusCommand implements Callable<Integer> {
                         port.asText() + " is open to other machines without TLS and login (client.allow-insecure)"));
         JsonNode certificate = status.path("certificate");
         if (certificate.path("daysLeft").asLong(Long.MAX_VALUE) < CERTIFICATE_DAYS_MIN) {
-            warnings.add(certificate.path("file").asText() + " is good for "
-                    + certificate.path("daysLeft").asText() + " more days: put a new certificate and its key in their"
-                    + " place, as from ./meridian cert node. The node need not stop");
+            warnings.add(
+                    certificate.path("file").asText() + " is valid for "
+                            + certificate.path("daysLeft").asText()
+                            + " more days: replace the certificate and its key, for example with ./meridian cert node. No restart is needed");
         }
         return warnings;
     }
@@ -230,12 +231,12 @@ public final class StatusCommand implements Callable<Integer> {
         return rows;
     }
 
-    /** A node, and what it says about itself if it says anything. */
+    /** A node and its status, if it responded. */
     private record Seen(JsonNode status) {
         private static final long MEBIBYTE = 1 << 20;
 
         static Seen poll(LocalNode node) {
-            Optional<JsonNode> status = node.isRunning() ? node.status(ANSWER_MAX) : Optional.empty();
+            Optional<JsonNode> status = node.isRunning() ? node.status(RESPONSE_MAX) : Optional.empty();
             ObjectNode json = status.map(JsonNode::deepCopy)
                     .map(ObjectNode.class::cast)
                     .orElseGet(() -> Json.object()
@@ -259,7 +260,7 @@ public final class StatusCommand implements Callable<Integer> {
         }
 
         List<String> row() {
-            boolean answers = status.has("uptimeMillis");
+            boolean responses = status.has("uptimeMillis");
             return List.of(
                     text("id"),
                     text("region"),
@@ -267,9 +268,9 @@ public final class StatusCommand implements Callable<Integer> {
                     text("leader"),
                     text("term"),
                     text("applied"),
-                    answers ? size(status.path("databaseBytes").asLong()) : "-",
+                    responses ? size(status.path("databaseBytes").asLong()) : "-",
                     roundTrips(status),
-                    answers ? uptime(status.path("uptimeMillis").asLong()) : "-",
+                    responses ? uptime(status.path("uptimeMillis").asLong()) : "-",
                     text("pid"),
                     text("client"),
                     text("version"));

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
         description = "Starts a cluster on this machine and waits until it is ready.",
         footer = {
             "",
-            "A cluster that ran before in the same folder is started again from its data; nodes that run are left",
+            "An existing cluster in the same folder is restarted from its data; running nodes are left",
             "alone. The first node listens on the base port for clients, on the next one for other nodes and on the",
             "one after for metrics; each further node ten ports higher. Exits with 1 if a component has failed, for",
             "example because its port is taken.",
@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
             "Examples:",
             "  meridian up                        three nodes, client ports 2379, 2389 and 2399",
             "  meridian up --nodes 1              one node",
-            "  meridian up --regions eu,us,ap     three nodes, each in a region of its own",
+            "  meridian up --regions eu,us,ap     three nodes, one per region",
             "  meridian up --secure               three nodes that talk TLS only",
             "  meridian up --fresh                forget all data first",
             "  meridian up --rejoin n2            n2 forgets its data and gets the others'",
@@ -45,21 +45,24 @@ public final class UpCommand implements Callable<Integer> {
     @Option(
             names = "--heap",
             paramLabel = "SIZE",
-            description = "The Java heap of each node, such as 512m or 2g. From 2g on it is collected by G1.")
+            description = "The Java heap size of each node, such as 512m or 2g. From 2g on, G1 is used.")
     private @Nullable String heap;
 
-    @Option(names = "--foreground", description = "Run one node as this process, with its log on the screen.")
+    @Option(names = "--foreground", description = "Run one node in this process and log to the terminal.")
     private boolean foreground;
 
     @Option(
             names = "--secure",
-            description = "A new cluster talks TLS only, with certificates made for it (see `meridian cert`).")
+            description = "Create a TLS-only cluster with generated certificates (see `meridian cert`).")
     private boolean secure;
 
     @Option(names = "--fresh", description = "Delete the cluster's data first.")
     private boolean fresh;
 
-    @Option(names = "--rejoin", paramLabel = "ID", description = "Delete this node's data first; it gets the others'.")
+    @Option(
+            names = "--rejoin",
+            paramLabel = "ID",
+            description = "Delete this node's data first; it resyncs from the other nodes.")
     private @Nullable String rejoin;
 
     private final Installation installation;
@@ -83,7 +86,7 @@ public final class UpCommand implements Callable<Integer> {
             refuseToSecure(found);
         }
         if (!found.isEmpty() && found.stopped().isEmpty() && rejoin == null) {
-            screen.say("The cluster in " + found.folder() + " is running already; nothing was changed.\n");
+            screen.print("The cluster in " + found.folder() + " is running already; nothing was changed.\n");
             show(found);
             return ExitCode.OK;
         }
@@ -96,22 +99,23 @@ public final class UpCommand implements Callable<Integer> {
 
     private void refuseToSecure(LocalCluster found) {
         if (secure && !found.nodes().stream().allMatch(LocalNode::isSecure)) {
-            throw new Failure("The cluster in " + found.folder() + " talks plain text. Use another folder (--data DIR),"
-                    + " start over (--fresh), or give its nodes peer.tls and client.tls in their files.");
+            throw new Failure(
+                    "The cluster in " + found.folder()
+                            + " does not use TLS. Use another folder (--data DIR), start over (--fresh), or set peer.tls and client.tls in its nodes' files.");
         }
     }
 
     private LocalCluster clear(LocalCluster found) {
         List<String> running = found.running().stream().map(LocalNode::id).toList();
         if (!running.isEmpty()) {
-            throw new Failure("--fresh would delete the data of nodes that run: " + running
+            throw new Failure("--fresh would delete the data of running nodes: " + running
                     + ". Stop them first: ./meridian down");
         }
         found.clear();
         return cluster.cluster(installation, disk);
     }
 
-    /** Writes the nodes' files where they are not yet, or are to have other settings. */
+    /** Writes the nodes' files if they are missing or the settings change. */
     private LocalCluster configure(LocalCluster found) {
         String settings = cluster.settings(installation, disk);
         if (!found.isEmpty() && settings.isEmpty()) {
@@ -125,7 +129,7 @@ public final class UpCommand implements Callable<Integer> {
                 folder, settings, places, certificates(folder, found, places), installation.components(), disk);
     }
 
-    /** Those that a cluster is to use: new ones, or those it used before. */
+    /** The cluster's certificates: new or existing ones. */
     private Optional<Certificates> certificates(Path folder, LocalCluster found, List<NodeFile.Place> places) {
         boolean wanted = found.isEmpty() ? secure : found.nodes().stream().anyMatch(LocalNode::isSecure);
         if (!wanted) {
@@ -158,17 +162,18 @@ public final class UpCommand implements Callable<Integer> {
             throw new Failure(node.id() + " is running: stop the cluster first (./meridian down).");
         }
         if (node.config().cluster().members().size() <= 1) {
-            throw new Failure(node.id() + " is the only node: there is nobody to get the data from. To start over"
-                    + " without it: ./meridian up --fresh");
+            throw new Failure(
+                    node.id()
+                            + " is the only node: there is no peer to resync from. To start over without its data: ./meridian up --fresh");
         }
         local.wipe(node);
-        screen.remark(node.id() + " starts empty and gets the data of the others.");
+        screen.remark(node.id() + " starts empty and resyncs from the other nodes.");
     }
 
     private Integer runHere(LocalCluster local) {
         if (local.nodes().size() != 1) {
             throw new Failure(local.folder() + " holds " + local.nodes().size()
-                    + " nodes and the foreground has room for one: name it, for instance --config "
+                    + " nodes, but only one can run in the foreground: select it, for example with --config "
                     + local.nodes().getFirst().file());
         }
         return new NodeProcess(local.nodes().getFirst().config(), System.err, true)
@@ -200,7 +205,7 @@ public final class UpCommand implements Callable<Integer> {
         return ExitCode.OK;
     }
 
-    /** The serial collector costs least, but on a large heap it would pause for longer than a leader may be silent. */
+    /** The serial collector is cheapest, but on a large heap its pauses would exceed the election timeout. */
     private static List<String> heapOptions(String size) {
         boolean large = size.matches("(?i)([2-9]|\\d{2,})g|([2-9]\\d{3}|\\d{5,})m");
         return large

@@ -15,7 +15,7 @@ import meridian.spaces.SpaceBackup;
 import meridian.store.SystemKeys;
 import meridian.store.state.StoreMachine;
 
-/** Makes data folders of a new cluster from a snapshot of an old one. No node may run meanwhile. */
+/** Restores the data folders of a new cluster from a snapshot. No node may be running. */
 public final class Restoration {
 
     private static final String EXTRACTED = "state";
@@ -36,10 +36,11 @@ public final class Restoration {
     }
 
     /**
-     * Gives the nodes of a new cluster, which must not have data yet, the state of the snapshot. Until all have it none of
-     * them starts: those without it could found the cluster and outvote those with it. When it fails it leaves nothing.
+     * Restores the snapshot into the nodes of a new cluster, which must have no data yet. No node can start until all
+     * are restored: empty nodes could bootstrap the cluster and outvote the restored ones. Leaves nothing behind on
+     * failure.
      *
-     * @param progress hears after each node how many have the state
+     * @param progress called after each node with the number of restored nodes
      */
     public void into(List<NodeConfig> nodes, IntConsumer progress) {
         nodes.forEach(node -> DataFolder.requireUnused(node.node().data(), disk));
@@ -56,7 +57,7 @@ public final class Restoration {
         nodes.forEach(this::release);
     }
 
-    /** Was a restoration broken off that the node is a part of? Then its cluster has never run. */
+    /** Whether the node is part of an interrupted restore; if so, its cluster has never run. */
     public static boolean isUnfinished(NodeConfig node, Disk disk) {
         return disk.exists(marker(node));
     }
@@ -66,7 +67,7 @@ public final class Restoration {
     }
 
     private void mark(NodeConfig node) {
-        disk.makeFolders(marker(node));
+        disk.createFolders(marker(node));
         disk.hide(marker(node));
     }
 
@@ -76,7 +77,7 @@ public final class Restoration {
                 StoreMachine machine =
                         StoreMachine.open(data.store(), node.store().storage(), disk)) {
             new SnapshotFile(disk, archive).into(machine, marker(node).resolve(EXTRACTED));
-            machine.beginAnew(Stream.concat(
+            machine.reset(Stream.concat(
                             Stream.of(KeyRange.prefix(SystemKeys.key(Cluster.STATE + "/"))),
                             node.componentTypes().stream()
                                     .flatMap(component -> component.stateNotRestored().stream()

@@ -40,7 +40,7 @@ public final class SnapshotContent implements ContentSink {
         return revision;
     }
 
-    /** Puts and deletions of keys, as far as they are kept. */
+    /** Number of retained puts and deletions. */
     public long changes() {
         return changes;
     }

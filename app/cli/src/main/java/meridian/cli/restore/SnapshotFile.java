@@ -10,7 +10,7 @@ import meridian.store.rocks.StorageConfig;
 import meridian.store.state.ContentImport;
 import meridian.store.state.StoreMachine;
 
-/** A snapshot as a file: Meridian's own archive, or one that etcd made. */
+/** A snapshot file: a Meridian archive or an etcd snapshot. */
 public final class SnapshotFile {
     private final Disk disk;
     private final Path file;
@@ -24,7 +24,7 @@ public final class SnapshotFile {
         return EtcdSnapshot.isOne(disk, file);
     }
 
-    /** Reads all of it. Throws unless it is what was written. */
+    /** Reads the whole file and throws if it is corrupt. */
     public void check() {
         if (isFromEtcd()) {
             new EtcdSnapshot(disk, file).check();
@@ -33,7 +33,7 @@ public final class SnapshotFile {
         }
     }
 
-    /** What etcd's snapshot holds. Reads all of it. */
+    /** Reads a whole etcd snapshot and counts its content. */
     public SnapshotContent etcdContent() {
         SnapshotContent content = new SnapshotContent();
         new EtcdSnapshot(disk, file).read(content);
@@ -58,11 +58,11 @@ public final class SnapshotFile {
         }
     }
 
-    /** Writes what is in it as a snapshot that {@code etcdctl snapshot restore} takes. */
+    /** Exports the content as a snapshot for {@code etcdctl snapshot restore}. */
     public void exportForEtcd(Path target) {
         Path folder = target.resolveSibling(target.getFileName() + ".state");
         disk.delete(folder);
-        disk.makeFolders(folder);
+        disk.createFolders(folder);
         disk.hide(folder);
         try (StoreMachine machine = StoreMachine.open(folder.resolve("store"), StorageConfig.DEFAULT, disk);
                 EtcdSnapshotWriter writer = new EtcdSnapshotWriter(disk, target)) {

@@ -37,7 +37,7 @@ class CertificatesTest {
     }
 
     @Test
-    void nodes_and_clients_have_authorities_of_their_own() throws Exception {
+    void nodes_and_clients_have_separate_cas() throws Exception {
         X509Certificate nodes = read(certificates.nodesAuthority());
         X509Certificate clients = read(certificates.clientsAuthority());
         X509Certificate node = read(certificates.certificate("n1"));
@@ -53,7 +53,7 @@ class CertificatesTest {
     }
 
     @Test
-    void a_node_is_known_by_its_id_and_found_under_its_hosts() throws Exception {
+    void a_node_certificate_has_its_id_and_hosts() throws Exception {
         X509Certificate node = read(certificates.certificate("n1"));
         assertThat(node.getSubjectX500Principal().getName()).isEqualTo("CN=n1");
         assertThat(node.getSubjectAlternativeNames().stream().map(name -> name.get(1)))
@@ -71,13 +71,13 @@ class CertificatesTest {
     }
 
     @Test
-    void only_the_owner_may_look_into_the_folder() throws Exception {
+    void the_folder_is_owner_only() throws Exception {
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(certificates.folder())))
                 .isEqualTo("rwx------");
     }
 
     @Test
-    void keys_stay_hidden_when_they_are_copied_to_where_others_may_look() throws Exception {
+    void keys_stay_owner_only_when_copied() throws Exception {
         for (String name : List.of("nodes-authority", "clients-authority", "n1", Certificates.clientFile("anna"))) {
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(certificates.key(name))))
                     .as(name)
@@ -86,7 +86,7 @@ class CertificatesTest {
     }
 
     @Test
-    void certificates_that_were_made_in_part_can_be_made_again() {
+    void partially_created_certificates_can_be_recreated() {
         Certificates others = Certificates.in(home.resolve("others"), DISK);
         Path inTheWay = others.key("nodes-authority");
         DISK.replace(inTheWay.resolve("file"), new byte[1]);
@@ -100,14 +100,14 @@ class CertificatesTest {
     }
 
     @Test
-    void what_is_there_is_not_written_over() {
+    void existing_certificates_are_not_overwritten() {
         assertThatThrownBy(certificates::create)
                 .isInstanceOf(Failure.class)
                 .hasMessageContaining(certificates.folder().toString());
     }
 
     @Test
-    void a_name_that_could_be_a_path_is_none() {
+    void a_name_that_could_be_a_path_is_rejected() {
         assertThatThrownBy(() -> certificates.issueClient("../root"))
                 .isInstanceOf(Failure.class)
                 .hasMessageContaining("../root");

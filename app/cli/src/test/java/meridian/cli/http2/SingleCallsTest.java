@@ -38,7 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Against gRPC's own server, and against what is none. */
+/** Tests against gRPC's own server and against non-gRPC servers. */
 class SingleCallsTest {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> OUTCOME = Metadata.Key.of("outcome", Metadata.ASCII_STRING_MARSHALLER);
@@ -77,20 +77,20 @@ class SingleCallsTest {
     }
 
     @Test
-    void a_request_gets_its_answer() {
+    void a_request_gets_its_response() {
         PutRequest request = PutRequest.newBuilder().setKey(text("hello")).build();
         assertThat(keys().put(request).getPrevKv().getKey()).isEqualTo(text("hello"));
     }
 
     @Test
-    void more_goes_both_ways_than_the_other_side_takes_at_once() {
+    void messages_larger_than_the_flow_control_window_work_both_ways() {
         ByteString large = ByteString.copyFrom(new byte[MANY_BYTES]);
         PutRequest request = PutRequest.newBuilder().setValue(large).build();
         assertThat(keys().put(request).getPrevKv().getValue()).isEqualTo(large);
     }
 
     @Test
-    void a_refusal_says_why_and_what_became_of_the_request() {
+    void an_error_reports_its_cause_and_the_request_outcome() {
         Metadata headers = new Metadata();
         headers.put(TOKEN, "wrong");
         assertThatExceptionOfType(StatusRuntimeException.class)
@@ -105,14 +105,14 @@ class SingleCallsTest {
     }
 
     @Test
-    void who_gives_no_answer_is_waited_for_until_the_deadline() {
+    void an_unresponsive_server_times_out_at_the_deadline() {
         assertThatExceptionOfType(StatusRuntimeException.class)
                 .isThrownBy(() -> keys(server.getPort(), 1).range(RangeRequest.getDefaultInstance()))
                 .satisfies(late -> assertThat(late.getStatus().getCode()).isEqualTo(Code.DEADLINE_EXCEEDED));
     }
 
     @Test
-    void what_streams_or_has_no_deadline_goes_through_the_full_transport() {
+    void streaming_calls_and_calls_without_a_deadline_use_the_full_transport() {
         Channel channel = channel(server.getPort());
         assertThatExceptionOfType(OnOwnTransport.class)
                 .isThrownBy(() -> KVGrpc.newBlockingStub(channel).put(PutRequest.getDefaultInstance()));
@@ -124,7 +124,7 @@ class SingleCallsTest {
     }
 
     @Test
-    void who_speaks_something_else_is_told_apart() throws IOException {
+    void a_server_with_another_protocol_is_detected() throws IOException {
         byte[] refusal = "HTTP/1.1 400 Bad Request\r\nConnection: close\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
         assertThat(answeredWith(refusal).getDescription()).contains("does not speak HTTP/2");
         assertThat(answeredWith(refusal).getCode())
@@ -134,14 +134,14 @@ class SingleCallsTest {
     }
 
     @Test
-    void whatever_comes_back_the_request_ends_with_a_status() throws IOException {
+    void any_response_ends_the_call_with_a_status() throws IOException {
         Random random = new Random(20);
         for (int i = 0; i < BROKEN_ANSWERS; i++) {
             assertThat(answeredWith(frames(random)).getCode()).isEqualTo(Code.UNAVAILABLE);
         }
     }
 
-    /** Frames of known types with a content that nobody meant. */
+    /** Frames of known types with random payloads. */
     private static byte[] frames(Random random) {
         byte[] bytes = new byte[200];
         random.nextBytes(bytes);
@@ -154,26 +154,26 @@ class SingleCallsTest {
 
     private static Status answeredWith(byte[] bytes) throws IOException {
         try (ServerSocket listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Thread answering = Thread.ofVirtual().start(() -> answer(listener, bytes));
+            Thread responding = Thread.ofVirtual().start(() -> respond(listener, bytes));
             try {
                 keys(listener.getLocalPort(), TIMEOUT_SECONDS).put(PutRequest.getDefaultInstance());
                 throw new AssertionError("that was no answer");
             } catch (StatusRuntimeException e) {
                 return e.getStatus();
             } finally {
-                answering.interrupt();
+                responding.interrupt();
             }
         }
     }
 
-    private static void answer(ServerSocket listener, byte[] bytes) {
+    private static void respond(ServerSocket listener, byte[] bytes) {
         try (Socket client = listener.accept();
                 OutputStream out = client.getOutputStream()) {
             out.write(bytes);
             client.shutdownOutput();
             client.getInputStream().transferTo(OutputStream.nullOutputStream());
         } catch (IOException e) {
-            // The client has heard enough.
+            // The client closed the connection.
         }
     }
 
@@ -183,20 +183,20 @@ class SingleCallsTest {
 
     private static final class OnOwnTransport extends RuntimeException {}
 
-    /** Gives back what was put; gives no answer to a range. */
+    /** Echoes puts; never responds to a range request. */
     private static final class Keys extends KVGrpc.KVImplBase {
         @Override
-        public void put(PutRequest request, StreamObserver<PutResponse> answer) {
+        public void put(PutRequest request, StreamObserver<PutResponse> response) {
             KeyValue given = KeyValue.newBuilder()
                     .setKey(request.getKey())
                     .setValue(request.getValue())
                     .build();
-            answer.onNext(PutResponse.newBuilder().setPrevKv(given).build());
-            answer.onCompleted();
+            response.onNext(PutResponse.newBuilder().setPrevKv(given).build());
+            response.onCompleted();
         }
 
         @Override
-        public void range(RangeRequest request, StreamObserver<RangeResponse> answer) {
+        public void range(RangeRequest request, StreamObserver<RangeResponse> response) {
             // Until the client gives up.
         }
     }

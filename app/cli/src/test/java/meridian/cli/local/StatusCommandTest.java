@@ -8,12 +8,12 @@ import org.junit.jupiter.api.Test;
 
 class StatusCommandTest {
     @Test
-    void a_certificate_is_worth_a_warning_a_month_before_it_ends() {
+    void warns_a_month_before_a_certificate_expires() {
         assertThat(StatusCommand.warnings(status(30))).isEmpty();
         assertThat(StatusCommand.warnings(status(29)))
                 .singleElement()
                 .asString()
-                .startsWith("n1.crt is good for 29 more days");
+                .startsWith("n1.crt is valid for 29 more days");
     }
 
     private static ObjectNode status(int daysLeft) {

@@ -73,7 +73,7 @@ class RestorationTest {
     }
 
     @Test
-    void what_cannot_be_restored_whole_leaves_nothing_behind() {
+    void a_failed_restore_leaves_nothing_behind() {
         Restoration restoration = new Restoration(disk, archive);
 
         assertThatThrownBy(() -> restoration.into(nodes, _ -> disk.delete(archive)))
@@ -84,7 +84,7 @@ class RestorationTest {
     }
 
     @Test
-    void data_that_is_there_is_not_replaced() {
+    void existing_data_is_not_replaced() {
         long incarnation;
         try (DataFolder data = open(nodes.getLast())) {
             incarnation = data.identity().incarnation();

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks at all nodes again and again: often while somebody watches, and now and then for what happens meanwhile. So a page is
- * complete at once, also while a node is down.
+ * Polls all nodes: frequently while a page is open, otherwise occasionally to record events. A page thus loads complete
+ * at once, even while a node is down.
  */
 public final class ClusterMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterMonitor.class);
@@ -26,10 +26,10 @@ public final class ClusterMonitor implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofSeconds(10);
     private static final Duration PAUSE_WATCHED = Duration.ofSeconds(1);
 
-    /** Who asked within this time still watches. */
+    /** A client that sent a request within this time counts as watching. */
     private static final Duration WATCHED = Duration.ofSeconds(30);
 
-    /** As long as a node needs to find the others when it starts. */
+    /** Time that a starting node needs to connect to its peers. */
     private static final Duration START = Duration.ofSeconds(20);
 
     private static final int EVENTS_MAX = 300;
@@ -57,14 +57,15 @@ public final class ClusterMonitor implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("console-watch").unstarted(this::run);
     }
 
-    /** @param questions about {@code facts} */
-    public static ClusterMonitor start(String name, Cluster cluster, Path folder, NodeQueries questions, Environment ports) {
+    /** @param questions queries for {@code facts} */
+    public static ClusterMonitor start(
+            String name, Cluster cluster, Path folder, NodeQueries questions, Environment ports) {
         ClusterMonitor watch = new ClusterMonitor(name, cluster, folder, questions, ports);
         watch.thread.start();
         return watch;
     }
 
-    /** How the cluster is: no older than a moment, if the nodes answer. */
+    /** The cluster status; recent if the nodes respond. */
     public ClusterView now() throws InterruptedException {
         ClusterView last = latest();
         return ports.clock().unixMillis() - last.at() < 2 * PAUSE_WATCHED.toMillis()
@@ -72,12 +73,12 @@ public final class ClusterMonitor implements AutoCloseable {
                 : after(last.at(), TIMEOUT.plus(PAUSE_WATCHED));
     }
 
-    /** How the cluster is by answers that all come after this call, and by nothing that is remembered. */
-    public ClusterView afresh() throws InterruptedException {
+    /** The cluster status from responses received after this call only, without cached data. */
+    public ClusterView refresh() throws InterruptedException {
         ClusterView last = latest();
         return poll(
                 new ClusterView(last.cluster(), last.seenFrom(), 0, List.of(), List.of()),
-                questions.ask("facts", Json.object(), TIMEOUT_OF_COMMANDS));
+                questions.request("facts", Json.object(), TIMEOUT_OF_COMMANDS));
     }
 
     private ClusterView latest() {
@@ -89,7 +90,7 @@ public final class ClusterMonitor implements AutoCloseable {
         }
     }
 
-    /** Waits for a later look than that, and gives the last one if none comes in time. */
+    /** Waits for a poll later than {@code at}; returns the last one on timeout. */
     public ClusterView after(long at, Duration timeout) throws InterruptedException {
         lock.lock();
         try {
@@ -112,11 +113,11 @@ public final class ClusterMonitor implements AutoCloseable {
                 rest();
             }
         } catch (InterruptedException _) {
-            // That is how it is closed.
+            // Interrupted by close().
         }
     }
 
-    /** Whoever begins to watch ends a long rest, and nobody a short one. */
+    /** A new watcher cuts the long interval short, but never the short one. */
     private void rest() throws InterruptedException {
         long begin = ports.ticker().nanos();
         lock.lock();
@@ -138,17 +139,17 @@ public final class ClusterMonitor implements AutoCloseable {
     private void poll() throws InterruptedException {
         try {
             ClusterView before = latest();
-            ClusterView after = poll(before, questions.ask("facts", Json.object(), TIMEOUT));
+            ClusterView after = poll(before, questions.request("facts", Json.object(), TIMEOUT));
             if (!after.events().equals(before.events()) || before.nodes().isEmpty()) {
                 memory.write(after);
             }
             publish(after);
         } catch (RuntimeException e) {
-            LOG.warn("the console cannot look at the cluster now", e);
+            LOG.warn("the console failed to poll the cluster", e);
         }
     }
 
-    private ClusterView poll(ClusterView before, Map<String, JsonNode> answers) {
+    private ClusterView poll(ClusterView before, Map<String, JsonNode> responses) {
         long now = ports.clock().unixMillis();
         boolean isEarly = ports.ticker().since(started).compareTo(START) < 0;
         List<NodeView> nodes = new ArrayList<>();
@@ -156,8 +157,9 @@ public final class ClusterMonitor implements AutoCloseable {
             String id = member.node().name();
             NodeView known = before.node(id)
                     .orElseGet(() -> NodeView.neverSeen(id, member.site().region()));
-            JsonNode answer = answers.get(id);
-            nodes.add(answer != null ? known.answers(answer, now) : known.isSilent(member.isAlive(), isEarly, now));
+            JsonNode response = responses.get(id);
+            nodes.add(
+                    response != null ? known.responses(response, now) : known.isSilent(member.isAlive(), isEarly, now));
         }
         ClusterView after = new ClusterView(before.cluster(), before.seenFrom(), now, nodes, before.events());
         List<Event> events = new ArrayList<>(before.events());

@@ -10,9 +10,9 @@ import meridian.component.ConsolePage;
 import meridian.component.Problem;
 import meridian.console.Json;
 
-/** All that the overview shows, as JSON. */
+/** The overview page's data as JSON. */
 public final class ClusterPage {
-    /** What a node's page needs of what the node says, under the same names. */
+    /** Status fields copied unchanged for a node's page. */
     private static final List<String> TAKEN = List.of(
             "region",
             "zone",
@@ -76,7 +76,7 @@ public final class ClusterPage {
                 .put("id", node.id())
                 .put("state", node.state().name().toLowerCase(Locale.ROOT))
                 .put("since", node.since())
-                .put("heardAt", node.heardAt());
+                .put("heardAt", node.receivedAt());
         TAKEN.stream()
                 .filter(node.facts()::has)
                 .forEach(name -> json.set(name, node.facts().get(name)));
@@ -87,12 +87,12 @@ public final class ClusterPage {
         if (daysLeft.isNumber()) {
             json.set("certificateDaysLeft", daysLeft);
         }
-        JsonNode figures = node.facts().path("figures");
-        if (figures.has("writes")) {
-            json.set("writesPerSecond", figures.get("writes"));
+        JsonNode metrics = node.facts().path("figures");
+        if (metrics.has("writes")) {
+            json.set("writesPerSecond", metrics.get("writes"));
         }
-        if (figures.has("reads")) {
-            json.set("readsPerSecond", figures.get("reads"));
+        if (metrics.has("reads")) {
+            json.set("readsPerSecond", metrics.get("reads"));
         }
         view.self()
                 .facts()
@@ -105,7 +105,7 @@ public final class ClusterPage {
         return json;
     }
 
-    /** Of nodes that are silent nothing is known now. */
+    /** Unresponsive nodes have no current round-trip times. */
     private static ArrayNode roundTrips(ClusterView view) {
         ArrayNode rows = Json.array();
         for (NodeView node : view.up()) {

@@ -9,7 +9,7 @@ import java.util.Optional;
  * The cluster as one node sees it at one moment.
  *
  * @param seenFrom that node, which is among the nodes
- * @param events what happened lately, the newest last
+ * @param events recent events, newest last
  */
 public record ClusterView(String cluster, String seenFrom, long at, List<NodeView> nodes, List<Event> events) {
     public ClusterView {
@@ -21,12 +21,12 @@ public record ClusterView(String cluster, String seenFrom, long at, List<NodeVie
         return nodes.stream().filter(node -> node.id().equals(id)).findFirst();
     }
 
-    /** What this node says, which knows the group best: it is here. */
+    /** The local node, whose view of the group is the most current. */
     NodeView self() {
         return node(seenFrom).orElseGet(() -> NodeView.neverSeen(seenFrom, ""));
     }
 
-    /** The node that leads, if anybody does. */
+    /** The leader, if there is one. */
     Optional<NodeView> leader() {
         return node(self().text("leader"));
     }
@@ -48,7 +48,7 @@ public record ClusterView(String cluster, String seenFrom, long at, List<NodeVie
                 .toList();
     }
 
-    /** How many voters may end before nothing can be written; negative if too many have. */
+    /** How many more voters can fail without losing quorum; negative if quorum is lost. */
     int spare() {
         int majority = members(false).size() / 2 + 1;
         return votersUp().size() - majority;

@@ -11,7 +11,7 @@ import meridian.console.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What a node that starts again still knows of the others, and of what happened before. */
+/** Persists the last known node states and events across restarts. */
 final class ClusterViewFile {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterViewFile.class);
 
@@ -23,7 +23,7 @@ final class ClusterViewFile {
         this.file = folder.resolve("seen.json");
     }
 
-    /** Nobody's data hang on it: what cannot be read begins anew. */
+    /** Holds no user data: starts empty if the file is unreadable. */
     ClusterView read(String cluster, String self) {
         try {
             if (disk.exists(file)) {
@@ -36,7 +36,7 @@ final class ClusterViewFile {
                         json.path("events").valueStream().map(Event::parse).toList());
             }
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
-            LOG.warn("{} says nothing usable; the console forgets what happened before: {}", file, e.toString());
+            LOG.warn("Cannot parse {}; discarding the console's event history: {}", file, e.toString());
         }
         return new ClusterView(cluster, self, 0, List.of(), List.of());
     }
@@ -48,7 +48,7 @@ final class ClusterViewFile {
         try {
             disk.replace(file, Json.write(json));
         } catch (UncheckedIOException e) {
-            LOG.warn("{} cannot be written: {}", file, e.toString());
+            LOG.warn("Failed to write {}: {}", file, e.toString());
         }
     }
 }

@@ -35,7 +35,7 @@ record ComponentRows(ClusterView view, List<Problem> problems, ArrayNode rows) {
                                 .map(problem -> problem.severity().label())
                                 .findFirst()
                                 .orElse(state))
-                .put("figure", headline.figure())
+                .put("figure", headline.metric())
                 .put("text", headline.text())
                 .put("page", page);
     }
@@ -54,7 +54,7 @@ record ComponentRows(ClusterView view, List<Problem> problems, ArrayNode rows) {
                 if (state.isSettled()) {
                     add(page.name(), page.title(), "well", headline);
                 } else {
-                    add(page.name(), page.title(), "look", new ConsolePage.Headline(headline.figure(), state.label()));
+                    add(page.name(), page.title(), "look", new ConsolePage.Headline(headline.metric(), state.label()));
                 }
             }
         });

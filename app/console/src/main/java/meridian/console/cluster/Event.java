@@ -10,13 +10,13 @@ import meridian.component.ComponentStatus;
 import meridian.console.Json;
 
 /**
- * Something that happened in the cluster.
+ * A cluster event.
  *
- * @param kind of what it tells: a node, the leader, an alarm, a component
- * @param severity {@code bad}, {@code look}, or nothing
+ * @param kind the subject: a node, the leader, an alarm, a component
+ * @param severity {@code bad}, {@code look}, or empty
  */
 public record Event(long at, String kind, String text, String node, String severity) {
-    /** What differs between two looks. */
+    /** The events between two polls. */
     static List<Event> between(ClusterView before, ClusterView after) {
         List<Event> events = new ArrayList<>();
         for (NodeView node : after.nodes()) {
@@ -24,7 +24,7 @@ public record Event(long at, String kind, String text, String node, String sever
         }
         String leader = after.self().text("leader");
         if (!leader.isEmpty() && !leader.equals(lastLeader(before))) {
-            events.add(new Event(after.at(), "leader", leader + " leads", leader, ""));
+            events.add(new Event(after.at(), "leader", leader + " became leader", leader, ""));
         }
         for (JsonNode alarm : after.self().facts().path("alarms")) {
             if (!contains(before.self().facts().path("alarms"), alarm)) {
@@ -34,7 +34,7 @@ public record Event(long at, String kind, String text, String node, String sever
         return events;
     }
 
-    /** Between two leaders there is none, and then it may be the same one. */
+    /** After a leaderless period, the same node may be elected again. */
     private static String lastLeader(ClusterView before) {
         return Optional.of(before.self().text("leader"))
                 .filter(leader -> !leader.isEmpty())
@@ -46,15 +46,15 @@ public record Event(long at, String kind, String text, String node, String sever
     }
 
     private static void compare(NodeView before, NodeView after, long at, List<Event> events) {
-        boolean isFirstPoll = before.heardAt() == 0 && before.since() == 0;
+        boolean isFirstPoll = before.receivedAt() == 0 && before.since() == 0;
         if (before.state() != after.state() && !isFirstPoll) {
             switch (after.state()) {
                 case UP -> events.add(new Event(at, "node", after.id() + " is back", after.id(), ""));
                 case DOWN -> events.add(new Event(at, "node", after.id() + " is unreachable", after.id(), "bad"));
                 case UNKNOWN -> {
-                    // Who comes back takes a while to speak.
+                    // A restarted node takes a while to respond.
                     if (before.isUp()) {
-                        events.add(new Event(at, "node", after.id() + " is silent", after.id(), "look"));
+                        events.add(new Event(at, "node", after.id() + " is not responding", after.id(), "look"));
                     }
                 }
             }

@@ -10,7 +10,7 @@ import meridian.component.Problem;
 import meridian.console.Json;
 
 /**
- * The answer to the question with which somebody opens the console: is all well?
+ * Overall health, shown at the top of the console.
  *
  * @param state {@code well}, {@code look} or {@code bad}
  */
@@ -19,17 +19,14 @@ public record HealthSummary(String state, String title, String text) {
     static HealthSummary of(ClusterView view, List<Problem> problems) {
         String reserve = canLose(view);
         if (problems.isEmpty()) {
-            return new HealthSummary("well", "All is well.", answering(view) + " " + reserve);
+            return new HealthSummary("well", "All is well.", responding(view) + " " + reserve);
         }
         Problem worst = problems.getFirst();
         boolean isServed = view.spare() >= 0 && !view.self().text("leader").isEmpty() && !isReadOnly(view);
         boolean hasFailed = view.up().stream()
                 .flatMap(node -> node.components().values().stream())
                 .anyMatch(status -> status.state() == ComponentStatus.State.FAILED);
-        String others = problems.size() == 1
-                ? ""
-                : " " + Formats.count(problems.size() - 1L, "other thing") + (problems.size() == 2 ? " needs" : " need")
-                        + " a look, too.";
+        String others = problems.size() == 1 ? "" : " " + Formats.count(problems.size() - 1L, "more problem") + ".";
         return isServed && !hasFailed
                 ? new HealthSummary(
                         worst.severity().label(), "Everything is served. " + worst.title() + ".", reserve + others)
@@ -40,28 +37,28 @@ public record HealthSummary(String state, String title, String text) {
         return !view.self().facts().path("alarms").isEmpty();
     }
 
-    private static String answering(ClusterView view) {
+    private static String responding(ClusterView view) {
         return view.nodes().size() == 1
-                ? "The node answers."
-                : "All " + view.nodes().size() + " nodes answer.";
+                ? "The node responds."
+                : "All " + view.nodes().size() + " nodes respond.";
     }
 
-    /** What may fail next without loss, and what not. */
+    /** Describes the remaining fault tolerance. */
     static String canLose(ClusterView view) {
         int voters = view.members(false).size();
         int spare = view.spare();
         if (voters <= 1) {
-            return "There is only this one: while it is down nothing is served, and what its disk loses is lost.";
+            return "There is no redundancy: while the node is down nothing is served, and a disk failure loses data.";
         }
         if (spare < 0) {
-            return "Too many nodes are missing for writes; nothing that was acknowledged is lost.";
+            return "Too many nodes are down for writes; no acknowledged write is lost.";
         }
         if (spare == 0) {
             return "If "
                     + Formats.either(view.votersUp().stream().map(NodeView::id).toList())
-                    + " ends, nothing can be written until one more is back.";
+                    + " fails, writes stop until another node is back.";
         }
-        return (spare == 1 ? "Any one node may fail" : "Any " + spare + " nodes may fail") + " and all goes on."
+        return (spare == 1 ? "Any one node may fail" : "Any " + spare + " nodes may fail") + " without an outage."
                 + regions(view, spare);
     }
 

@@ -11,12 +11,12 @@ import meridian.base.Disk;
 import meridian.component.NodeReport;
 
 /**
- * What this node says of itself to the consoles of all nodes: its status page, and how its machine does.
+ * The details that this node reports to all consoles: its status page and machine metrics.
  *
- * @param figures what was noted last of what the charts show, by name
+ * @param metrics the latest samples of the charted metrics, by name
  */
-public record NodeDetails(NodeReport report, Disk disk, Path folder, Supplier<Map<String, Double>> figures) {
-    public ObjectNode tell() {
+public record NodeDetails(NodeReport report, Disk disk, Path folder, Supplier<Map<String, Double>> metrics) {
+    public ObjectNode publish() {
         ObjectNode facts = report.status();
         Disk.Space space = disk.space(folder);
         facts.putObject("disk").put("free", space.free()).put("total", space.total());
@@ -28,7 +28,7 @@ public record NodeDetails(NodeReport report, Disk disk, Path folder, Supplier<Ma
                     .put("max", unix.getMaxFileDescriptorCount());
         }
         ObjectNode noted = facts.putObject("figures");
-        figures.get().forEach((name, value) -> {
+        metrics.get().forEach((name, value) -> {
             if (Double.isFinite(value)) {
                 noted.put(name, value);
             }

@@ -13,8 +13,8 @@ import meridian.cluster.Rpc;
 import meridian.net.Service;
 
 /**
- * Asks all nodes for what only each of them knows, in JSON. Nodes have proved to each other who they are, so what somebody may
- * know is decided where a browser asks.
+ * Scatter-gather JSON queries to all nodes. Peers are mutually authenticated, so authorization happens on the node that
+ * receives the browser's request.
  */
 public final class NodeQueries {
     private static final Rpc.Spec<JsonNode, JsonNode> ASK = new Rpc.Spec<>(
@@ -25,21 +25,22 @@ public final class NodeQueries {
 
     private final Rpc<JsonNode, JsonNode> rpc;
 
-    /** @param answers what this node says to others and to itself, by what the question is about */
-    public NodeQueries(Cluster cluster, Map<String, Function<JsonNode, JsonNode>> answers) {
+    /** @param responses this node's query handlers, by topic */
+    public NodeQueries(Cluster cluster, Map<String, Function<JsonNode, JsonNode>> responses) {
         this.rpc = cluster.rpc(
                 ASK,
                 question -> Objects.requireNonNull(
-                                answers.get(question.path(ABOUT).asText()), "unknown question")
+                                responses.get(question.path(ABOUT).asText()), "unknown question")
                         .apply(question));
     }
 
     /**
-     * Asks all at once, this node too.
+     * Queries all nodes in parallel, including this one.
      *
-     * @return the responses by the nodes' names, without those that timed out
+     * @return the responses by node name, without those that timed out
      */
-    public Map<String, JsonNode> ask(String about, ObjectNode details, Duration timeout) throws InterruptedException {
+    public Map<String, JsonNode> request(String about, ObjectNode details, Duration timeout)
+            throws InterruptedException {
         Map<String, JsonNode> responses = new TreeMap<>();
         try {
             rpc.callAll(details.deepCopy().put(ABOUT, about), timeout)

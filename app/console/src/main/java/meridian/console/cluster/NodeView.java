@@ -9,22 +9,23 @@ import meridian.component.ComponentStatus;
 import meridian.console.Json;
 
 /**
- * What is known of a node, also while it is silent.
+ * Last known state of a node.
  *
- * @param since when it came into its state; 0 if nobody saw that
- * @param heardAt when it said what is known of it; 0 if it never did
- * @param facts what it said last, as on its status page and more; any of it may be missing, since it may be of another version
+ * @param since when it entered its state; 0 if not observed
+ * @param receivedAt when it last responded; 0 if never
+ * @param facts its last response, a superset of its status page; any field may be missing, since it may run another
+ *     version
  */
-public record NodeView(String id, State state, long since, long heardAt, JsonNode facts) {
-    /** Who is connected and says nothing for so long has more to do than is good. */
+public record NodeView(String id, State state, long since, long receivedAt, JsonNode facts) {
+    /** A connected node that does not respond for this long is overloaded. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(15);
 
     /** Whether it runs. */
     public enum State {
         UP,
-        /** Nobody is there. */
+        /** Not connected. */
         DOWN,
-        /** Somebody is there and says nothing. */
+        /** Connected but not responding. */
         UNKNOWN
     }
 
@@ -32,22 +33,22 @@ public record NodeView(String id, State state, long since, long heardAt, JsonNod
         return new NodeView(id, State.UNKNOWN, 0, 0, Json.object().put("region", region));
     }
 
-    NodeView answers(JsonNode answer, long now) {
-        return new NodeView(id, State.UP, now - answer.path("uptimeMillis").asLong(), now, answer);
+    NodeView responses(JsonNode response, long now) {
+        return new NodeView(id, State.UP, now - response.path("uptimeMillis").asLong(), now, response);
     }
 
     /**
-     * @param connected is there a connection to it?
-     * @param isEarly has who looks just started, and not found all others yet?
+     * @param connected whether there is a connection to it
+     * @param isEarly whether the observer has just started and may not have connected to all peers yet
      */
     NodeView isSilent(boolean connected, boolean isEarly, long now) {
-        boolean isSlow = connected && state == State.UP && now - heardAt < SILENCE_MAX.toMillis();
-        if (isSlow || (isEarly && heardAt > 0)) {
+        boolean isSlow = connected && state == State.UP && now - receivedAt < SILENCE_MAX.toMillis();
+        if (isSlow || (isEarly && receivedAt > 0)) {
             return this;
         }
         State next = connected ? State.UNKNOWN : State.DOWN;
-        // Who finds it silent at the first look does not know since when.
-        return next == state ? this : new NodeView(id, next, heardAt == 0 ? 0 : now, heardAt, facts);
+        // If it is unresponsive at the first poll, the start time is unknown.
+        return next == state ? this : new NodeView(id, next, receivedAt == 0 ? 0 : now, receivedAt, facts);
     }
 
     boolean isUp() {
@@ -66,13 +67,13 @@ public record NodeView(String id, State state, long since, long heardAt, JsonNod
         return ComponentStatus.allOf(facts);
     }
 
-    /** For the file that remembers it. */
+    /** For {@link ClusterViewFile}. */
     ObjectNode toJson() {
         return Json.object()
                 .put("id", id)
                 .put("state", state.name().toLowerCase(Locale.ROOT))
                 .put("since", since)
-                .put("heardAt", heardAt)
+                .put("heardAt", receivedAt)
                 .set("facts", facts);
     }
 

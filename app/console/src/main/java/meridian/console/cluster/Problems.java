@@ -17,8 +17,8 @@ import meridian.component.Problem;
 import meridian.store.state.FeatureLevel;
 
 /**
- * Finds what an operator should see to, by one rule for each kind of trouble. A rule says what is wrong, what that means, and
- * which command helps. One fault is told once: what follows from it is left out.
+ * Problem detection, with one rule per kind of failure. A rule reports the fault, its impact and the command that
+ * helps. Each fault is reported once, without its consequences.
  */
 final class Problems {
     private static final double STORE_WARNING = 0.8;
@@ -104,11 +104,9 @@ final class Problems {
                 .toList();
         return Stream.of(critical(
                         "nodes",
-                        "Nothing can be written: " + missing.size() + " of " + voters
-                                + " nodes with a vote are missing",
+                        "Writes are unavailable: " + missing.size() + " of " + voters + " voters are missing",
                         "Of " + Formats.list(missing) + ", " + -view.spare()
-                                + " must come back. Nothing that was acknowledged is lost; reads that may be old still"
-                                + " work.",
+                                + " must come back. No acknowledged write is lost; stale reads still work.",
                         "regions")
                 .with("meridian up", "on their machines; starts them from their data"));
     }
@@ -119,11 +117,10 @@ final class Problems {
                         && view.self().text("leader").isEmpty()
                 ? Stream.of(critical(
                                 "nodes",
-                                "Nobody leads, so writes wait",
-                                "The nodes choose a leader, which takes a second or two. If it takes longer, they do"
-                                        + " not reach each other.",
+                                "There is no leader, so writes are blocked",
+                                "An election takes a second or two. If it takes longer, the nodes cannot reach each other.",
                                 "regions")
-                        .with("meridian status", "shows what each node of a machine sees"))
+                        .with("meridian status", "shows each local node's view"))
                 : Stream.empty();
     }
 
@@ -135,19 +132,18 @@ final class Problems {
                     ? critical(
                                     "keys",
                                     "The data of " + node + " differ from those of the others",
-                                    "Nothing is written until that is settled: give " + node
-                                            + " the others' data, then clear the alarm with meridian alarm --clear.",
+                                    "Writes are blocked until this is fixed: resync " + node
+                                            + " from the other nodes, then clear the alarm with meridian alarm --clear.",
                                     "keys")
                             .with(
                                     "meridian up --rejoin " + node,
-                                    "on its machine; deletes its data and gets the others'")
+                                    "on its machine; deletes its data and resyncs from the other nodes")
                     : critical(
                                     "keys",
-                                    "The store is full, so nothing is written",
-                                    "Only deletions go through. Forget old history with meridian compact, give the"
-                                            + " space back with meridian defrag, then let writes in again:",
+                                    "The store is full, so writes are refused",
+                                    "Only deletions are accepted. Compact old history with meridian compact, free the space with meridian defrag, then clear the alarm:",
                                     "keys")
-                            .with("meridian alarm --clear", "on any node, when there is room again");
+                            .with("meridian alarm --clear", "on any node, once space is free");
         });
     }
 
@@ -163,7 +159,7 @@ final class Problems {
                                         ? node.id() + " is down"
                                         : node.id() + " has been down for "
                                                 + Formats.duration(view.at() - node.since()),
-                                "The others do its work. " + HealthSummary.canLose(view),
+                                "The other nodes have taken over. " + HealthSummary.canLose(view),
                                 "regions?node=" + node.id())
                         .with(
                                 "meridian up",
@@ -179,7 +175,7 @@ final class Problems {
                                 node.id() + " is not responding",
                                 "It is connected but sends no status: it is overloaded, its disk hangs, or its console is off.",
                                 "regions?node=" + node.id())
-                        .with("meridian status", "on its machine; asks it directly"));
+                        .with("meridian status", "on its machine; queries it directly"));
     }
 
     private static Stream<Problem> linksMissing(ClusterView view) {
@@ -209,12 +205,11 @@ final class Problems {
         return warning(
                         "nodes",
                         node.id() + " does not reach " + peer.id() + ", though both run",
-                        "As long as a majority reaches each other, all goes on. Look at the network and firewalls"
-                                + " between them.",
+                        "The cluster works as long as a majority is connected. Check the network and firewalls between them.",
                         "regions?node=" + node.id())
                 .with(
                         "nc -vz " + address.replaceFirst(":(\\d+)$", " $1"),
-                        "on the machine of " + node.id() + "; tells whether a connection comes about");
+                        "on the machine of " + node.id() + "; tests the connection");
     }
 
     private static Stream<Problem> storeNearlyFull(ClusterView view) {
@@ -239,19 +234,19 @@ final class Problems {
         Problem problem = new Problem(
                 share(node) >= STORE_CRITICAL ? Problem.Severity.CRITICAL : Problem.Severity.WARNING,
                 "keys",
-                "Keys fill " + Formats.percent(share(node)) + " of their space",
+                "Keys fill " + Formats.percent(share(node)) + " of the quota",
                 Formats.bytes(bytes) + " of " + Formats.bytes(node.number("quotaBytes"))
                         + "; when it is full, writes are refused. "
                         + (isMostlyEmpty
-                                ? "Most of it can be given back:"
-                                : "Forget old history, then give the space back with meridian defrag:"),
+                                ? "Most of it can be reclaimed:"
+                                : "Compact old history, then free the space with meridian defrag:"),
                 Optional.empty(),
                 "keys");
         return isMostlyEmpty
-                ? problem.with("meridian defrag", "for one node after the other; reads and writes go on")
+                ? problem.with("meridian defrag", "one node at a time; reads and writes continue")
                 : problem.with(
                         "meridian compact" + (isYesterdayKept ? " " + yesterday : ""),
-                        isYesterdayKept ? "forgets what was more than a day ago" : "forgets all but what holds now");
+                        isYesterdayKept ? "discards history older than a day" : "discards all history");
     }
 
     private static Stream<Problem> disksNearlyFull(ClusterView view) {
@@ -266,12 +261,12 @@ final class Problems {
                                     "The disk of " + node.id() + " is nearly full",
                                     Formats.bytes(disk.path("free").asLong()) + " of "
                                             + Formats.bytes(disk.path("total").asLong())
-                                            + " are left. A node that cannot write its log ends.",
+                                            + " are left. A node that cannot write its log exits.",
                                     Optional.empty(),
                                     "regions?node=" + node.id())
                             .with(
                                     "du -xh --max-depth 2 " + node.text("data"),
-                                    "on its machine; shows what of it is Meridian's"));
+                                    "on its machine; shows Meridian's disk usage"));
         });
     }
 
@@ -280,25 +275,26 @@ final class Problems {
                 .filter(node -> node.facts().has("certificate"))
                 .flatMap(node -> {
                     long days = node.facts().at("/certificate/daysLeft").asLong();
-                    return days >= CERTIFICATE_DAYS_WARNING ? Stream.empty() : Stream.of(certificateEnds(node, days));
+                    return days >= CERTIFICATE_DAYS_WARNING
+                            ? Stream.empty()
+                            : Stream.of(certificateExpires(node, days));
                 });
     }
 
-    private static Problem certificateEnds(NodeView node, long days) {
+    private static Problem certificateExpires(NodeView node, long days) {
         return new Problem(
                         days < CERTIFICATE_DAYS_CRITICAL ? Problem.Severity.CRITICAL : Problem.Severity.WARNING,
                         "access",
                         days < 0
-                                ? "A certificate of " + node.id() + " has ended"
-                                : "A certificate of " + node.id() + " ends in " + Formats.count(days, "day"),
+                                ? "A certificate of " + node.id() + " has expired"
+                                : "A certificate of " + node.id() + " expires in " + Formats.count(days, "day"),
                         node.facts().at("/certificate/file").asText()
-                                + ": from then on neither clients nor other nodes connect to it. The node takes a new"
-                                + " file without a restart.",
+                                + ": after that, neither clients nor peers can connect to it. The node reloads a new file without a restart.",
                         Optional.empty(),
                         "access")
                 .with(
                         "meridian cert node " + node.id(),
-                        "where the cluster's authorities are, with its --hosts; makes a new one");
+                        "on the machine with the cluster's CAs, with its --hosts; issues a new certificate");
     }
 
     private static Stream<Problem> versionsDiffer(ClusterView view) {
@@ -310,7 +306,7 @@ final class Problems {
                         "nodes",
                         "The nodes run " + versions.size() + " versions",
                         Formats.list(List.copyOf(versions))
-                                + ": what is new in the latest works once all have it. Upgrade one after the other.",
+                                + ": new features work once all run the latest. Upgrade one node at a time.",
                         "regions"));
     }
 
@@ -322,7 +318,7 @@ final class Problems {
                     ? Stream.empty()
                     : Stream.of(warning(
                                     "nodes",
-                                    node.id() + " may open too few files",
+                                    node.id() + " has a low open-file limit",
                                     open + " of " + max + " are open. Each connection takes one.",
                                     "regions?node=" + node.id())
                             .with("systemctl edit meridian", "on its machine; raise LimitNOFILE, then restart"));
@@ -337,9 +333,9 @@ final class Problems {
                 ? Stream.of(warning(
                                 "nodes",
                                 "An upgrade is not finished",
-                                "All nodes run the new version. Its new features wait, so that you can go back.",
+                                "All nodes run the new version. Its new features are disabled, so you can still roll back.",
                                 "regions")
-                        .with("meridian upgrade finish", "once; there is no way back after it"))
+                        .with("meridian upgrade finish", "once; cannot be undone"))
                 : Stream.empty();
     }
 
@@ -348,15 +344,14 @@ final class Problems {
                 .filter(node -> !node.facts().path("openPorts").isEmpty())
                 .map(node -> warning(
                                 "access",
-                                "Everybody who reaches " + node.id() + " can read along",
+                                "Anyone who can reach " + node.id() + " can read the traffic",
                                 Formats.list(node.facts()
                                                 .path("openPorts")
                                                 .valueStream()
                                                 .map(JsonNode::asText)
                                                 .toList())
-                                        + " can be reached from other machines without TLS, because"
-                                        + " client.allow-insecure is set. Configure client.tls and take it out.",
+                                        + " can be reached from other machines without TLS, because client.allow-insecure is set. Configure client.tls and remove that setting.",
                                 "access")
-                        .with("meridian cert init", "makes the certificates for it"));
+                        .with("meridian cert init", "creates the certificates"));
     }
 }

@@ -1,4 +1,4 @@
-/** What a node knows of all nodes, and what it makes of that: sentences, problems, events. */
+/** One node's view of the cluster, and the health summary, problems and events derived from it. */
 @NullMarked
 package meridian.console.cluster;
 

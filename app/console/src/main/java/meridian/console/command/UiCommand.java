@@ -16,15 +16,15 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "ui",
-        description = "Opens the console, a web page about the whole cluster, of a node of this machine.",
+        description = "Opens the web console of a local node.",
         footer = {"", "Examples:", "  meridian ui", "  meridian ui --no-open      only print where it is"})
 public final class UiCommand implements Callable<Integer> {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(2);
 
     @Mixin
     private final LocalNodes nodes;
 
-    @Option(names = "--no-open", description = "Print the address, and leave the browser alone.")
+    @Option(names = "--no-open", description = "Print the URL without opening a browser.")
     private boolean isOnlyPrinted;
 
     private final Screen screen;
@@ -36,13 +36,13 @@ public final class UiCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        String address = nodes.ask("/status", ANSWER_MAX).entrySet().stream()
+        String address = nodes.request("/status", RESPONSE_MAX).entrySet().stream()
                 .flatMap(node -> node.getValue().stream().flatMap(status -> address(node, status).stream()))
                 .findFirst()
-                .orElseThrow(() -> new Failure("None of this machine's nodes answers: start them (./meridian up)."));
-        screen.say(address);
+                .orElseThrow(() -> new Failure("None of this machine's nodes responds: start them (./meridian up)."));
+        screen.print(address);
         if (!isOnlyPrinted && !open(address)) {
-            screen.remark("There is no browser that could be opened here.");
+            screen.remark("No browser could be opened.");
         }
         return ExitCode.OK;
     }

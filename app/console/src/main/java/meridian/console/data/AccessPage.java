@@ -10,8 +10,8 @@ import meridian.access.ApiToken;
 import meridian.access.Permission;
 import meridian.base.Clock;
 import meridian.base.KeyRange;
-import meridian.component.NodeReport;
 import meridian.component.HttpException;
+import meridian.component.NodeReport;
 import meridian.console.Json;
 import meridian.console.cluster.NodeQueries;
 import meridian.server.AdminResponse;
@@ -19,24 +19,24 @@ import meridian.store.Accounts;
 
 /** Users, roles, tokens and certificates. */
 public record AccessPage(Accounts accounts, NodeReport report, Clock clock) {
-    /** What nodes are asked about. */
+    /** Topic of the node query. */
     public static final String ABOUT = "certificates";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final int LISTED_MAX = 1_000;
 
-    /** What this node shows to others. */
-    public JsonNode tell() {
+    /** This node's certificates. */
+    public JsonNode publish() {
         ArrayNode certificates = Json.array();
         for (NodeReport.Certificate each : report.certificates()) {
             certificates
                     .addObject()
                     .put("file", each.file())
                     .put("subject", each.subject())
-                    .put("ends", each.endsMillis())
+                    .put("ends", each.expiresMillis())
                     .put(
                             "daysLeft",
-                            Duration.ofMillis(each.endsMillis() - clock.unixMillis())
+                            Duration.ofMillis(each.expiresMillis() - clock.unixMillis())
                                     .toDays());
         }
         return certificates;
@@ -46,17 +46,21 @@ public record AccessPage(Accounts accounts, NodeReport report, Clock clock) {
         ObjectNode page = Json.object()
                 .put("enabled", HttpException.unless(accounts.status()).value().enabled());
         ArrayNode users = page.putArray("users");
-        HttpException.unless(accounts.users()).value().stream().limit(LISTED_MAX).forEach(user -> {
-            ArrayNode roles = users.addObject().put("name", user).putArray("roles");
-            HttpException.unless(accounts.rolesOf(user)).value().forEach(roles::add);
-        });
+        HttpException.unless(accounts.users()).value().stream()
+                .limit(LISTED_MAX)
+                .forEach(user -> {
+                    ArrayNode roles = users.addObject().put("name", user).putArray("roles");
+                    HttpException.unless(accounts.rolesOf(user)).value().forEach(roles::add);
+                });
         ArrayNode roles = page.putArray("roles");
-        HttpException.unless(accounts.roles()).value().stream().limit(LISTED_MAX).forEach(role -> {
-            ArrayNode permissions = roles.addObject().put("name", role).putArray("permissions");
-            HttpException.unless(accounts.permissionsOf(role))
-                    .value()
-                    .forEach(permission -> permissions.add(describe(permission)));
-        });
+        HttpException.unless(accounts.roles()).value().stream()
+                .limit(LISTED_MAX)
+                .forEach(role -> {
+                    ArrayNode permissions = roles.addObject().put("name", role).putArray("permissions");
+                    HttpException.unless(accounts.permissionsOf(role))
+                            .value()
+                            .forEach(permission -> permissions.add(describe(permission)));
+                });
         ArrayNode tokens = page.putArray("tokens");
         HttpException.unless(accounts.tokens("")).value().stream()
                 .limit(LISTED_MAX)
@@ -68,9 +72,9 @@ public record AccessPage(Accounts accounts, NodeReport report, Clock clock) {
     private static ArrayNode certificates(NodeQueries nodes) {
         ArrayNode all = Json.array();
         try {
-            for (Map.Entry<String, JsonNode> told :
-                    nodes.ask(ABOUT, Json.object(), TIMEOUT).entrySet()) {
-                told.getValue().forEach(each -> all.add(((ObjectNode) each).put("node", told.getKey())));
+            for (Map.Entry<String, JsonNode> reported :
+                    nodes.request(ABOUT, Json.object(), TIMEOUT).entrySet()) {
+                reported.getValue().forEach(each -> all.add(((ObjectNode) each).put("node", reported.getKey())));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -85,7 +89,7 @@ public record AccessPage(Accounts accounts, NodeReport report, Clock clock) {
                 .put("user", token.user())
                 .put("name", token.title())
                 .put("created", token.createdMillis());
-        return token.endsMillis() == ApiToken.NEVER ? json : json.put("ends", token.endsMillis());
+        return token.expiresMillis() == ApiToken.NEVER ? json : json.put("ends", token.expiresMillis());
     }
 
     private static ObjectNode describe(Permission permission) {
@@ -96,7 +100,7 @@ public record AccessPage(Accounts accounts, NodeReport report, Clock clock) {
         String names;
         if (permission.isPrefix()) {
             json.put("prefix", begin);
-            names = "all that begin with " + begin;
+            names = "all with the prefix " + begin;
         } else if (range.isSingle()) {
             json.put("from", begin);
             names = begin;

@@ -16,19 +16,19 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.access.AuditLog;
 import meridian.base.Disk;
-import meridian.component.KeyJson;
 import meridian.component.HttpException;
+import meridian.component.KeyJson;
 import meridian.console.Json;
 import meridian.console.cluster.NodeQueries;
-import meridian.server.AdminResponse;
 import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
 
 /**
- * The audit logs of all nodes, the newest entry first. Each node reads its own, and no more of it than takes a moment: then the page
- * goes on from there.
+ * The merged audit logs of all nodes, newest first. Each node reads a bounded part of its own log; the next page
+ * continues from there.
  */
 public final class AuditPage {
-    /** What nodes are asked about. */
+    /** Topic of the node query. */
     public static final String ABOUT = "audit";
 
     private static final List<String> FILTERS = List.of("user", "outcome", "action");
@@ -44,20 +44,20 @@ public final class AuditPage {
         this.folder = folder;
     }
 
-    /** What this node has taken down up to a moment. */
-    public JsonNode tell(JsonNode question) {
+    /** This node's entries up to a given time. */
+    public JsonNode report(JsonNode question) {
         List<ObjectNode> found = new ArrayList<>();
         long readUpTo = 0;
         for (String name : List.of(AuditLog.FILE, AuditLog.STRANGERS_FILE)) {
             readUpTo = Math.max(readUpTo, collect(new LinesFromEnd(disk, folder.resolve(name)), question, found));
         }
-        ObjectNode answer = Json.object().put("readUpTo", readUpTo);
-        ArrayNode entries = answer.putArray("entries");
+        ObjectNode response = Json.object().put("readUpTo", readUpTo);
+        ArrayNode entries = response.putArray("entries");
         found.forEach(entries::add);
-        return answer;
+        return response;
     }
 
-    /** Returns the time at which it stopped for having read enough; 0 if nothing older would be found. */
+    /** Returns the time at which the read limit was reached; 0 if there are no older matches. */
     private static long collect(LinesFromEnd lines, JsonNode question, List<ObjectNode> found) {
         long until = question.path("until").asLong();
         int wanted = question.path("limit").asInt();
@@ -76,7 +76,7 @@ public final class AuditPage {
         return 0;
     }
 
-    /** A line that was not finished when the machine stopped is none. */
+    /** Skips a line truncated by a crash. */
     private static Optional<ObjectNode> parse(String line) {
         try {
             JsonNode entry = Json.read(line.getBytes(StandardCharsets.UTF_8));
@@ -101,23 +101,23 @@ public final class AuditPage {
     public AdminResponse show(AdminRequest question, NodeQueries nodes) {
         int limit = KeyJson.limit(question);
         Place begin = Place.parse(question.parameter("after").orElse(""));
-        ObjectNode asked = Json.object().put("until", begin.at).put("limit", limit + begin.shown + 1);
+        ObjectNode requested = Json.object().put("until", begin.at).put("limit", limit + begin.shown + 1);
         FILTERS.forEach(name ->
-                question.parameter(name).filter(text -> !text.isEmpty()).ifPresent(text -> asked.put(name, text)));
+                question.parameter(name).filter(text -> !text.isEmpty()).ifPresent(text -> requested.put(name, text)));
         List<ObjectNode> found = new ArrayList<>();
         long horizon = 0;
-        for (Map.Entry<String, JsonNode> told : ask(nodes, asked).entrySet()) {
-            horizon = Math.max(horizon, told.getValue().path("readUpTo").asLong());
-            told.getValue()
+        for (Map.Entry<String, JsonNode> reported : request(nodes, requested).entrySet()) {
+            horizon = Math.max(horizon, reported.getValue().path("readUpTo").asLong());
+            reported.getValue()
                     .path("entries")
-                    .forEach(entry -> found.add(((ObjectNode) entry).put("node", told.getKey())));
+                    .forEach(entry -> found.add(((ObjectNode) entry).put("node", reported.getKey())));
         }
         return AdminResponse.json(AdminResponse.OK, page(found, begin, horizon, limit));
     }
 
-    private static Map<String, JsonNode> ask(NodeQueries nodes, ObjectNode asked) {
+    private static Map<String, JsonNode> request(NodeQueries nodes, ObjectNode requested) {
         try {
-            return nodes.ask(ABOUT, asked, TIMEOUT);
+            return nodes.request(ABOUT, requested, TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
@@ -125,7 +125,8 @@ public final class AuditPage {
     }
 
     /**
-     * @param horizon before which some node has read nothing yet: what others say of that time waits for the next page
+     * @param horizon some node has not read before this time yet, so older entries from other nodes are deferred to the
+     *     next page
      */
     static ObjectNode page(List<ObjectNode> found, Place begin, long horizon, int limit) {
         List<ObjectNode> sorted = found.stream()
@@ -156,9 +157,9 @@ public final class AuditPage {
     }
 
     /**
-     * Where a page begins.
+     * Pagination cursor.
      *
-     * @param shown how many entries of that very moment were shown already
+     * @param shown how many entries with this exact timestamp were already returned
      */
     record Place(long at, int shown) {
         static final Place NEWEST = new Place(Long.MAX_VALUE, 0);
@@ -168,7 +169,7 @@ public final class AuditPage {
                 return NEWEST;
             }
             if (!text.matches("\\d{1,18}-\\d{1,6}")) {
-                throw new HttpException(AdminResponse.BAD_REQUEST, "'" + text + "' is no place to go on from.");
+                throw new HttpException(AdminResponse.BAD_REQUEST, "'" + text + "' is not a valid cursor.");
             }
             int dash = text.indexOf('-');
             return new Place(Long.parseLong(text.substring(0, dash)), Integer.parseInt(text.substring(dash + 1)));

@@ -16,11 +16,11 @@ import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.Timestamp;
-import meridian.component.KeyJson;
 import meridian.component.HttpException;
+import meridian.component.KeyJson;
 import meridian.console.Json;
-import meridian.server.AdminResponse;
 import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
 import meridian.store.Accounts;
 import meridian.store.Comparison;
 import meridian.store.KeyBrowser;
@@ -33,7 +33,7 @@ import meridian.store.Store;
 import meridian.store.StoreError;
 import meridian.store.Transaction;
 
-/** Keys as folders, one key with its past, and changes of it, as the user may see and make them. */
+/** Key browser: folders, key history and edits, subject to the user's permissions. */
 public final class KeysPage {
     private static final int VERSIONS_MAX = 200;
 
@@ -50,8 +50,10 @@ public final class KeysPage {
         Optional<Byte> delimiter = question.parameter("depth")
                 .filter(text -> text.length() == 1)
                 .map(text -> text.getBytes(StandardCharsets.UTF_8)[0]);
-        KeyBrowser.Look look = new KeyBrowser.Look(prefix, KeyJson.after(question), delimiter, KeyJson.limit(question));
-        Reply<KeyBrowser.Listing> reply = store.as(caller).browser().list(look).join();
+        KeyBrowser.ListQuery sample =
+                new KeyBrowser.ListQuery(prefix, KeyJson.after(question), delimiter, KeyJson.limit(question));
+        Reply<KeyBrowser.Listing> reply =
+                store.as(caller).browser().list(sample).join();
         if (reply instanceof Reply.Refused<?>(StoreError.AccessRefused(AccessProblem problem))
                 && problem == AccessProblem.PERMISSION_DENIED) {
             return AdminResponse.json(AdminResponse.OK, permitted(Caller.nameOf(caller), prefix));
@@ -97,7 +99,7 @@ public final class KeysPage {
         return new Timestamp(revision).unixMillis();
     }
 
-    /** Who may not see all of a folder still finds the way to what they may see. */
+    /** A user without access to the whole folder can still navigate to the permitted keys. */
     private ObjectNode permitted(String user, Bytes prefix) {
         Accounts accounts = store.accounts();
         List<Bytes> begins = new ArrayList<>();
@@ -113,7 +115,7 @@ public final class KeysPage {
             }
         }
         if (begins.isEmpty()) {
-            throw new HttpException(AdminResponse.FORBIDDEN, "Your roles do not allow to see these keys.");
+            throw new HttpException(AdminResponse.FORBIDDEN, "Your roles do not allow reading these keys.");
         }
         ObjectNode page = Json.object().put("revision", "0").put("isPartial", true);
         page.putArray("keys");
@@ -176,7 +178,7 @@ public final class KeysPage {
         JsonNode request = Json.read(question);
         Bytes key = KeyJson.key(request);
         long before = expected(request);
-        // What lives as long as a lease goes on doing so.
+        // Keeps the key's lease.
         Operation put = new Operation.Put(key, KeyJson.value(request), 0, false, false, before != 0);
         return change(question, caller, "KV/Put", key, before, put);
     }
@@ -193,18 +195,19 @@ public final class KeysPage {
                 new Operation.Delete(KeyRange.single(key), false));
     }
 
-    /** Nobody overwrites what they have not seen. */
+    /** Compare-and-swap, to prevent lost updates. */
     private static long expected(JsonNode request) {
         if (!request.has("ifModRevision")) {
             throw new HttpException(
-                    AdminResponse.BAD_REQUEST, "Say with ifModRevision which version is to be changed; 0 for none.");
+                    AdminResponse.BAD_REQUEST,
+                    "ifModRevision is required: the revision to change, or 0 for a new key.");
         }
         return revision(request.path("ifModRevision").asText());
     }
 
     private static long revision(String text) {
         if (!text.matches("\\d{0,18}")) {
-            throw new HttpException(AdminResponse.BAD_REQUEST, "'" + text + "' is no revision.");
+            throw new HttpException(AdminResponse.BAD_REQUEST, "'" + text + "' is not a revision.");
         }
         return text.isEmpty() ? 0 : Long.parseLong(text);
     }
@@ -216,7 +219,7 @@ public final class KeysPage {
         Reply.Done<Store.TransactionResult> done = HttpException.unless(
                 store.as(caller).transact(new Transaction(List.of(unchanged), List.of(operation), List.of())));
         if (!done.value().succeeded()) {
-            throw new HttpException(AdminResponse.CONFLICT, "Somebody changed the key since.");
+            throw new HttpException(AdminResponse.CONFLICT, "The key was modified concurrently.");
         }
         if (audit.wantsWrites()) {
             audit.record(new AuditEntry(

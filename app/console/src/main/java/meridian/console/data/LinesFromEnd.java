@@ -7,10 +7,7 @@ import java.util.Deque;
 import java.util.Optional;
 import meridian.base.Disk;
 
-/**
- * Reads a log that is continued in files with {@code .1}, {@code .2} and so on behind their names, the newest line first. It may
- * be written meanwhile.
- */
+/** Reads a rotated log ({@code .1}, {@code .2} and so on) backwards, newest line first. Tolerates concurrent writes. */
 final class LinesFromEnd {
     private static final int CHUNK_BYTES = 256 << 10;
 
@@ -30,7 +27,7 @@ final class LinesFromEnd {
         this.left = disk.exists(file) ? disk.size(file) : 0;
     }
 
-    /** How much was read so far. */
+    /** Bytes read so far. */
     long bytes() {
         return bytes;
     }
@@ -59,7 +56,7 @@ final class LinesFromEnd {
         return true;
     }
 
-    /** What begins before the chunk is completed by the next one. Bytes are kept as such, since a chunk may end in a character. */
+    /** The next chunk completes a partial first line. Kept as bytes, since a chunk may split a character. */
     private void readBack() {
         int length = (int) Math.min(CHUNK_BYTES, left);
         left -= length;

@@ -9,22 +9,22 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
-import meridian.component.NodeReport;
 import meridian.component.HttpException;
+import meridian.component.NodeReport;
 import meridian.console.Json;
 import meridian.console.cluster.NodeQueries;
 import meridian.server.AdminResponse;
 
-/** The configuration of all nodes as it is in force, where each value comes from, and in what the nodes differ. */
+/** The effective configuration of all nodes, the source of each value, and the differences between nodes. */
 public record SettingsPage(NodeReport report) {
-    /** What nodes are asked about. */
+    /** Topic of the node query. */
     public static final String ABOUT = "settings";
 
     private static final Pattern SECRET = Pattern.compile("(?i)(password|jaas|secret)[\\w.-]*['\"]?\\s*[:=]");
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** What this node goes by. */
-    public JsonNode tell() {
+    /** This node's effective settings. */
+    public JsonNode publish() {
         ArrayNode entries = Json.array();
         for (NodeReport.Setting setting : report.settings()) {
             ObjectNode entry = entries.addObject()
@@ -42,7 +42,7 @@ public record SettingsPage(NodeReport report) {
         return entries;
     }
 
-    /** Passwords stand in files of their own, but for what goes to Kafka's broker as it is. */
+    /** Passwords are in separate files, except in properties passed through to the Kafka broker. */
     static String withoutSecrets(String text) {
         return SECRET.matcher(text).find() ? "(not shown: it holds a password)" : text;
     }
@@ -55,11 +55,11 @@ public record SettingsPage(NodeReport report) {
 
     public AdminResponse show(NodeQueries nodes) {
         try {
-            Map<String, JsonNode> told = nodes.ask(ABOUT, Json.object(), TIMEOUT);
+            Map<String, JsonNode> reported = nodes.request(ABOUT, Json.object(), TIMEOUT);
             ObjectNode page = Json.object();
             ArrayNode all = page.putArray("nodes");
             Map<String, Set<String>> values = new LinkedHashMap<>();
-            told.forEach((node, entries) -> {
+            reported.forEach((node, entries) -> {
                 all.addObject().put("id", node).set("entries", entries);
                 entries.forEach(
                         entry -> values.computeIfAbsent(entry.path("key").asText(), _ -> new HashSet<>())
@@ -78,7 +78,7 @@ public record SettingsPage(NodeReport report) {
         }
     }
 
-    /** Who a node is and where it listens is never the same as with others. */
+    /** A node's identity and listen addresses always differ between nodes. */
     private static boolean isOfOneNode(String key) {
         return key.startsWith("node.") || key.endsWith("listen") || key.contains(".tls.");
     }

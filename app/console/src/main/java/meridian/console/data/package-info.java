@@ -1,4 +1,4 @@
-/** What is in the cluster: keys, locks, accounts, audit logs, settings. */
+/** Console pages for cluster data: keys, locks, accounts, audit logs, settings. */
 @NullMarked
 package meridian.console.data;
 

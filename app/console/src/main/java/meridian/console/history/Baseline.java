@@ -5,10 +5,9 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * What is usual for a figure at some time of the day: what it was on earlier days then. As long as there are none, what it was in
- * the last hours.
+ * Baseline of a metric: its values at the same time of day on earlier days or, without those, in the last hours.
  *
- * @param days the figure over the last days
+ * @param days the metric over the last days
  */
 record Baseline(Curve days) {
     private static final long DAY = Duration.ofDays(1).toMillis();
@@ -18,13 +17,13 @@ record Baseline(Curve days) {
 
     private static final long LAST_HOURS = Duration.ofHours(6).toMillis();
 
-    /** Of fewer values nobody can say what is usual. */
+    /** Minimum number of samples for a baseline. */
     private static final int VALUES_MIN = 6;
 
     private static final double LOW = 0.1;
     private static final double HIGH = 0.9;
 
-    /** Between these lies what is usual. */
+    /** The normal range. */
     record Band(float low, float high) {}
 
     Optional<Band> at(long time) {

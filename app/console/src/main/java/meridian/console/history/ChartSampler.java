@@ -13,30 +13,30 @@ import java.util.concurrent.TimeUnit;
 import meridian.component.Chart;
 import meridian.component.Meters;
 
-/** Reads figures off the node's meters. What is counted since the start becomes what happened since the last look. */
+/** Samples chart metrics from the node's meters. Cumulative counters become deltas since the last sample. */
 final class ChartSampler {
     private static final double PERCENT = 100;
     private static final double SLOWEST = 0.99;
 
     private final MeterRegistry registry;
-    private final List<Chart> figures;
+    private final List<Chart> metrics;
     private final Map<Meters, Double> counts = new HashMap<>();
     private final Map<Meters, NavigableMap<Double, Double>> buckets = new HashMap<>();
 
-    ChartSampler(MeterRegistry registry, List<Chart> figures) {
+    ChartSampler(MeterRegistry registry, List<Chart> metrics) {
         this.registry = registry;
-        this.figures = figures;
+        this.metrics = metrics;
     }
 
     /**
-     * @param seconds since the last look; NaN at the first
-     * @return by name; NaN for what is not known
+     * @param seconds since the last sample; NaN for the first
+     * @return by name; NaN if unknown
      */
     Map<String, Double> poll(double seconds) {
         Map<Meters, Double> before = Map.copyOf(counts);
         Map<String, Double> read = new LinkedHashMap<>();
-        for (Chart figure : figures) {
-            read.put(figure.name(), read(figure.reading(), before, seconds));
+        for (Chart metric : metrics) {
+            read.put(metric.name(), read(metric.reading(), before, seconds));
         }
         return read;
     }
@@ -76,9 +76,9 @@ final class ChartSampler {
     }
 
     /**
-     * Within the bucket where it lies, as if all that is in there were spread evenly.
+     * Interpolates linearly within the bucket.
      *
-     * @param before how many took at most how long, since the start
+     * @param before cumulative histogram counts by upper bound
      */
     static double quantile(NavigableMap<Double, Double> before, NavigableMap<Double, Double> now) {
         double all = now.isEmpty() ? 0 : since(before, now.lastEntry());

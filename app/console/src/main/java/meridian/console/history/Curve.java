@@ -2,7 +2,7 @@ package meridian.console.history;
 
 import java.util.function.IntToDoubleFunction;
 
-/** One value for each step of a span; NaN where nobody knows. */
+/** Time series with one value per step; NaN if unknown. */
 final class Curve {
     private final TimeGrid span;
     private final float[] values;

@@ -16,7 +16,7 @@ import meridian.server.Metrics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Notes the node's figures at each full step of the clock, so that the steps of all nodes are the same. */
+/** Samples the node's metrics at clock-aligned steps, so that all nodes use the same steps. */
 public final class History implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(History.class);
     private static final double NANOS_PER_SECOND = 1e9;
@@ -45,8 +45,9 @@ public final class History implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("console-history").unstarted(this::run);
     }
 
-    public static History start(Path folder, Duration step, Stream<Chart> declared, Metrics metrics, Environment ports) {
-        // The overview shows the first ones, and traffic says more than levels.
+    public static History start(
+            Path folder, Duration step, Stream<Chart> declared, Metrics metrics, Environment ports) {
+        // The overview shows the first charts, and rates are more informative than gauges.
         List<Chart> charts = Stream.concat(declared, OF_NODE.stream())
                 .sorted(Comparator.comparing(chart -> chart.reading() instanceof Chart.Reading.Now))
                 .toList();
@@ -69,7 +70,7 @@ public final class History implements AutoCloseable {
         try {
             while (!closing.await(step - ports.clock().unixMillis() % step, TimeUnit.MILLISECONDS)) {
                 long number = Math.round((double) ports.clock().unixMillis() / step);
-                // The clock may be steered, and show a moment before the full step.
+                // The clock may be adjusted and read slightly before the step boundary.
                 if (number != noted) {
                     long now = ports.ticker().nanos();
                     note(number, (now - before) / NANOS_PER_SECOND);
@@ -78,7 +79,7 @@ public final class History implements AutoCloseable {
                 }
             }
         } catch (InterruptedException _) {
-            // The node ends.
+            // The node is stopping.
         }
     }
 
@@ -94,16 +95,16 @@ public final class History implements AutoCloseable {
                 file.add(number, row);
             }
         } catch (RuntimeException e) {
-            LOG.warn("figures cannot be noted", e);
+            LOG.warn("failed to record metrics", e);
         }
     }
 
-    /** What was noted last, by name; NaN for what is not known. */
+    /** The latest samples by name; NaN if unknown. */
     public Map<String, Double> latest() {
         return latest;
     }
 
-    /** The steps that such a look back is made of. */
+    /** The steps that cover a time range. */
     TimeGrid span(long from, long to, int points) {
         List<Ring> rings = file.rings();
         long now = ports.clock().unixMillis();
@@ -115,14 +116,14 @@ public final class History implements AutoCloseable {
         return TimeGrid.of(begin, to, Math.ceilDiv(wanted, ring.step()) * ring.step());
     }
 
-    /** All of the coarsest steps, from which it is seen what is usual. */
+    /** All of the coarsest steps, used for the baseline. */
     TimeGrid days() {
         Ring last = file.rings().getLast();
         long now = ports.clock().unixMillis();
         return TimeGrid.of(now - last.span() + last.step(), now, last.step());
     }
 
-    /** The figure at each step. */
+    /** The metric at each step. */
     Curve values(String name, TimeGrid span) {
         int column = file.column(name);
         if (column < 0) {
@@ -138,7 +139,7 @@ public final class History implements AutoCloseable {
         }
     }
 
-    /** The finest that reaches back so far, or the coarsest of which the steps are made. */
+    /** The finest ring that covers the range, or the coarsest whose step divides the grid's step. */
     private Ring ring(TimeGrid span) {
         long age = ports.clock().unixMillis() - span.first();
         return file.rings().stream()

@@ -15,18 +15,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Figures of the last days in a file of a fixed size: three rings, of which each one behind the first has coarser steps and
- * reaches further back. All of it is in memory, too, which is less than a MiB.
+ * Round-robin metric store in a fixed-size file: three rings, each with coarser steps and longer retention than the
+ * previous one. The content is also kept in memory (under 1 MiB).
  *
- * <p>The file begins with a head that names the figures and the first step. Each further write is of one slot, which nobody
- * waits to have on the disk: the death of the process loses none, that of the machine the last ones.
+ * <p>The header names the metrics and the first step. Each later write is one slot, without fsync: a process crash
+ * loses nothing, a machine crash the last slots.
  */
 final class HistoryFile {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryFile.class);
     private static final int HEAD_BYTES = 4096;
     private static final int FORMAT = 0x4d_45_52_01;
 
-    /** How many of the steps before one step is. */
+    /** Each ring's step as a multiple of the previous ring's. */
     private static final int[] FACTORS = {1, 6, 10};
 
     private static final int[] SLOTS = {2160, 2880, 1008};
@@ -35,7 +35,7 @@ final class HistoryFile {
     private final Path file;
     private final List<String> names;
     private final List<Ring> rings;
-    private boolean isInTrouble;
+    private boolean isFailing;
 
     private HistoryFile(Disk disk, Path file, List<String> names, List<Ring> rings) {
         this.disk = disk;
@@ -45,19 +45,19 @@ final class HistoryFile {
     }
 
     /**
-     * Opens the file with what it has of these figures, or begins a new one.
+     * Opens the file with its existing data for these metrics, or creates it.
      *
-     * @param step in milliseconds; with another one than before nothing can be compared, so all begins anew
+     * @param step in milliseconds; changing it discards the history
      */
     static HistoryFile open(Disk disk, Path file, long step, List<String> names) {
-        Invariant.check(names.size() <= Ring.COLUMNS, "%d figures are more than there is room for", names.size());
+        Invariant.check(names.size() <= Ring.COLUMNS, "%d metrics exceed the file's capacity", names.size());
         HistoryFile opened = new HistoryFile(disk, file, List.copyOf(names), rings(step));
         try {
             if (!disk.exists(file) || !opened.read(disk.read(file), step)) {
                 opened.writeAll();
             }
         } catch (UncheckedIOException e) {
-            opened.complain(e);
+            opened.reportError(e);
         }
         return opened;
     }
@@ -76,12 +76,12 @@ final class HistoryFile {
         return rings;
     }
 
-    /** The column of a figure, or a negative number. */
+    /** The column of a metric, or a negative number. */
     int column(String name) {
         return names.indexOf(name);
     }
 
-    /** @return whether it can go on being written as it is */
+    /** @return whether the file can be used without rewriting it */
     private boolean read(byte[] content, long step) {
         List<String> before = names(content, step);
         if (before.isEmpty() || content.length != HEAD_BYTES + slotsBefore(rings.size()) * Ring.SLOT_BYTES) {
@@ -102,7 +102,7 @@ final class HistoryFile {
         return false;
     }
 
-    /** What the head names; nothing if it is none, or of other steps. */
+    /** The metric names in the header; empty if the header is invalid or has another step. */
     private static List<String> names(byte[] content, long step) {
         List<String> names = new ArrayList<>();
         try {
@@ -152,7 +152,7 @@ final class HistoryFile {
         disk.replace(file, all.array());
     }
 
-    /** Notes what happened in the step that has just ended, and with it what longer steps have become complete. */
+    /** Records the step that just ended, and any coarser steps that it completes. */
     void add(long number, float[] row) {
         put(0, number, row);
         for (int i = 1; i < rings.size(); i++) {
@@ -182,9 +182,9 @@ final class HistoryFile {
         int slot = ring.slot(number);
         try {
             disk.overwrite(file, HEAD_BYTES + (long) (slotsBefore(index) + slot) * Ring.SLOT_BYTES, ring.encode(slot));
-            isInTrouble = false;
+            isFailing = false;
         } catch (UncheckedIOException e) {
-            complain(e);
+            reportError(e);
         }
     }
 
@@ -192,11 +192,11 @@ final class HistoryFile {
         return Arrays.stream(SLOTS, 0, ring).sum();
     }
 
-    /** Charts are worth no trouble with the node: they go on in memory. */
-    private void complain(UncheckedIOException e) {
-        if (!isInTrouble) {
-            LOG.warn("{} cannot be used, so charts will begin anew after a restart: {}", file, e.getMessage());
+    /** A chart I/O error must not fail the node: the history continues in memory. */
+    private void reportError(UncheckedIOException e) {
+        if (!isFailing) {
+            LOG.warn("Cannot use {}; chart history will be lost on restart: {}", file, e.getMessage());
         }
-        isInTrouble = true;
+        isFailing = true;
     }
 }

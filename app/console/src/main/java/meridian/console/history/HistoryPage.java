@@ -12,22 +12,22 @@ import meridian.component.Chart;
 import meridian.component.HttpException;
 import meridian.console.Json;
 import meridian.console.cluster.NodeQueries;
-import meridian.server.AdminResponse;
 import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
 
-/** Charts of the whole cluster: each node tells what it noted, and the one that was asked puts it together. */
+/** Cluster-wide charts: the queried node aggregates the samples of all nodes. */
 public final class HistoryPage {
-    /** What nodes are asked about. */
+    /** Topic of the node query. */
     public static final String ABOUT = "history";
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final long LOOK_BACK = Duration.ofHours(3).toMillis();
     private static final int POINTS = 300;
     private static final int POINTS_MAX = 1000;
-    private static final int FIGURES_MAX = 12;
+    private static final int METRICS_MAX = 12;
 
-    /** How many are shown to who names none. */
-    private static final int FIGURES = 6;
+    /** Default number of charts. */
+    private static final int METRICS = 6;
 
     private final History history;
     private final Clock clock;
@@ -37,21 +37,21 @@ public final class HistoryPage {
         this.clock = clock;
     }
 
-    /** What this node noted, for whoever draws the chart. */
-    public JsonNode tell(JsonNode question) {
+    /** This node's samples. */
+    public JsonNode report(JsonNode question) {
         TimeGrid wanted = span(question.path("span"));
         TimeGrid days = span(question.path("days"));
-        ObjectNode answer = Json.object();
+        ObjectNode response = Json.object();
         for (JsonNode name : question.path("names")) {
-            ObjectNode figure = answer.putObject(name.asText());
-            figure.set("values", write(history.values(name.asText(), wanted)));
-            figure.set("days", write(history.values(name.asText(), days)));
+            ObjectNode metric = response.putObject(name.asText());
+            metric.set("values", write(history.values(name.asText(), wanted)));
+            metric.set("days", write(history.values(name.asText(), days)));
             double now = history.latest().getOrDefault(name.asText(), Double.NaN);
             if (Double.isFinite(now)) {
-                figure.put("now", now);
+                metric.put("now", now);
             }
         }
-        return answer;
+        return response;
     }
 
     private static ObjectNode write(TimeGrid span) {
@@ -80,15 +80,15 @@ public final class HistoryPage {
     public AdminResponse names() {
         ObjectNode page = Json.object();
         ArrayNode names = page.putArray("names");
-        history.charts().forEach(figure -> names.add(describe(figure)));
+        history.charts().forEach(metric -> names.add(describe(metric)));
         return AdminResponse.json(AdminResponse.OK, page);
     }
 
-    private static ObjectNode describe(Chart figure) {
+    private static ObjectNode describe(Chart metric) {
         return Json.object()
-                .put("name", figure.name())
-                .put("title", figure.title())
-                .put("unit", figure.unit());
+                .put("name", metric.name())
+                .put("title", metric.title())
+                .put("unit", metric.unit());
     }
 
     public AdminResponse show(AdminRequest question, NodeQueries nodes) {
@@ -99,32 +99,32 @@ public final class HistoryPage {
         TimeGrid span = history.span(from, to, points);
         Optional<List<String>> names = question.parameter("names").map(text -> List.of(text.split(",", -1)));
         TimeGrid days = history.days();
-        List<Chart> figures = history.charts().stream()
-                .filter(figure -> names.isEmpty() || names.get().contains(figure.name()))
-                .limit(FIGURES_MAX)
+        List<Chart> metrics = history.charts().stream()
+                .filter(metric -> names.isEmpty() || names.get().contains(metric.name()))
+                .limit(METRICS_MAX)
                 .toList();
-        ObjectNode asked = Json.object();
-        figures.forEach(figure -> asked.withArray("names").add(figure.name()));
-        asked.set("span", write(span));
-        asked.set("days", write(days));
-        Map<String, JsonNode> told = ask(nodes, asked);
+        ObjectNode requested = Json.object();
+        metrics.forEach(metric -> requested.withArray("names").add(metric.name()));
+        requested.set("span", write(span));
+        requested.set("days", write(days));
+        Map<String, JsonNode> reported = request(nodes, requested);
         Optional<String> node = question.parameter("node").filter(id -> !id.isEmpty());
-        node.ifPresent(id -> told.keySet().retainAll(List.of(id)));
+        node.ifPresent(id -> reported.keySet().retainAll(List.of(id)));
 
         ObjectNode page = Json.object().put("step", span.step());
         ArrayNode series = page.putArray("series");
-        figures.stream()
-                .map(figure -> Series.join(figure, told.values(), span, days))
-                .filter(each -> names.isPresent() || each.saysSomething())
-                .limit(names.isPresent() ? FIGURES_MAX : FIGURES)
-                .map(each -> each.describe(describe(each.figure()), now))
+        metrics.stream()
+                .map(metric -> Series.join(metric, reported.values(), span, days))
+                .filter(each -> names.isPresent() || each.hasData())
+                .limit(names.isPresent() ? METRICS_MAX : METRICS)
+                .map(each -> each.describe(describe(each.metric()), now))
                 .forEach(json -> series.add(node.map(id -> json.put("node", id)).orElse(json)));
         return AdminResponse.json(AdminResponse.OK, page);
     }
 
-    private static Map<String, JsonNode> ask(NodeQueries nodes, ObjectNode asked) {
+    private static Map<String, JsonNode> request(NodeQueries nodes, ObjectNode requested) {
         try {
-            return nodes.ask(ABOUT, asked, TIMEOUT);
+            return nodes.request(ABOUT, requested, TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new HttpException(AdminResponse.UNAVAILABLE, "The node is stopping.");
@@ -135,7 +135,7 @@ public final class HistoryPage {
         try {
             return question.parameter(name).map(Long::parseLong).orElse(fallback);
         } catch (NumberFormatException _) {
-            throw new HttpException(AdminResponse.BAD_REQUEST, name + " is no number.");
+            throw new HttpException(AdminResponse.BAD_REQUEST, name + " is not a number.");
         }
     }
 }

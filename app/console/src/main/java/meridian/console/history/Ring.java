@@ -5,11 +5,11 @@ import java.util.Arrays;
 import java.util.zip.CRC32;
 
 /**
- * The values of the last so many steps, each in a slot that its time says. So nothing has to be kept about where the ring
- * begins, and a slot that a crash tore is only one that is missing.
+ * Ring buffer of samples, with the slot derived from the time. No start pointer is stored, and a torn slot is just a
+ * missing sample.
  */
 final class Ring {
-    /** How many figures there can be. */
+    /** Maximum number of metrics. */
     static final int COLUMNS = 32;
 
     static final int SLOT_BYTES = Long.BYTES + COLUMNS * Float.BYTES + Integer.BYTES;
@@ -36,7 +36,7 @@ final class Ring {
         return numbers.length;
     }
 
-    /** How far back it reaches, in milliseconds. */
+    /** Retention in milliseconds. */
     long span() {
         return step * numbers.length;
     }
@@ -49,7 +49,7 @@ final class Ring {
         return number >= 0 && numbers[slot(number)] == number;
     }
 
-    /** NaN for what is not there. */
+    /** NaN if missing. */
     float get(long number, int column) {
         return has(number) ? values[slot(number) * COLUMNS + column] : Float.NaN;
     }
@@ -60,7 +60,7 @@ final class Ring {
         System.arraycopy(row, 0, values, slot(number) * COLUMNS, COLUMNS);
     }
 
-    /** The mean of the steps behind the first one up to the last, of those that are there. */
+    /** The mean of the existing steps in (first, last]. */
     float mean(long first, long last, int column) {
         double sum = 0;
         int count = 0;
@@ -74,7 +74,7 @@ final class Ring {
         return count == 0 ? Float.NaN : (float) (sum / count);
     }
 
-    /** As it is written into the file. */
+    /** The slot's on-disk form. */
     byte[] encode(int slot) {
         ByteBuffer bytes = ByteBuffer.allocate(SLOT_BYTES).putLong(numbers[slot]);
         for (int column = 0; column < COLUMNS; column++) {
@@ -83,7 +83,7 @@ final class Ring {
         return bytes.putInt(sum(bytes.array())).array();
     }
 
-    /** Takes a slot as it was in the file; leaves it empty if not all of it was written. */
+    /** Loads a slot from the file; leaves it empty if it is torn. */
     void decode(int slot, ByteBuffer file) {
         byte[] bytes = new byte[SLOT_BYTES];
         file.get(bytes);
@@ -103,7 +103,7 @@ final class Ring {
         return (int) sum.getValue();
     }
 
-    /** @param from by the number of each column where the figure was before, or a negative one */
+    /** @param from each column's previous index, or a negative number */
     void arrange(int[] from) {
         for (int slot = 0; slot < numbers.length; slot++) {
             float[] before = Arrays.copyOfRange(values, slot * COLUMNS, (slot + 1) * COLUMNS);

@@ -10,48 +10,48 @@ import java.util.function.ToDoubleFunction;
 import meridian.component.Chart;
 
 /**
- * One figure of the cluster, made of what the nodes noted of theirs.
+ * One cluster-wide metric, aggregated from the nodes' samples.
  *
- * @param now the last one that was noted
+ * @param now the latest sample
  */
-record Series(Chart figure, Curve values, Baseline usual, double now) {
+record Series(Chart metric, Curve values, Baseline usual, double now) {
     private static final long USUAL_STEP = Duration.ofMinutes(30).toMillis();
 
-    /** These say something by being nothing, too. */
+    /** Shown even when zero. */
     private static final List<String> ALWAYS = List.of("writes", "reads");
 
-    static Series join(Chart figure, Collection<JsonNode> told, TimeGrid span, TimeGrid days) {
+    static Series join(Chart metric, Collection<JsonNode> reported, TimeGrid span, TimeGrid days) {
         List<JsonNode> nodes =
-                told.stream().map(each -> each.path(figure.name())).toList();
+                reported.stream().map(each -> each.path(metric.name())).toList();
         return new Series(
-                figure,
-                join(figure, nodes, "values", span),
-                new Baseline(join(figure, nodes, "days", days)),
-                join(figure, nodes, node -> number(node.path("now"))));
+                metric,
+                join(metric, nodes, "values", span),
+                new Baseline(join(metric, nodes, "days", days)),
+                join(metric, nodes, node -> number(node.path("now"))));
     }
 
-    private static Curve join(Chart figure, List<JsonNode> nodes, String field, TimeGrid span) {
+    private static Curve join(Chart metric, List<JsonNode> nodes, String field, TimeGrid span) {
         return new Curve(
                 span,
-                index -> join(figure, nodes, node -> number(node.path(field).path(index))));
+                index -> join(metric, nodes, node -> number(node.path(field).path(index))));
     }
 
-    private static double join(Chart figure, List<JsonNode> nodes, ToDoubleFunction<JsonNode> value) {
-        return nodes.stream().mapToDouble(value).reduce(Double.NaN, figure.across()::join);
+    private static double join(Chart metric, List<JsonNode> nodes, ToDoubleFunction<JsonNode> value) {
+        return nodes.stream().mapToDouble(value).reduce(Double.NaN, metric.across()::join);
     }
 
     private static double number(JsonNode json) {
         return json.isNumber() ? json.asDouble() : Double.NaN;
     }
 
-    /** Is it of something that is used? */
-    boolean saysSomething() {
+    /** Whether the metric belongs to a feature in use. */
+    boolean hasData() {
         for (int i = 0; i < values.count(); i++) {
             if (values.get(i) > 0) {
                 return true;
             }
         }
-        return ALWAYS.contains(figure.name());
+        return ALWAYS.contains(metric.name());
     }
 
     ObjectNode describe(ObjectNode json, long at) {

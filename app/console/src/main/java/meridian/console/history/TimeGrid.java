@@ -1,13 +1,13 @@
 package meridian.console.history;
 
 /**
- * Full steps of the clock that follow each other.
+ * Consecutive clock-aligned steps.
  *
- * @param first the end of the first one, in Unix milliseconds
+ * @param first the end of the first step, in Unix milliseconds
  * @param step in milliseconds
  */
 record TimeGrid(long first, long step, int count) {
-    /** More points than that tell nobody more. */
+    /** More points add no information. */
     private static final int COUNT_MAX = 2000;
 
     static TimeGrid of(long from, long to, long step) {
@@ -18,7 +18,7 @@ record TimeGrid(long first, long step, int count) {
 
     TimeGrid {
         if (step <= 0 || count < 0 || count > COUNT_MAX) {
-            throw new IllegalArgumentException("there is no such span: " + count + " steps of " + step + " ms");
+            throw new IllegalArgumentException("invalid time range: " + count + " steps of " + step + " ms");
         }
     }
 

@@ -1,4 +1,4 @@
-/** Figures of the past days, which each node keeps in a file of a fixed size. */
+/** Metric history, which each node keeps in a fixed-size file. */
 @NullMarked
 package meridian.console.history;
 

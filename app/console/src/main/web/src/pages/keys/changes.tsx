@@ -4,7 +4,7 @@ import { Command, Section } from "../../pieces/pieces";
 import { type Column, Table } from "../../pieces/table";
 import { link } from "../../place";
 import { bytes, clock, exactly, several, shell } from "../../text";
-import { type KeyChange, shownKey, writtenAt } from "./answers";
+import { type KeyChange, shownKey, writtenAt } from "./types";
 
 const KEPT = 50;
 
@@ -18,7 +18,7 @@ const COLUMNS: Column<KeyChange>[] = [
     title: "Time",
     cell: (change) => <time title={exactly(writtenAt(change))}>{clock(writtenAt(change))}</time>,
   },
-  { title: "What", class: "mid", cell: (change) => (change.type === "put" ? "written" : "deleted") },
+  { title: "Change", class: "mid", cell: (change) => (change.type === "put" ? "written" : "deleted") },
   {
     title: "Value",
     class: "name",
@@ -27,7 +27,7 @@ const COLUMNS: Column<KeyChange>[] = [
   { title: "Size", class: "n mid", cell: (change) => (change.type === "put" ? bytes(change.size) : "") },
 ];
 
-/** What is written below a folder, as it happens. */
+/** Live changes under a prefix. */
 export function Changes({ prefix }: { prefix: string }) {
   const [following, setFollowing] = useState(false);
   const [changes, setChanges] = useState<KeyChange[]>([]);
@@ -58,10 +58,10 @@ export function Changes({ prefix }: { prefix: string }) {
           columns={COLUMNS}
           rows={changes}
           id={(change) => `${change.modRevision} ${change.key}`}
-          empty={<p class="dim">Nothing was written yet.</p>}
+          empty={<p class="dim">No changes yet.</p>}
         />
       )}
-      {skipped > 0 && <p class="note">{several(skipped, "change")} more went by too fast to be shown.</p>}
+      {skipped > 0 && <p class="note">{several(skipped, "change")} more changes were skipped.</p>}
       <Command text={`meridian kv watch ${prefix ? shell(prefix) : '""'} --prefix`} />
     </Section>
   );

@@ -1,6 +1,6 @@
 import { counted, diff, type DiffLine, folded } from "../../diff";
 import { several } from "../../text";
-import { bytesOf } from "./answers";
+import { bytesOf } from "./types";
 
 const SHOWN_MAX = 256 << 10;
 const ROW_BYTES = 16;
@@ -8,7 +8,7 @@ const HEX_MAX = 4 << 10;
 const SIGNS = { same: "", old: "-", new: "+", "left out": "" };
 const TONES = { same: undefined, old: "del", new: "add", "left out": "dim" };
 
-/** Laid out for people, or undefined where it is no JSON object or array. */
+/** Pretty-printed, or undefined if it is not a JSON object or array. */
 export function jsonOf(value: string): string | undefined {
   if (!/^\s*[[{]/.test(value)) return undefined;
   try {
@@ -23,12 +23,12 @@ export function Text({ value }: { value: string }) {
   return (
     <div class="scroll" tabIndex={0} role="region" aria-label="Value">
       <pre>{shown || <span class="dim">(empty)</span>}</pre>
-      {shown.length < value.length && <p class="note">Only its beginning is shown.</p>}
+      {shown.length < value.length && <p class="note">The value is truncated.</p>}
     </div>
   );
 }
 
-/** As `hexdump -C` has it. */
+/** In the format of `hexdump -C`. */
 export function Hex({ value, text }: { value: string; text: boolean }) {
   const bytes = bytesOf(value, text);
   const rows: string[] = [];
@@ -41,12 +41,12 @@ export function Hex({ value, text }: { value: string; text: boolean }) {
   return (
     <div class="scroll" tabIndex={0} role="region" aria-label="Value in hexadecimal digits">
       <pre>{rows.join("\n") || <span class="dim">(empty)</span>}</pre>
-      {bytes.length > HEX_MAX && <p class="note">Only its beginning is shown.</p>}
+      {bytes.length > HEX_MAX && <p class="note">The value is truncated.</p>}
     </div>
   );
 }
 
-/** Binary values are compared by their digits. JSON is compared as it is laid out, so that a moved brace is no change. */
+/** Binary values are compared in hexadecimal, and JSON after pretty-printing. */
 function comparable(value: string, text: boolean): string {
   return text ? (jsonOf(value) ?? value) : value.replace(/.{64}/g, "$&\n");
 }
@@ -73,7 +73,7 @@ export function Differences({ lines }: { lines: readonly DiffLine[] }) {
   return (
     <div class="scroll" tabIndex={0} role="region" aria-label="Changes">
       <table class="diff">
-        <caption class="vh">Old line, new line, what happened to it, text</caption>
+        <caption class="vh">Old line, new line, change, text</caption>
         <tbody>
           {folded(lines).map((line, index) => (
             <tr key={index} class={TONES[line.kind]}>

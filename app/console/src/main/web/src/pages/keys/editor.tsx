@@ -1,16 +1,16 @@
 import { useState } from "preact/hooks";
 import { send } from "../../node";
 import { focus, Notice, Section } from "../../pieces/pieces";
-import { ask } from "../../pieces/question";
+import { request } from "../../pieces/confirm";
 import { go, link } from "../../place";
 import { shell } from "../../text";
-import { type KeyName, type KeyValue, shownKey } from "./answers";
+import { type KeyName, type KeyValue, shownKey } from "./types";
 import { compare, Differences, jsonOf, summary } from "./content";
 
 const NEVER_WRITTEN = "0";
 const SHORT = 80;
 
-/** A transaction that a shell and the command take as it is written, or undefined for names that would need more care. */
+/** The equivalent command, or undefined if the key would need escaping. */
 export function onlyIf(name: KeyName, revision: string, step: string): string | undefined {
   const simple =
     name.keyText !== false && /^[\w./:@-]+$/.test(name.key) && /^[^'"\n]*$/.test(step) && step.length < SHORT;
@@ -45,7 +45,7 @@ function Area({ first = false, value, change }: AreaProps) {
 
 interface EditorProps {
   name: KeyName;
-  /** The key as it is now; somebody else may write it while this one is edited. */
+  /** The current version; another client may write the key during the edit. */
   latest: KeyValue;
   close: () => void;
   saved: () => void;
@@ -60,11 +60,11 @@ export function Editor({ name, latest, close, saved }: EditorProps) {
   const shown = shownKey(name);
 
   function write(): void {
-    ask({
+    request({
       title: `Write ${shown}?`,
-      children: `${summary(lines)}. It is written only if it is still version ${base.version}, so nobody's change is lost.`,
+      children: `${summary(lines)}. It is written only if it is still version ${base.version}, so no concurrent change is overwritten.`,
       command: putCommand(name, base.modRevision, draft),
-      act: "Write it",
+      act: "Write",
       run: async () => {
         await send("PUT", "key", { ...name, value: draft, text: true, ifModRevision: base.modRevision });
         close();
@@ -84,14 +84,14 @@ export function Editor({ name, latest, close, saved }: EditorProps) {
             </button>
           }
         >
-          <b>Somebody wrote version {latest.version}</b> while you were editing version {base.version}.
+          <b>Another client wrote version {latest.version}</b> while you were editing version {base.version}.
         </Notice>
       )}
-      {broken && <Notice state="look">It was JSON, and no longer is.</Notice>}
+      {broken && <Notice state="look">The value is no longer valid JSON.</Notice>}
       <Area first value={draft} change={setDraft} />
       <div class="bar">
         <button type="button" class="btn go" disabled={draft === base.value || overtaken} onClick={write}>
-          Write…
+          Save…
         </button>
         <button type="button" class="btn" onClick={close}>
           Cancel
@@ -108,11 +108,11 @@ export function NewKey({ folder }: { folder: string }) {
   const [value, setValue] = useState("");
 
   function write(): void {
-    ask({
+    request({
       title: `Write ${key}?`,
       children: "It is written only if there is no such key yet.",
       command: putCommand({ key }, NEVER_WRITTEN, value),
-      act: "Write it",
+      act: "Write",
       run: async () => {
         await send("PUT", "key", { key, value, text: true, ifModRevision: NEVER_WRITTEN });
         go("keys", { key });
@@ -129,7 +129,7 @@ export function NewKey({ folder }: { folder: string }) {
       <Area value={value} change={setValue} />
       <div class="bar">
         <button type="button" class="btn go" disabled={key === "" || key === folder} onClick={write}>
-          Write…
+          Save…
         </button>
         <a class="btn" href={link("keys", { prefix: folder })}>
           Cancel

@@ -1,12 +1,12 @@
 import { useState } from "preact/hooks";
-import { useAsked } from "../../asked";
+import { useRequest } from "../../request";
 import { now } from "../../live";
 import { may, send } from "../../node";
-import { Choice, Command, Empty, Facts, Section, Trouble } from "../../pieces/pieces";
-import { ask } from "../../pieces/question";
+import { Choice, Command, Empty, Facts, Section, ErrorNotice } from "../../pieces/pieces";
+import { request } from "../../pieces/confirm";
 import { go, link } from "../../place";
 import { bytes, duration, exactly, shell, when } from "../../text";
-import { type KeyHistory, type KeyName, type KeyValue, type KeyVersion, shownKey, writtenAt } from "./answers";
+import { type KeyHistory, type KeyName, type KeyValue, type KeyVersion, shownKey, writtenAt } from "./types";
 import { compare, Differences, Hex, jsonOf, summary, Text } from "./content";
 import { Editor, onlyIf } from "./editor";
 
@@ -15,27 +15,27 @@ const VERSIONS = 20;
 
 type View = "text" | "json" | "hex" | "changes";
 
-/** One key: its value, what it was before, and how to change it. */
+/** One key: its value, history and editor. */
 export function Entry({ name, prefix }: { name: KeyName; prefix: string }) {
   const [editing, setEditing] = useState(false);
-  const asked = useAsked<KeyValue>("key", { ...name }, REFRESH);
-  const { value } = asked;
+  const requested = useRequest<KeyValue>("key", { ...name }, REFRESH);
+  const { value } = requested;
   const shown = shownKey(name);
   const title = <code>{shown}</code>;
   if (!value) {
     return (
       <Section title={title}>
-        {asked.error?.status === 404 ? <Empty title="There is no such key" /> : <Trouble asked={asked} />}
+        {requested.error?.status === 404 ? <Empty title="There is no such key" /> : <ErrorNotice requested={requested} />}
       </Section>
     );
   }
 
   function remove(latest: KeyValue): void {
-    ask({
+    request({
       title: `Delete ${shown}?`,
       children: `It is deleted only if it is still version ${latest.version}. Until the history is compacted, it can be read as it was.`,
       command: onlyIf(name, latest.modRevision, `del ${name.key}`) ?? `meridian kv del ${shell(shown)}`,
-      act: "Delete it",
+      act: "Delete",
       run: async () => {
         await send("DELETE", "key", { ...name, ifModRevision: latest.modRevision });
         go("keys", { prefix });
@@ -60,9 +60,9 @@ export function Entry({ name, prefix }: { name: KeyName; prefix: string }) {
       <a class="back" href={link("keys", { prefix })}>
         All of {prefix || "the keys"}
       </a>
-      {asked.error?.status === 404 ? <Empty title="It was deleted meanwhile" /> : <Trouble asked={asked} />}
+      {requested.error?.status === 404 ? <Empty title="It was deleted meanwhile" /> : <ErrorNotice requested={requested} />}
       {editing ? (
-        <Editor name={name} latest={value} close={() => setEditing(false)} saved={asked.again} />
+        <Editor name={name} latest={value} close={() => setEditing(false)} saved={requested.again} />
       ) : (
         <Versions key={value.modRevision} name={name} value={value} />
       )}
@@ -70,7 +70,7 @@ export function Entry({ name, prefix }: { name: KeyName; prefix: string }) {
   );
 }
 
-/** One whose value is here. */
+/** A version whose value is loaded. */
 type Whole = KeyVersion & { value: string; text: boolean };
 
 function isWhole(version: KeyVersion | undefined): version is Whole {
@@ -88,7 +88,7 @@ function viewsOf(shown: KeyVersion, json: string | undefined, comparable: boolea
 }
 
 function Versions({ name, value }: { name: KeyName; value: KeyValue }) {
-  const history = useAsked<KeyHistory>("key/history", { ...name, limit: VERSIONS });
+  const history = useRequest<KeyHistory>("key/history", { ...name, limit: VERSIONS });
   const [view, setView] = useState<View>(jsonOf(value.value) ? "json" : value.text ? "text" : "hex");
   const [[newer, older], choose] = useState<[newer: string, older?: string]>([value.modRevision]);
 
@@ -98,7 +98,7 @@ function Versions({ name, value }: { name: KeyName; value: KeyValue }) {
     versions.findIndex((each) => each.modRevision === newer),
   );
   const listed: KeyVersion = versions[at] ?? value;
-  const large = useAsked<KeyValue>(listed.deleted || isWhole(listed) ? undefined : "key", { ...name, revision: newer });
+  const large = useRequest<KeyValue>(listed.deleted || isWhole(listed) ? undefined : "key", { ...name, revision: newer });
   const shown: KeyVersion = large.value ?? listed;
   const before = versions.find((each) => each.modRevision === older) ?? versions[at + 1];
   const json = isWhole(shown) && shown.text ? jsonOf(shown.value) : undefined;
@@ -116,7 +116,7 @@ function Versions({ name, value }: { name: KeyName; value: KeyValue }) {
             {seen === "changes" ? `${titleOf(before)} → ${titleOf(shown)}: ${summary(lines)}` : titleOf(shown)}
           </span>
         </div>
-        <Trouble asked={large} />
+        <ErrorNotice requested={large} />
         {seen === "changes" && <Differences lines={lines} />}
         {seen !== "changes" && isWhole(shown) && <Content view={seen} version={shown} json={json} />}
         {name.keyText !== false && (
@@ -152,7 +152,7 @@ function Versions({ name, value }: { name: KeyName; value: KeyValue }) {
         <Facts
           facts={[
             ["Revision", <code>{shown.modRevision}</code>],
-            ["Lease", value.lease && `${value.lease.id}, ends in ${duration(value.lease.left)}`],
+            ["Lease", value.lease && `${value.lease.id}, expires in ${duration(value.lease.left)}`],
           ]}
         />
       </div>

@@ -1,18 +1,18 @@
 import { useState } from "preact/hooks";
-import { ROWS, usePages, useSettled } from "../../asked";
+import { ROWS, usePages, useDebounced } from "../../request";
 import { now } from "../../live";
 import { may } from "../../node";
 import { Empty, Section } from "../../pieces/pieces";
 import { type Column, Listing, Pager } from "../../pieces/table";
 import { link } from "../../place";
 import { bytes, exactly, several, shell, when } from "../../text";
-import { type KeyEntry, type KeyList, type KeyName, shownKey, writtenAt } from "./answers";
+import { type KeyEntry, type KeyList, type KeyName, shownKey, writtenAt } from "./types";
 
 const REFRESH = 10_000;
 
 type Row = { folder: KeyList["folders"][number] } | { entry: KeyEntry };
 
-/** Each part of the way down with its slash, as `/registry/` begins with one. */
+/** The breadcrumb segments, each with its slash, because keys such as `/registry/` start with one. */
 function Way({ prefix }: { prefix: string }) {
   const steps = prefix.match(/[^/]*\//g) ?? [];
   return (
@@ -44,14 +44,14 @@ function rowsOf(list: KeyList): Row[] {
 interface FolderProps {
   prefix: string;
   chosen: KeyName | undefined;
-  /** Is something shown beside it? Small screens have no room for both. */
+  /** Whether a key is open. Small screens show only one pane. */
   beside: boolean;
 }
 
 export function Folder({ prefix, chosen, beside }: FolderProps) {
   const folder = prefix.slice(0, prefix.lastIndexOf("/") + 1);
   const [typed, setTyped] = useState(prefix.slice(folder.length));
-  const start = folder + useSettled(typed);
+  const start = folder + useDebounced(typed);
   const pages = usePages<KeyList>("keys", { prefix: start, depth: "/" }, REFRESH);
   const list = pages.value;
 
@@ -81,7 +81,7 @@ export function Folder({ prefix, chosen, beside }: FolderProps) {
         ),
     },
     {
-      title: "Written",
+      title: "Modified",
       class: "n dim",
       cell: (row) => {
         if ("folder" in row) return "";
@@ -91,7 +91,7 @@ export function Folder({ prefix, chosen, beside }: FolderProps) {
     },
   ];
   const empty = typed ? (
-    <Empty title="No key begins so" />
+    <Empty title="No keys with this prefix" />
   ) : (
     <Empty title="No keys yet" command={`meridian kv put ${shell(`${folder}greeting`)} hello`}>
       Write the first one:
@@ -116,7 +116,7 @@ export function Folder({ prefix, chosen, beside }: FolderProps) {
       </div>
       <Listing
         name="Keys"
-        asked={pages}
+        requested={pages}
         columns={columns}
         rows={rowsOf}
         id={idOf}

@@ -1,19 +1,19 @@
-import { Problems } from "../../pieces/answer";
+import { Problems } from "../../pieces/summary";
 import { Empty } from "../../pieces/pieces";
 import { place } from "../../place";
-import type { KeyName } from "./answers";
+import type { KeyName } from "./types";
 import { Changes } from "./changes";
 import { NewKey } from "./editor";
 import { Entry } from "./entry";
 import { Folder } from "./folder";
 
-/** The key in question, if the address names one. */
+/** The key in the URL, if any. */
 function chosen(query: URLSearchParams): KeyName | undefined {
   const key = query.get("key");
   return key === null ? undefined : query.get("keyText") === "false" ? { key, keyText: false } : { key };
 }
 
-/** Up to the last slash: what lies beside a key. */
+/** The key's prefix up to the last slash. */
 function folderOf(key: KeyName | undefined): string {
   return key && key.keyText !== false ? key.key.slice(0, key.key.lastIndexOf("/") + 1) : "";
 }
@@ -34,7 +34,7 @@ export function Keys() {
         ) : (
           <section class="sec mid">
             <header />
-            <Empty title="No key is open">Choose one on the left, or press / and type how it begins.</Empty>
+            <Empty title="No key is open">Choose one on the left, or press / and type a prefix.</Empty>
           </section>
         )}
         <Changes key={`changes ${prefix}`} prefix={prefix} />

@@ -20,9 +20,9 @@ class ProblemsTest {
     private static final long NOW = Duration.ofDays(20_000).toMillis();
 
     private static final Map<String, ConsolePage> PAGES =
-            Map.of("kafka", new ConsolePage("topics", "Kafka", List.of(), _ -> ConsolePage.Headline.NONE));
+            Map.of("kafka", new ConsolePage("kafka", "Kafka", List.of(), _ -> ConsolePage.Headline.NONE));
 
-    /** Three nodes of which nothing bad can be said. */
+    /** Three healthy nodes. */
     private final List<NodeView> nodes = new ArrayList<>(List.of(well("n1", "eu"), well("n2", "us"), well("n3", "ap")));
 
     private static NodeView well(String id, String region) {
@@ -63,7 +63,7 @@ class ProblemsTest {
         return (ObjectNode) nodes.get(node).facts();
     }
 
-    /** Since five minutes. */
+    /** Down for five minutes. */
     private void stop(int node) {
         NodeView known = nodes.get(node);
         nodes.set(node, new NodeView(known.id(), NodeView.State.DOWN, NOW - 300_000, NOW - 300_000, known.facts()));
@@ -80,24 +80,24 @@ class ProblemsTest {
     }
 
     @Test
-    void nothing_is_said_where_all_is_well() {
+    void a_healthy_cluster_has_no_problems() {
         assertThat(titles()).isEmpty();
         assertThat(outlook())
                 .isEqualTo(new HealthSummary(
                         "well",
                         "All is well.",
-                        "All 3 nodes answer. Any one node may fail and all goes on. So may any one region."));
+                        "All 3 nodes respond. Any one node may fail without an outage. So may any one region."));
     }
 
     @Test
-    void a_node_that_is_down_is_told_with_what_it_means_and_what_helps() {
+    void a_down_node_is_reported_with_impact_and_remedy() {
         stop(1);
 
         assertThat(problems()).singleElement().satisfies(problem -> {
             assertThat(problem.severity()).isEqualTo(Problem.Severity.CRITICAL);
             assertThat(problem.title()).isEqualTo("n2 has been down for 5 minutes");
             assertThat(problem.text())
-                    .isEqualTo("The others do its work. If n1 or n3 ends, nothing can be written until one more is"
+                    .isEqualTo("The other nodes have taken over. If n1 or n3 fails, writes stop until another node is"
                             + " back.");
             assertThat(problem.remedy().orElseThrow().command()).isEqualTo("meridian up");
         });
@@ -105,24 +105,24 @@ class ProblemsTest {
     }
 
     @Test
-    void a_missing_majority_is_one_problem_and_no_longer_one_for_each_node() {
+    void quorum_loss_is_one_problem_instead_of_one_per_node() {
         stop(1);
         stop(2);
 
-        assertThat(titles()).containsExactly("Nothing can be written: 2 of 3 nodes with a vote are missing");
+        assertThat(titles()).containsExactly("Writes are unavailable: 2 of 3 voters are missing");
         assertThat(outlook().state()).isEqualTo("bad");
-        assertThat(outlook().title()).startsWith("Nothing can be written");
+        assertThat(outlook().title()).startsWith("Writes are unavailable");
     }
 
     @Test
-    void a_group_without_a_leader_is_told() {
+    void a_group_without_a_leader_is_reported() {
         all("leader", "\"\"");
 
-        assertThat(titles()).containsExactly("Nobody leads, so writes wait");
+        assertThat(titles()).containsExactly("There is no leader, so writes are blocked");
     }
 
     @Test
-    void a_silent_node_is_told() {
+    void an_unresponsive_node_is_reported() {
         NodeView known = nodes.get(2);
         nodes.set(2, new NodeView("n3", NodeView.State.UNKNOWN, NOW, NOW, known.facts()));
 
@@ -130,7 +130,7 @@ class ProblemsTest {
     }
 
     @Test
-    void a_missing_link_is_told_once_and_only_of_nodes_that_run() {
+    void a_missing_link_is_reported_once_and_only_for_running_nodes() {
         facts(1).setAll(json("{\"links\": [{\"peer\": \"n3\", \"connected\": false}]}"));
         facts(2).setAll(json("{\"links\": [{\"peer\": \"n2\", \"connected\": false}]}"));
 
@@ -143,11 +143,11 @@ class ProblemsTest {
     }
 
     @Test
-    void a_store_that_fills_up_is_told_and_worse_when_it_is_nearly_full() {
+    void a_filling_store_is_reported_and_escalated_when_nearly_full() {
         facts(2).put("databaseBytes", 850).put("databaseBytesInUse", 800);
         assertThat(problems()).singleElement().satisfies(problem -> {
             assertThat(problem.severity()).isEqualTo(Problem.Severity.WARNING);
-            assertThat(problem.title()).isEqualTo("Keys fill 85 % of their space");
+            assertThat(problem.title()).isEqualTo("Keys fill 85 % of the quota");
             assertThat(problem.remedy().orElseThrow().command()).matches("meridian compact \\d+");
         });
         facts(2).put("databaseBytes", 970).put("databaseBytesInUse", 100);
@@ -158,18 +158,18 @@ class ProblemsTest {
     }
 
     @Test
-    void an_alarm_is_told_and_what_led_to_it_is_not() {
+    void an_alarm_is_reported_without_its_cause() {
         all("databaseBytes", "1000");
         all("alarms", "[\"NO_SPACE on n2\"]");
-        assertThat(titles()).containsExactly("The store is full, so nothing is written");
-        assertThat(outlook().title()).isEqualTo("The store is full, so nothing is written.");
+        assertThat(titles()).containsExactly("The store is full, so writes are refused");
+        assertThat(outlook().title()).isEqualTo("The store is full, so writes are refused.");
 
         all("alarms", "[\"CORRUPT on n2\"]");
         assertThat(problems().getFirst().remedy().orElseThrow().command()).isEqualTo("meridian up --rejoin n2");
     }
 
     @Test
-    void a_disk_that_fills_up_is_told() {
+    void a_filling_disk_is_reported() {
         facts(0).setAll(json("{\"disk\": {\"free\": 5, \"total\": 100}}"));
         facts(1).setAll(json("{\"disk\": {\"free\": 2, \"total\": 100}}"));
 
@@ -177,11 +177,12 @@ class ProblemsTest {
     }
 
     @Test
-    void a_certificate_that_ends_is_told() {
+    void an_expiring_certificate_is_reported() {
         facts(0).setAll(json("{\"certificate\": {\"file\": \"a.pem\", \"daysLeft\": 20}}"));
         facts(1).setAll(json("{\"certificate\": {\"file\": \"a.pem\", \"daysLeft\": -1}}"));
 
-        assertThat(titles()).containsExactly("A certificate of n2 has ended", "A certificate of n1 ends in 20 days");
+        assertThat(titles())
+                .containsExactly("A certificate of n2 has expired", "A certificate of n1 expires in 20 days");
     }
 
     @Test
@@ -222,7 +223,7 @@ class ProblemsTest {
     }
 
     @Test
-    void a_region_that_is_cut_off_is_to_be_healed_and_not_started() {
+    void a_partitioned_region_suggests_heal_instead_of_start() {
         facts(0).setAll(json("{\"links\": [{\"peer\": \"n2\", \"cut\": true}]}"));
         stop(1);
         assertThat(problems())
@@ -236,7 +237,7 @@ class ProblemsTest {
     }
 
     @Test
-    void a_component_that_is_not_well_is_told_unless_a_node_that_is_down_explains_it() {
+    void an_unhealthy_component_is_reported_unless_a_down_node_explains_it() {
         component(
                 0,
                 "kafka",
@@ -248,17 +249,17 @@ class ProblemsTest {
     }
 
     @Test
-    void different_versions_are_told() {
+    void mixed_versions_are_reported() {
         facts(0).put("version", "2");
 
         assertThat(titles()).containsExactly("The nodes run 2 versions");
     }
 
     @Test
-    void a_port_without_a_login_is_told() {
+    void a_port_without_a_login_is_reported() {
         facts(0).setAll(json("{\"openPorts\": [\"client.listen 0.0.0.0:2379\"]}"));
 
-        assertThat(titles()).containsExactly("Everybody who reaches n1 can read along");
+        assertThat(titles()).containsExactly("Anyone who can reach n1 can read the traffic");
     }
 
     @Test
@@ -269,7 +270,7 @@ class ProblemsTest {
     }
 
     @Test
-    void the_page_has_all_of_it() {
+    void the_page_contains_all_sections() {
         stop(1);
 
         ObjectNode page = ClusterPage.of(view(), PAGES);

@@ -30,7 +30,7 @@ class AuditPageTest {
     }
 
     @Test
-    void lines_come_from_the_last_one_on_through_all_files() {
+    void lines_are_read_backwards_across_all_files() {
         StringBuilder text = new StringBuilder();
         List<String> expected = new ArrayList<>();
         for (int i = 0; i < 30_000; i++) {
@@ -52,22 +52,22 @@ class AuditPageTest {
     }
 
     @Test
-    void a_node_tells_its_newest_entries_that_are_wanted() {
+    void a_node_returns_its_newest_matching_entries() {
         write("audit.jsonl", line(1000, "anna") + line(2000, "bert") + line(3000, "anna") + "{\"time\":\"20");
         write("audit-strangers.jsonl", line(2500, "anna"));
         AuditPage page = new AuditPage(disk, FOLDER);
 
-        JsonNode told =
-                page.tell(Json.object().put("until", 2900).put("limit", 10).put("user", "anna"));
+        JsonNode reported =
+                page.report(Json.object().put("until", 2900).put("limit", 10).put("user", "anna"));
 
-        assertThat(told.path("entries")
+        assertThat(reported.path("entries")
                         .valueStream()
                         .map(entry -> entry.path("at").asLong()))
                 .containsExactly(1000L, 2500L);
-        assertThat(told.path("readUpTo").asLong()).isZero();
+        assertThat(reported.path("readUpTo").asLong()).isZero();
     }
 
-    /** Also where several things happened at the same moment. */
+    /** Also with several entries at the same timestamp. */
     @Test
     void pages_follow_each_other_without_gaps() {
         long[] times = {9, 7, 7, 7, 7, 5, 3};
@@ -91,7 +91,7 @@ class AuditPageTest {
     }
 
     @Test
-    void what_a_node_has_not_read_yet_keeps_the_others_waiting() {
+    void entries_beyond_the_read_horizon_of_a_node_are_deferred() {
         List<ObjectNode> found =
                 List.of(Json.object().put("at", 9), Json.object().put("at", 3));
 

@@ -20,7 +20,7 @@ class SettingsPageTest {
     }
 
     @Test
-    void where_they_are_is() {
+    void password_file_paths_are_shown() {
         assertThat(SettingsPage.withoutSecrets("/etc/meridian/secret")).isEqualTo("/etc/meridian/secret");
     }
 }

@@ -16,7 +16,7 @@ class BaselineTest {
     private static final long END = WEEK.time(WEEK.count() - 1);
 
     @Test
-    void it_is_what_was_at_the_same_time_on_earlier_days() {
+    void the_baseline_is_the_same_time_on_earlier_days() {
         // Busy at noon, today far more than that.
         Baseline usual = new Baseline(new Curve(WEEK, index -> {
             long time = WEEK.time(index);
@@ -30,20 +30,20 @@ class BaselineTest {
     }
 
     @Test
-    void as_long_as_there_are_no_earlier_days_it_is_what_was_lately() {
+    void without_earlier_days_the_baseline_uses_recent_values() {
         Baseline usual = new Baseline(new Curve(WEEK, index -> WEEK.time(index) > END - 2 * HOUR ? 5 : Double.NaN));
 
         assertThat(usual.at(END)).contains(new Baseline.Band(5, 5));
     }
 
     @Test
-    void of_a_few_values_nobody_says_what_is_usual() {
+    void too_few_values_give_no_baseline() {
         assertThat(new Baseline(new Curve(WEEK, index -> index > 1003 ? 5 : Double.NaN)).at(END))
                 .isEmpty();
     }
 
     @Test
-    void all_but_one_of_a_hundred_are_found_between_two_looks() {
+    void the_99th_percentile_is_computed_between_two_samples() {
         TreeMap<Double, Double> before = new TreeMap<>(Map.of(0.001, 500.0, 0.01, 500.0, 0.1, 500.0));
         TreeMap<Double, Double> now = new TreeMap<>(Map.of(0.001, 590.0, 0.01, 598.0, 0.1, 600.0));
 

@@ -32,7 +32,7 @@ class HistoryFileTest {
     }
 
     @Test
-    void what_was_noted_is_there_after_the_process_died() {
+    void samples_survive_a_process_crash() {
         HistoryFile file = open(disk, NAMES);
         long size = disk.size(FILE);
         for (int i = 0; i < 100; i++) {
@@ -61,7 +61,7 @@ class HistoryFileTest {
     }
 
     @Test
-    void the_oldest_give_way() {
+    void the_oldest_samples_are_overwritten() {
         HistoryFile file = open(disk, NAMES);
         int slots = file.rings().getFirst().slots();
         file.add(BEGIN, row(1));
@@ -71,9 +71,9 @@ class HistoryFileTest {
         assertThat(file.rings().getFirst().get(BEGIN + slots, 0)).isEqualTo(2);
     }
 
-    /** Whatever the machine's death leaves of it, no figure is wrong. */
+    /** No sample is wrong, whatever part of the file survives a machine crash. */
     @Test
-    void a_loss_of_power_leaves_gaps_and_no_wrong_figures() {
+    void a_power_loss_leaves_gaps_but_no_wrong_samples() {
         for (int seed = 0; seed < 60; seed++) {
             SimulatedDisk machine = new SimulatedDisk(new SeededRandomness(seed));
             HistoryFile file = open(machine, NAMES);
@@ -90,9 +90,9 @@ class HistoryFileTest {
         }
     }
 
-    /** Charts are worth no trouble: a disk that refuses must not end whoever notes something. */
+    /** A disk error must not fail the caller that records a sample. */
     @Test
-    void it_opens_again_wherever_the_process_died() {
+    void the_file_reopens_after_a_crash_at_any_point() {
         for (int changes = 0; changes < 20; changes++) {
             SimulatedDisk machine = new SimulatedDisk(new SeededRandomness(changes));
             machine.dieAfter(changes);
@@ -111,7 +111,7 @@ class HistoryFileTest {
     }
 
     @Test
-    void figures_that_come_and_go_leave_the_others_as_they_are() {
+    void adding_or_removing_metrics_keeps_the_others() {
         HistoryFile file = open(disk, NAMES);
         file.add(BEGIN, row(1, 2));
 
@@ -123,7 +123,7 @@ class HistoryFileTest {
     }
 
     @Test
-    void a_damaged_file_is_begun_anew() throws UncheckedIOException {
+    void a_corrupt_file_is_reset() throws UncheckedIOException {
         open(disk, NAMES).add(BEGIN, row(1));
         disk.replace(FILE, new byte[] {1, 2, 3});
 

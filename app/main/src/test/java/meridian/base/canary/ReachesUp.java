@@ -3,7 +3,7 @@ package meridian.base.canary;
 import io.grpc.Status;
 import meridian.store.Reply;
 
-/** A canary on the lowest floor that uses the store and a protocol, in a package that nobody marked. */
+/** A canary in the lowest layer that uses the store and a protocol, in an unannotated package. */
 public final class ReachesUp {
     private ReachesUp() {}
 

@@ -2,7 +2,7 @@ package meridian.store.canary;
 
 import meridian.base.Ticker;
 
-/** A canary that applies by the clock. */
+/** A canary that reads the clock while applying. */
 public final class Applier {
     private Applier() {}
 

@@ -1,4 +1,4 @@
-/** Holds a law breaker. */
+/** Contains an architecture rule violation. */
 @NullMarked
 package meridian.store.canary;
 

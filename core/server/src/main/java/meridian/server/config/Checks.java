@@ -3,7 +3,7 @@ package meridian.server.config;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What must hold between several settings. Tells at once of all that does not. */
+/** Cross-setting validation. Reports all violations at once. */
 public final class Checks {
     private final List<String> problems = new ArrayList<>();
 

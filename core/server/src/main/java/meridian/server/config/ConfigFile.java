@@ -28,7 +28,7 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 import org.yaml.snakeyaml.nodes.Tag;
 
-/** One group of keys in a YAML file. A value may have {@code ${env:NAME}} in it where the reader lends the environment. */
+/** One group of keys in a YAML file. A value may contain {@code ${env:NAME}} if the reader supplies the environment. */
 public final class ConfigFile implements Fields {
     private static final Pattern VARIABLE = Pattern.compile("\\$\\{env:(\\w+)(?::-([^}]*))?}");
     private static final Node NOTHING = new MappingNode(Tag.MAP, List.of(), DumperOptions.FlowStyle.AUTO);
@@ -66,7 +66,7 @@ public final class ConfigFile implements Fields {
         return read(yaml, folder, _ -> Optional.empty(), part);
     }
 
-    /** @param environment what variables hold; whoever writes the file can read them, so it must be the operator */
+    /** @param environment the variables; the file's author can read them, so it must be the operator */
     public static <T> T read(String yaml, Path folder, Function<String, Optional<String>> environment, Part<T> part) {
         List<Problem> problems = new ArrayList<>();
         References references = new References();
@@ -79,7 +79,7 @@ public final class ConfigFile implements Fields {
         return value;
     }
 
-    /** Does the text set the key of a group? It must be readable. */
+    /** Whether the text sets the key of a group. It must be parsable. */
     public static boolean sets(String yaml, String group, String key) {
         return entry(parse(yaml), group).flatMap(inner -> entry(inner, key)).isPresent();
     }
@@ -98,7 +98,8 @@ public final class ConfigFile implements Fields {
             Node root = new Yaml(new LoaderOptions()).compose(new StringReader(yaml));
             return root == null ? NOTHING : root;
         } catch (MarkedYAMLException e) {
-            throw new InvalidConfigException(List.of(new Problem(line(e.getProblemMark()), "this is not YAML: " + e.getProblem())));
+            throw new InvalidConfigException(
+                    List.of(new Problem(line(e.getProblemMark()), "this is not YAML: " + e.getProblem())));
         }
     }
 
@@ -113,7 +114,7 @@ public final class ConfigFile implements Fields {
         int before = problems.size();
         try {
             T value = part.read(inner);
-            inner.complainOfUnknown();
+            inner.reportUnknown();
             return value;
         } catch (IllegalArgumentException e) {
             if (problems.size() == before) {
@@ -129,14 +130,14 @@ public final class ConfigFile implements Fields {
         String name = shown(entry.getKeyNode());
         lines.put(name, line(entry.getKeyNode().getStartMark()));
         if (given.put(name, entry.getValueNode()) != null) {
-            complain(name, "stands here twice");
+            reportError(name, "is set twice");
         }
     }
 
-    private void complainOfUnknown() {
+    private void reportUnknown() {
         given.keySet().stream()
                 .filter(name -> !known.contains(name))
-                .forEach(name -> complain(
+                .forEach(name -> reportError(
                         name,
                         "no such key; "
                                 + Spelling.closest(name, known)
@@ -144,7 +145,7 @@ public final class ConfigFile implements Fields {
                                         .orElse("known here: " + String.join(", ", known))));
     }
 
-    private void complain(String name, String what) {
+    private void reportError(String name, String what) {
         problems.add(new Problem(lines.getOrDefault(name, line), within(name) + ": " + what));
     }
 
@@ -196,14 +197,14 @@ public final class ConfigFile implements Fields {
             problems.add(new Problem(line(node.getStartMark()), within(name) + ": " + missing.getMessage()));
             return kind.parser().apply(kind.example());
         } catch (IllegalArgumentException _) {
-            // What is expected says more than what went wrong inside.
+            // The expected format is more helpful than the internal error.
         }
         problems.add(
                 new Problem(line(node.getStartMark()), within(name) + ": '" + text + "' is not " + kind.expects()));
         return kind.parser().apply(kind.example());
     }
 
-    /** Puts the environment's variables in place. One that is empty is none, as in a shell. */
+    /** Substitutes environment variables. An empty one counts as unset, as in a shell. */
     private String fill(String text) {
         return VARIABLE.matcher(text)
                 .replaceAll(found -> Matcher.quoteReplacement(environment
@@ -268,7 +269,7 @@ public final class ConfigFile implements Fields {
         for (NodeTuple entry : entries(name, "names belong here, each with its value")) {
             String key = shown(entry.getKeyNode());
             if (values.put(key, parse(kind, name + "." + key, entry.getValueNode())) != null) {
-                complain(name, "has " + key + " twice");
+                reportError(name, "has " + key + " twice");
             }
         }
         return values;
@@ -279,7 +280,7 @@ public final class ConfigFile implements Fields {
         if (node.isPresent() && node.get() instanceof MappingNode mapping) {
             return mapping.getValue();
         }
-        node.ifPresent(_ -> complain(name, expected));
+        node.ifPresent(_ -> reportError(name, expected));
         return List.of();
     }
 

@@ -8,9 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Answers every question with a sample, and notes the questions as a JSON schema. */
+/** Returns a sample for every key read, and records the keys as a JSON schema. */
 public final class Description implements Fields {
-    /** The name that samples have, also where they refer to each other. */
+    /** The name that all samples use, so that their references resolve. */
     private static final String SOME_NAME = Kinds.NAME.example();
 
     private final ObjectNode schema = JsonNodeFactory.instance.objectNode();
@@ -19,7 +19,7 @@ public final class Description implements Fields {
 
     private Description() {}
 
-    /** What may stand in a file that the part reads. */
+    /** The schema of a file that the part reads. */
     public static ObjectNode of(Part<?> part, String title) {
         Description description = new Description();
         part.read(description);
@@ -28,7 +28,7 @@ public final class Description implements Fields {
         return schema.setAll(description.schema);
     }
 
-    /** What the part makes of a file that says nothing. */
+    /** The part's result for an empty file. */
     public static <T> T defaults(Part<T> part) {
         return part.read(new Description());
     }
@@ -122,7 +122,7 @@ public final class Description implements Fields {
 
     @Override
     public void retired(String name) {
-        // Whoever writes a new file need not know.
+        // Retired keys are left out of the schema.
     }
 
     @Override
@@ -132,7 +132,7 @@ public final class Description implements Fields {
 
     private static ObjectNode describe(ObjectNode node, Kind<?> kind) {
         if (kind.choices().isEmpty()) {
-            // Numbers of kinds with units are fine without, so a text is not the only thing that is right.
+            // Kinds with units also accept plain numbers, so the type is not only a string.
             node.put("type", kind.schema()).put("$comment", kind.expects());
         } else {
             kind.choices().forEach(node.withArray("enum")::add);

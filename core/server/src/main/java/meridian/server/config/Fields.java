@@ -6,27 +6,27 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The keys of one group, asked for one by one. Whoever asks says what each key means, so that the same code reads a
- * file and describes what may stand in it.
+ * The keys of one group, read one by one. The reader supplies each key's description, so that the same code parses a
+ * file and generates its schema.
  *
- * <p>A value that cannot be read is noted as a problem and replaced by a sample, so that the rest is looked at too. Nobody
- * sees what was built from samples: whoever reads gets the problems instead.
+ * <p>An invalid value is recorded as a problem and replaced by a sample, so that the rest is checked too. Results built
+ * from samples are never returned: the caller gets the problems instead.
  */
 public interface Fields {
-    /** @param fallback what holds when the key is not there, written as it would be in the file */
+    /** @param fallback the default, in file syntax */
     <T> T value(String name, Kind<T> kind, String fallback, String meaning);
 
     <T> T required(String name, Kind<T> kind, String meaning);
 
     <T> Optional<T> optional(String name, Kind<T> kind, String meaning);
 
-    /** A list, or one value that stands for a list of one; empty when the key is not there. */
+    /** A list, or a single value as a list of one; empty if the key is absent. */
     <T> List<T> values(String name, Kind<T> kind, String meaning);
 
-    /** @param fallback what holds when the key is not there: values with commas between them, or an empty text for none */
+    /** @param fallback the default: comma-separated values, or an empty string for none */
     <T> List<T> values(String name, Kind<T> kind, String fallback, String meaning);
 
-    /** A group that is always there, if only with its defaults; it must not have required keys. */
+    /** A group that always exists, if only with its defaults; it must not have required keys. */
     <T> T group(String name, Part<T> part, String meaning);
 
     <T> Optional<T> optionalGroup(String name, Part<T> part, String meaning);
@@ -52,7 +52,7 @@ public interface Fields {
      */
     @FunctionalInterface
     interface Part<T> {
-        /** Throws {@link IllegalArgumentException} when values do not go together. */
+        /** Throws {@link IllegalArgumentException} if values are inconsistent. */
         T read(Fields fields);
     }
 }

@@ -2,7 +2,7 @@ package meridian.server.config;
 
 import java.util.List;
 
-/** A configuration that cannot be used, with all that is wrong with it. */
+/** An invalid configuration, with all its errors. */
 public final class InvalidConfigException extends IllegalArgumentException {
     private final List<Problem> problems;
 
@@ -15,12 +15,12 @@ public final class InvalidConfigException extends IllegalArgumentException {
         return problems;
     }
 
-    /** The same for people. */
+    /** The errors as human-readable lines. */
     public List<String> lines() {
         return problems.stream().map(Problem::toString).toList();
     }
 
-    /** @param line where it stands in the file, from 1 */
+    /** @param line in the file, from 1 */
     public record Problem(int line, String text) {
         @Override
         public String toString() {

@@ -7,14 +7,14 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * What a key takes.
+ * The value type of a key.
  *
- * @param expects for whoever wrote something else: what belongs here, with an example
- * @param example a value that is right, as it would stand in the file
+ * @param expects the expected format with an example, for error messages
+ * @param example a valid value, in file syntax
  * @param schema the type in JSON schema
- * @param choices all values there are, or none if they cannot be listed
- * @param parser throws {@link IllegalArgumentException} for what is wrong, saying why
- * @param group the one of the whole file in which there must be something of this name; empty if it is no such name
+ * @param choices all valid values, or none if they cannot be listed
+ * @param parser throws {@link IllegalArgumentException} with the reason for an invalid value
+ * @param group the top-level group that must define this name; empty if the value is not a reference
  */
 public record Kind<T>(
         String expects,
@@ -31,7 +31,7 @@ public record Kind<T>(
         return new Kind<>(expects, example, "string", List.of(), parser);
     }
 
-    /** The values of an enum, written in small letters with dashes. */
+    /** The values of an enum, in lower case with dashes. */
     public static <E extends Enum<E>> Kind<E> oneOf(Class<E> type) {
         List<String> choices =
                 Arrays.stream(type.getEnumConstants()).map(Kind::written).toList();
@@ -43,7 +43,7 @@ public record Kind<T>(
         });
     }
 
-    /** Also takes an empty text, for what need not be. */
+    /** Also accepts an empty string, for optional values. */
     public Kind<Optional<T>> orNothing() {
         return new Kind<>(
                 "nothing, or " + expects,
@@ -54,7 +54,7 @@ public record Kind<T>(
                 group);
     }
 
-    /** As it stands in a file. */
+    /** In file syntax. */
     public static String written(Enum<?> choice) {
         return choice.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

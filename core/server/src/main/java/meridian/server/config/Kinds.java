@@ -14,7 +14,7 @@ public final class Kinds {
     public static final Kind<String> TEXT = Kind.of("a text", "text", text -> text);
     public static final Kind<String> NAME =
             Kind.of("a name of letters, digits, dots, dashes and underscores", "api", Kinds::parseName);
-    /** One of those in the group {@code services}. */
+    /** A name in the group {@code services}. */
     public static final Kind<String> SERVICE =
             new Kind<>("the name of a service", "api", "string", List.of(), Kinds::parseName, "services");
 
@@ -25,7 +25,7 @@ public final class Kinds {
     public static final Kind<Network> NETWORK = Kind.of("a network such as 10.0.0.0/8", "10.0.0.0/8", Network::parse);
     public static final Kind<Duration> DURATION =
             Kind.of("a duration such as 500ms, 10s, 5m or 1h", "1s", Amount::duration);
-    /** More than nothing, and not finer than a millisecond, so that whoever waits for it can wait in milliseconds. */
+    /** Positive and in whole milliseconds, so that it can be used as a millisecond timeout. */
     public static final Kind<Duration> PERIOD =
             Kind.of("a duration such as 500ms, 10s, 5m, 1h or 7d", "1s", Kinds::parsePeriod);
 
@@ -42,7 +42,7 @@ public final class Kinds {
     public static final Kind<Integer> MEMORY_SIZE =
             Kind.of(MEMORY.expects(), MEMORY.example(), text -> Math.clamp(parseMemory(text), 1, Integer.MAX_VALUE));
 
-    /** An amount that memory is taken for at once. */
+    /** A size that is allocated at once. */
     public static final Kind<Integer> SIZE =
             Kind.of("an amount such as 512KiB or 64MiB, less than 2GiB", "64KiB", Kinds::parseSize);
 
@@ -61,7 +61,7 @@ public final class Kinds {
 
     private Kinds() {}
 
-    /** A number that must be within bounds, both of them included. */
+    /** A number within inclusive bounds. */
     public static Kind<Integer> number(String expects, int least, int most) {
         return new Kind<>(expects, String.valueOf(least), "integer", List.of(), text -> {
             int number = Integer.parseInt(text);

@@ -19,8 +19,8 @@ import org.yaml.snakeyaml.nodes.ScalarNode;
 import org.yaml.snakeyaml.nodes.SequenceNode;
 
 /**
- * A value as it stands in a configuration file, for people who ask where a setting comes from. Variables of the environment are
- * not filled in, and secrets are left out.
+ * A raw value from a configuration file, to show where a setting comes from. Environment variables are not substituted,
+ * and secrets are omitted.
  *
  * @param line from 1
  */
@@ -28,7 +28,7 @@ public record RawSettings(String text, int line) {
     private static final String HIDDEN = "(hidden)";
     private static final Pattern SECRET = Pattern.compile("password|secret|token|credential|jaas");
 
-    /** All of a file that was read without problems, by their keys with the sections before them. */
+    /** All values of a valid file, by full key path. */
     public static Map<String, RawSettings> in(String yaml) {
         Map<String, RawSettings> found = new LinkedHashMap<>();
         Node root = new Yaml(new LoaderOptions()).compose(new StringReader(yaml));
@@ -56,7 +56,8 @@ public record RawSettings(String text, int line) {
 
     private static void collect(String path, Node node, Map<String, RawSettings> found) {
         if (!path.isEmpty()) {
-            found.put(path, new RawSettings(text(path, node), node.getStartMark().getLine() + 1));
+            found.put(
+                    path, new RawSettings(text(path, node), node.getStartMark().getLine() + 1));
         }
         if (node instanceof MappingNode mapping) {
             for (NodeTuple entry : mapping.getValue()) {
@@ -80,7 +81,7 @@ public record RawSettings(String text, int line) {
         };
     }
 
-    /** The name of a file in which a secret lies is none. */
+    /** The path of a secret file is not itself a secret. */
     private static boolean isSecret(String key) {
         return SECRET.matcher(key.toLowerCase(Locale.ROOT)).find() && !key.endsWith("-file");
     }

@@ -8,14 +8,14 @@ import java.util.Set;
 import meridian.base.Spelling;
 import meridian.server.config.InvalidConfigException.Problem;
 
-/** Names in a file that must stand elsewhere in it, too, which is known when all of it was read. */
+/** References between names in a file, resolved after the whole file is read. */
 final class References {
     private final Map<String, Set<String>> groups = new HashMap<>();
     private final List<Reference> all = new ArrayList<>();
 
     private record Reference(int line, String where, String name, String group) {}
 
-    /** @param names what a group of the whole file holds */
+    /** @param names the names that a top-level group defines */
     void define(String group, Set<String> names) {
         groups.put(group, names);
     }
@@ -24,7 +24,7 @@ final class References {
         all.add(new Reference(line, where, name, group));
     }
 
-    /** What is not there. Where a file has no such group at all, it is a part of another one. */
+    /** The unresolved references. A file without such a group is a fragment of another one. */
     List<Problem> problems() {
         return all.stream()
                 .filter(each ->

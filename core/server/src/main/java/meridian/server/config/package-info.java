@@ -1,4 +1,7 @@
-/** Reads configuration files: every problem at once, each with its line, and the same code describes what may stand there. */
+/**
+ * Reads configuration files: reports all errors at once, each with its line, and generates the schema from the same
+ * code.
+ */
 @NullMarked
 package meridian.server.config;
 

@@ -3,7 +3,7 @@ package meridian.server.streaming;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** A stream that only has to read many bytes at once. */
+/** Base class for streams that implement only bulk reads. */
 public abstract class BulkInput extends InputStream {
     @Override
     public abstract int read(byte[] into, int offset, int length) throws IOException;

@@ -19,11 +19,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
-/** What has come on a connection and was not read yet. */
+/** The received but unread data of a connection. */
 final class Inbound extends ChannelInboundHandlerAdapter {
     private static final int UNREAD_MAX = 512 << 10;
 
-    /** Until somebody reads the body: all connections together must fit into memory. */
+    /** Until the body is read: all connections together must fit into memory. */
     private static final int UNASKED_MAX = 32 << 10;
 
     private static final int MESSAGE_BYTES = 4 << 10;
@@ -39,7 +39,7 @@ final class Inbound extends ChannelInboundHandlerAdapter {
     private final AtomicInteger unread = new AtomicInteger();
     private volatile int unreadMax = UNASKED_MAX;
 
-    // The event loop's.
+    // Confined to the event loop.
     private boolean busy;
     private int pipelined;
     private volatile boolean closing;
@@ -80,7 +80,7 @@ final class Inbound extends ChannelInboundHandlerAdapter {
 
     private void throttle() {
         channel.config().setAutoRead(closing || unread.get() < unreadMax);
-        // The reader may have taken all, and seen no reason to call.
+        // The reader may have consumed everything without resuming reads.
         if (unread.get() < unreadMax) {
             channel.config().setAutoRead(true);
         }
@@ -100,7 +100,7 @@ final class Inbound extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** For the thread that serves, which has to release it. */
+    /** For the serving thread, which must release it. */
     HttpContent take(MinDataRate pace) throws IOException {
         unreadMax = UNREAD_MAX;
         pace.await(nanos -> arrivals.tryAcquire(nanos, TimeUnit.NANOSECONDS));
@@ -113,7 +113,10 @@ final class Inbound extends ChannelInboundHandlerAdapter {
         return piece;
     }
 
-    /** If it is not kept, what still comes is dropped for a while: a reset would take the answer from a client that still sends. */
+    /**
+     * Without keep-alive, further input is discarded for a while: a reset would lose the response for a client that is
+     * still sending.
+     */
     void served(boolean keep, ChannelFuture written) {
         unreadMax = UNASKED_MAX;
         channel.eventLoop().execute(() -> {

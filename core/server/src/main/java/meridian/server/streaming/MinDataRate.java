@@ -23,7 +23,7 @@ final class MinDataRate {
     private long behind;
 
     interface Wait {
-        /** Returns whether it came in time. */
+        /** Returns whether it arrived in time. */
         boolean atMost(long nanos) throws InterruptedException;
     }
 

@@ -28,7 +28,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 
-/** One request and its answer. */
+/** One request and its response. */
 public final class StreamingExchange {
     private static final int SMALL_BYTES = 32 << 10;
 
@@ -36,12 +36,12 @@ public final class StreamingExchange {
     private final HttpRequest head;
     private final MinDataRate pace;
     private final Runnable trusted;
-    private final HttpHeaders answer = new DefaultHttpHeaders();
+    private final HttpHeaders response = new DefaultHttpHeaders();
     private ByteBuf piece = Unpooled.EMPTY_BUFFER;
     private ChannelFuture written;
     private boolean continued;
     private boolean bodyEnded;
-    private boolean answered;
+    private boolean responded;
     private int status;
 
     StreamingExchange(Inbound inbound, HttpRequest head, MinDataRate pace, Runnable trusted) {
@@ -60,17 +60,17 @@ public final class StreamingExchange {
         return ((InetSocketAddress) inbound.channel.remoteAddress()).getAddress();
     }
 
-    /** The connection no longer gives way to new ones. */
+    /** The connection can no longer be evicted by new ones. */
     public void trust() {
         trusted.run();
     }
 
-    /** Those of the answer. */
+    /** The response headers. */
     public HttpHeaders headers() {
-        return answer;
+        return response;
     }
 
-    /** 0 until the answer has begun. */
+    /** 0 until the response has begun. */
     public int status() {
         return status;
     }
@@ -113,7 +113,7 @@ public final class StreamingExchange {
         respond(code, body.length, List.of(body).iterator());
     }
 
-    /** Nothing is sent before the first piece is there, so a failure to get it can still be told. */
+    /** Nothing is sent before the first chunk is available, so a failure to get it can still be reported. */
     public void respond(int code, long length, Iterator<byte[]> body) throws IOException {
         Iterator<byte[]> pieces = head.method().equals(HttpMethod.HEAD) ? Collections.emptyIterator() : body;
         byte[] next = pieces.hasNext() ? pieces.next() : new byte[0];
@@ -124,19 +124,20 @@ public final class StreamingExchange {
         }
         status = code;
         if (code != HttpResponseStatus.NOT_MODIFIED.code()) {
-            answer.set(HttpHeaderNames.CONTENT_LENGTH, length);
+            response.set(HttpHeaderNames.CONTENT_LENGTH, length);
         }
-        HttpUtil.setKeepAlive(answer, head.protocolVersion(), bodyEnded && HttpUtil.isKeepAlive(head));
-        inbound.channel.write(new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(code), answer));
+        HttpUtil.setKeepAlive(response, head.protocolVersion(), bodyEnded && HttpUtil.isKeepAlive(head));
+        inbound.channel.write(
+                new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(code), response));
         for (; pieces.hasNext(); next = pieces.next()) {
             send(new DefaultHttpContent(Unpooled.wrappedBuffer(next)));
         }
         send(new DefaultLastHttpContent(Unpooled.wrappedBuffer(next)));
-        // Large answers that nobody reads are bounded by the threads, small ones by the connections.
+        // Unread large responses are bounded by the threads, small ones by the connections.
         if (next.length > SMALL_BYTES) {
             awaitWritten();
         }
-        answered = true;
+        responded = true;
     }
 
     private void send(HttpContent content) throws IOException {
@@ -152,10 +153,10 @@ public final class StreamingExchange {
         }
     }
 
-    /** An answer that broke off ends the connection, so that nobody takes it for whole. */
+    /** An aborted response closes the connection, so that the client does not take it as complete. */
     void end() {
         piece.release();
-        if (!answered) {
+        if (!responded) {
             inbound.channel.close();
             return;
         }

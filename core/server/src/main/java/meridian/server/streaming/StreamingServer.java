@@ -14,7 +14,10 @@ import java.util.function.Consumer;
 import meridian.base.Ticker;
 import meridian.server.Listener;
 
-/** Event loops read heads and bodies; a thread of a pool serves each request, and the client can be no faster than it. */
+/**
+ * Streaming HTTP server: event loops read headers and bodies, and a pool thread serves each request, with backpressure
+ * on the client.
+ */
 public final class StreamingServer implements AutoCloseable {
     public static final int CONNECTIONS_MAX = 1024;
     private static final int HEAD_BYTES_MAX = 16 << 10;
@@ -47,7 +50,7 @@ public final class StreamingServer implements AutoCloseable {
                 .pipeline()
                 .addLast(codec(), new Inbound(client.channel(), threads, (inbound, head) -> {
                     StreamingExchange exchange = new StreamingExchange(
-                            inbound, head, new MinDataRate(ticker, readTimeout, saturated), client.slot()::asked);
+                            inbound, head, new MinDataRate(ticker, readTimeout, saturated), client.slot()::requested);
                     try {
                         handler.accept(exchange);
                     } finally {

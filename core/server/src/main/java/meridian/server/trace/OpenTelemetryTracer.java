@@ -24,7 +24,7 @@ import meridian.base.Durations;
 import meridian.base.Environment;
 import org.jspecify.annotations.Nullable;
 
-/** Sends spans in batches, from a thread of its own. What a slow collector leaves no room for is dropped. */
+/** Exports spans in batches on its own thread. Spans are dropped if a slow collector fills the queue. */
 final class OpenTelemetryTracer implements Tracer {
     private static final Duration BATCH = Duration.ofSeconds(1);
     private static final int QUEUED_MAX = 8192;
@@ -32,7 +32,7 @@ final class OpenTelemetryTracer implements Tracer {
 
     private static final TextMapGetter<String> HEADER = new TextMapGetter<>() {
         @Override
-        @SuppressWarnings("deprecation") // It is abstract all the same.
+        @SuppressWarnings("deprecation") // Unused, but abstract.
         public Iterable<String> keys(String traceparent) {
             return List.of(TRACEPARENT);
         }

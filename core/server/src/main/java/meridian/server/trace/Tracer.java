@@ -3,21 +3,24 @@ package meridian.server.trace;
 import meridian.base.Durations;
 import org.jspecify.annotations.Nullable;
 
-/** Begins spans. Whoever has none traces nothing, and loads no class of OpenTelemetry. It never blocks, but when it is closed. */
+/**
+ * Starts spans. Without a tracer nothing is traced and no OpenTelemetry class is loaded. It never blocks, except on
+ * close.
+ */
 public interface Tracer extends AutoCloseable {
     /** The header of W3C Trace Context. */
     String TRACEPARENT = "traceparent";
 
-    /** For a request that this process serves, below the span that its sender names. */
+    /** For a request that this process serves, as a child of the sender's span. */
     Span begin(String name, @Nullable String traceparent);
 
-    /** Sends what is left. */
+    /** Flushes pending spans. */
     @Override
     void close();
 
-    /** A request that is under way. */
+    /** An in-flight request. */
     interface Span {
-        /** For whoever is asked on its behalf. */
+        /** The header to propagate downstream. */
         String traceparent();
 
         boolean isSampled();
@@ -26,7 +29,7 @@ public interface Tracer extends AutoCloseable {
 
         Span with(String attribute, long value);
 
-        /** Adds as its children those of them that have ended since it began. */
+        /** Adds the intervals that have ended since its start as child spans. */
         void addSteps(String name, Durations steps);
 
         void end(boolean failed);

@@ -21,15 +21,15 @@ public record TracingConfig(Optional<URI> endpoint, double sampleRatio) {
                 fields.optional(
                         "endpoint",
                         Kind.of("a URL such as http://127.0.0.1:4318", "http://127.0.0.1:4318", TracingConfig::url),
-                        "Where spans are sent by OTLP over HTTP, without `/v1/traces`. Without it nothing is traced."),
+                        "The OTLP/HTTP endpoint for spans, without `/v1/traces`. If unset, nothing is traced."),
                 fields.value(
                         "sample-ratio",
                         Kind.of("a number from 0 to 1", RATIO_DEFAULT, TracingConfig::ratio),
                         RATIO_DEFAULT,
-                        "The share of requests that begin a trace. Those with a `traceparent` are sampled as it says."));
+                        "The fraction of requests that start a trace. Those with a `traceparent` follow its sampling flag."));
     }
 
-    /** By OpenTelemetry's own variables, for a process that has no node's configuration. */
+    /** From OpenTelemetry's standard variables, for a process without a node configuration. */
     public static TracingConfig of(Map<String, String> environment) {
         return new TracingConfig(
                 Optional.ofNullable(environment.get("OTEL_EXPORTER_OTLP_ENDPOINT"))
@@ -40,7 +40,7 @@ public record TracingConfig(Optional<URI> endpoint, double sampleRatio) {
 
     private static URI url(String text) {
         if (!text.matches("https?://.+")) {
-            throw new IllegalArgumentException(text + " is no URL of HTTP");
+            throw new IllegalArgumentException(text + " is not an HTTP URL");
         }
         return URI.create(text.replaceFirst("/$", ""));
     }
@@ -53,7 +53,7 @@ public record TracingConfig(Optional<URI> endpoint, double sampleRatio) {
         return ratio;
     }
 
-    /** @param resource who traces, in OpenTelemetry's attributes */
+    /** @param resource the OpenTelemetry resource attributes */
     public Optional<Tracer> open(Map<String, String> resource, Environment ports) {
         return endpoint.map(collector -> new OpenTelemetryTracer(collector, sampleRatio, resource, ports));
     }

@@ -13,33 +13,37 @@ import org.junit.jupiter.api.Test;
 
 class ConfigFileTest {
     private record Shop(
-            String name, Duration open, List<Integer> shelves, Map<String, Door> doors, Optional<Door> exit) {
+            String name,
+            Duration open,
+            List<Integer> shelves,
+            Map<String, ConnectionGate> doors,
+            Optional<ConnectionGate> exit) {
         static Shop read(Fields fields) {
             return new Shop(
                     fields.required("name", Kinds.NAME, "What stands above the entrance."),
                     fields.value("open", Kinds.DURATION, "8h", "How long it is open."),
                     fields.values("shelves", Kinds.COUNT, "Their numbers."),
-                    fields.named("doors", Door::read, "Where to enter."),
-                    fields.optionalGroup("exit", Door::read, "Where to leave."));
+                    fields.named("doors", ConnectionGate::read, "Where to enter."),
+                    fields.optionalGroup("exit", ConnectionGate::read, "Where to leave."));
         }
     }
 
-    private record Door(int width, int height) {
-        Door {
+    private record ConnectionGate(int width, int height) {
+        ConnectionGate {
             if (width > height) {
                 throw new IllegalArgumentException("width " + width + " exceeds height " + height + ": turn it");
             }
         }
 
-        static Door read(Fields fields) {
-            return new Door(
+        static ConnectionGate read(Fields fields) {
+            return new ConnectionGate(
                     fields.value("width", Kinds.COUNT, "1", "In metres."),
                     fields.value("height", Kinds.COUNT, "2", "In metres."));
         }
     }
 
     @Test
-    void a_file_becomes_what_it_describes() {
+    void a_file_is_parsed_into_its_configuration() {
         Shop shop = read("""
                 name: corner
                 shelves: [3, 4]
@@ -52,7 +56,7 @@ class ConfigFileTest {
                         "corner",
                         Duration.ofHours(8),
                         List.of(3, 4),
-                        Map.of("front", new Door(2, 2), "back", new Door(1, 2)),
+                        Map.of("front", new ConnectionGate(2, 2), "back", new ConnectionGate(1, 2)),
                         Optional.empty()));
     }
 
@@ -62,7 +66,7 @@ class ConfigFileTest {
     }
 
     @Test
-    void all_problems_are_told_at_once_with_their_lines() {
+    void all_errors_are_reported_at_once_with_their_lines() {
         assertThat(problems("""
                 open: late
                 shelfs: 7
@@ -79,12 +83,12 @@ class ConfigFileTest {
                         "line 1: open: 'late' is not a duration such as 500ms, 10s, 5m or 1h",
                         "line 2: shelfs: no such key; did you mean shelves?",
                         "line 5: doors.front: width 3 exceeds height 2: turn it",
-                        "line 8: doors.back.width: stands here twice",
+                        "line 8: doors.back.width: is set twice",
                         "line 9: exit: keys belong here, not 'left'");
     }
 
     @Test
-    void values_can_stand_under_names() {
+    void values_can_have_user_defined_names() {
         Fields.Part<Map<String, Integer>> part = fields -> fields.namedValues("prices", Kinds.COUNT, "In cents.");
         assertThat(ConfigFile.read("prices: {bread: 300, Élan: 7}", Path.of(""), part))
                 .containsExactly(Map.entry("bread", 300), Map.entry("Élan", 7));
@@ -111,12 +115,12 @@ class ConfigFileTest {
     }
 
     @Test
-    void what_is_no_yaml_is_told_with_its_line() {
+    void invalid_yaml_is_reported_with_its_line() {
         assertThat(problems("name: corner\nopen: [")).singleElement().asString().startsWith("line 2: this is not YAML");
     }
 
     @Test
-    void the_same_code_describes_what_may_stand_there() {
+    void the_same_code_generates_the_schema() {
         assertThat(Description.of(Shop::read, "A shop").toPrettyString())
                 .contains("\"required\" : [ \"name\" ]", "\"default\" : \"8h\"", "\"description\" : \"In metres.\"");
     }

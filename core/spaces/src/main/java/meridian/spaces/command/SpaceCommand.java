@@ -32,7 +32,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Makes, shows and deletes spaces. */
+/** Creates, shows and deletes spaces. */
 public abstract class SpaceCommand implements Callable<Integer> {
     private static final Duration READY_MAX = Duration.ofSeconds(20);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
@@ -50,7 +50,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
     public static CommandEntry group(CommandContext context) {
         return CommandEntry.group(
                 "space",
-                "Says where keys live and what they must survive.",
+                "Manages spaces: key placement and survival goals.",
                 () -> List.of(
                         CommandEntry.of("create", () -> new Create(context)),
                         CommandEntry.of("list", () -> new ListSpaces(context)),
@@ -73,7 +73,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
         return cluster.spaces().survey(SurveyRequest.getDefaultInstance());
     }
 
-    /** The last one, also if it is not as wanted after a while. */
+    /** Returns the last survey, even if the condition is not met before the timeout. */
     private static SurveyResponse await(ClusterConnection cluster, Predicate<SurveyResponse> wanted) {
         long begin = Machine.ticker().nanos();
         SurveyResponse survey = survey(cluster);
@@ -84,7 +84,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
         return survey;
     }
 
-    /** Nodes say where they are a moment after their first start. */
+    /** Nodes announce their sites shortly after their first start. */
     private static SurveyResponse awaitRegions(ClusterConnection cluster) {
         return await(
                 cluster,
@@ -98,7 +98,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
 
     final void show(List<SpaceStatus> spaces) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("SPACE", "HOME", "SURVIVES", "LEADER", "VOTERS", "CAN LOSE NOW", "PORT"));
+        rows.add(List.of("SPACE", "HOME", "SURVIVES", "LEADER", "VOTERS", "TOLERATES LOSS OF", "PORT"));
         for (SpaceStatus space : spaces) {
             rows.add(List.of(
                     space.getName(),
@@ -116,7 +116,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
 
     @Command(
             name = "create",
-            description = "Makes a keyspace with a replication group of its own.",
+            description = "Creates a keyspace with its own replication group.",
             footer = {
                 "",
                 "Examples:",
@@ -131,7 +131,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
         @Option(
                 names = "--home",
                 paramLabel = "REGION",
-                description = "Where its leader is (default: where the node is that is asked).")
+                description = "The leader's region (default: that of the contacted node).")
         private String home = "";
 
         @Option(
@@ -140,16 +140,13 @@ public abstract class SpaceCommand implements Callable<Integer> {
                 description = "region, zone or none (default: region where there are three, else zone).")
         private @Nullable String survive;
 
-        @Option(
-                names = "--port",
-                paramLabel = "PORT",
-                description = "A port of its own, for clients that know only etcd.")
+        @Option(names = "--port", paramLabel = "PORT", description = "A dedicated port, for plain etcd clients.")
         private int port;
 
         @Option(
                 names = "--quota-mib",
                 paramLabel = "N",
-                description = "How large it may grow (default: as the default space).")
+                description = "Size quota (default: that of the default space).")
         private int quota;
 
         @Option(
@@ -174,16 +171,17 @@ public abstract class SpaceCommand implements Callable<Integer> {
                             .setKind(kind)
                             .setQuotaBytes((long) quota << 20)
                             .build());
-            show(made(await(cluster, survey -> made(survey).stream().anyMatch(space -> isServed(space, survey)))));
+            show(created(await(
+                    cluster, survey -> created(survey).stream().anyMatch(space -> isServed(space, survey)))));
         }
 
-        private List<SpaceStatus> made(SurveyResponse survey) {
+        private List<SpaceStatus> created(SurveyResponse survey) {
             return survey.getSpacesList().stream()
                     .filter(each -> each.getName().equals(name))
                     .toList();
         }
 
-        /** From its home, and by all nodes that are up. */
+        /** Served from its home region, and by all nodes that are up. */
         private static boolean isServed(SpaceStatus space, SurveyResponse survey) {
             return (space.hasPaxos()
                             || SpaceHealthText.leader(space)
@@ -200,7 +198,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
 
     @Command(
             name = "list",
-            description = "Shows the spaces, and what each can lose now.",
+            description = "Lists the spaces and their current fault tolerance.",
             footer = {"", "Examples:", "  meridian space list"})
     static final class ListSpaces extends SpaceCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
@@ -221,7 +219,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
 
     @Command(
             name = "show",
-            description = "Shows what each node is to a space, and in a Paxos space what its writes cost.",
+            description = "Shows each node's role in a space, and the write cost in a Paxos space.",
             footer = {"", "Examples:", "  meridian space show carts"})
     static final class Show extends SpaceCommand {
         @Parameters(paramLabel = "NAME", description = "The space's name.")
@@ -258,7 +256,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
                     space.hasPaxos()
                             ? rows
                             : rows.stream().map(row -> row.subList(0, 4)).toList());
-            screen.remark("Can lose now: " + SpaceHealthText.canLose(space) + "."
+            screen.remark("Tolerates the loss of: " + SpaceHealthText.canLose(space) + "."
                     + (space.getPaxos().getJoint() ? " An acceptor is being replaced." : ""));
         }
 
@@ -275,7 +273,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
 
     @Command(
             name = "alter",
-            description = "Gives a space another home, among the regions that vote in it.",
+            description = "Moves a space's home to another region that has voters.",
             footer = {"", "Examples:", "  meridian space alter default --home eu"})
     static final class Alter extends SpaceCommand {
         @Parameters(paramLabel = "NAME", description = "The space's name.")
@@ -285,7 +283,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
                 names = "--home",
                 paramLabel = "REGION",
                 required = true,
-                description = "Where its leader belongs; for the default space '' lets it be anywhere.")
+                description = "The leader's region; for the default space '' allows any.")
         private String home = "";
 
         Alter(CommandContext context) {
@@ -328,7 +326,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
     /** {@code region list}. */
     @Command(
             name = "list",
-            description = "Shows the regions, and what would stop without each.",
+            description = "Lists the regions and the impact of losing each.",
             footer = {"", "Examples:", "  meridian region list"})
     public static final class ListRegions extends SpaceCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")

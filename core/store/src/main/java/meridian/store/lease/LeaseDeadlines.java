@@ -10,15 +10,15 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * When which lease runs out, on the leader's ticker. A lease whose end was decided is <em>ending</em>: it keeps its
- * place, but nothing moves its deadline any more until {@link #keep} says that it did not end after all.
+ * Lease deadlines on the leader's ticker. A lease whose expiry was proposed is <em>ending</em>: it stays in the table,
+ * but its deadline is frozen until {@link #keep} reports that it did not expire after all.
  */
 final class LeaseDeadlines {
     private final Map<Long, Held> byId = new HashMap<>();
     private final TreeSet<Held> byDeadline =
             new TreeSet<>(Comparator.comparingLong(Held::deadline).thenComparingLong(Held::id));
 
-    /** Starts the lease's time, also of one that is there already. */
+    /** Starts the lease's TTL, even if the lease already exists. */
     void start(long id, Duration timeToLive, long now) {
         end(id);
         insert(new Held(id, timeToLive, now + nanos(timeToLive), false));
@@ -32,12 +32,12 @@ final class LeaseDeadlines {
         return byId.containsKey(id);
     }
 
-    boolean isEnding(long id) {
+    boolean isExpiring(long id) {
         Held held = byId.get(id);
         return held != null && held.ending;
     }
 
-    /** Starts the lease's time afresh; empty if there is no such lease or it is ending. */
+    /** Resets the lease's TTL; empty if there is no such lease or it is ending. */
     Optional<Duration> renew(long id, long now) {
         Held held = byId.get(id);
         if (held == null || held.ending) {
@@ -59,7 +59,7 @@ final class LeaseDeadlines {
         }
     }
 
-    /** Takes up to {@code max} leases that have run out; they are ending from now on. */
+    /** Takes up to {@code max} overdue leases and marks them as ending. */
     List<Long> takeDue(long now, int max) {
         List<Long> due = new ArrayList<>();
         while (due.size() < max && !byDeadline.isEmpty() && byDeadline.getFirst().deadline <= now) {
@@ -70,7 +70,7 @@ final class LeaseDeadlines {
         return due;
     }
 
-    /** The leases did not end: they have run out, but may still be renewed. */
+    /** The expiry was not applied: the leases are overdue, but may still be renewed. */
     void keep(List<Long> ids) {
         for (long id : ids) {
             Held held = byId.get(id);
@@ -80,7 +80,7 @@ final class LeaseDeadlines {
         }
     }
 
-    /** Moves all deadlines, for a time in which nobody could be heard. */
+    /** Extends all deadlines, for a period in which no renewal could be received. */
     void delay(Duration by) {
         List<Held> all = List.copyOf(byDeadline);
         byDeadline.clear();
@@ -94,7 +94,7 @@ final class LeaseDeadlines {
         byDeadline.add(held);
     }
 
-    /** Far deadlines are capped, so that they stay comparable: nobody waits 146 years. */
+    /** Distant deadlines are capped at 146 years, so that they stay comparable. */
     private static long nanos(Duration time) {
         return time.compareTo(Duration.ofNanos(Long.MAX_VALUE / 2)) < 0 ? time.toNanos() : Long.MAX_VALUE / 2;
     }

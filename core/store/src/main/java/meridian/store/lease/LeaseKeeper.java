@@ -16,9 +16,9 @@ import meridian.store.Store;
 import meridian.store.StoreConfig;
 import meridian.store.Submitter;
 import meridian.store.Threads;
-import meridian.store.lease.LeaseQuestion.LeaseAnswer;
-import meridian.store.state.ResultCodec;
+import meridian.store.lease.LeaseQuestion.LeaseResponse;
 import meridian.store.state.AppliedListener;
+import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreCodec;
 import meridian.store.state.StoreCommand;
 import meridian.store.state.StoreMachine;
@@ -26,18 +26,18 @@ import meridian.store.state.View;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the deadlines of the leases while this node leads, renews them and ends those that run out.
+ * Tracks lease deadlines while this node is the leader: renews leases and expires overdue ones.
  *
- * <p>Deadlines live in memory only. A new leader gives every lease its full time again, counted from after a read
- * barrier of its own term: that is later than any renewal that an earlier leader can have confirmed, because a leader
- * confirms a renewal only after a barrier that began after it. So no lease ends early while its owner's renewals are
- * confirmed, and none outlives its owner by more than one full time per change of the leader.
+ * <p>Deadlines are in memory only. A new leader gives every lease its full TTL again, counted from after a read barrier
+ * of its own term: that is later than any renewal confirmed by an earlier leader, because a leader confirms a renewal
+ * only after a barrier that began after it. So no lease expires early while its renewals are confirmed, and none
+ * outlives its owner by more than one TTL per leader change.
  *
- * <p>Whether a barrier was answered under our own leadership shows in the applied position: a later leader answers
- * barriers only behind an entry of its own term, and that entry would be applied here by then.
+ * <p>The applied position shows whether a barrier completed under this node's leadership: a later leader completes
+ * barriers only after an entry of its own term, and that entry would be applied here by then.
  */
-public final class LeaseKeeper implements AppliedListener, Replicator.Answerer, AutoCloseable {
-    /** When this much lies between two ticks, the process stood still, and so did every renewal on its way to it. */
+public final class LeaseKeeper implements AppliedListener, Replicator.Responder, AutoCloseable {
+    /** A gap this long between two ticks means that the process was paused, and so were all incoming renewals. */
     private static final Duration STANDSTILL = Duration.ofSeconds(1);
 
     private static final int LOADED_AT_ONCE = 1_000;
@@ -78,7 +78,7 @@ public final class LeaseKeeper implements AppliedListener, Replicator.Answerer, 
         }
     }
 
-    /** Those that this node watches over, while it leads. */
+    /** The number of leases that this node tracks as the leader. */
     public int leases() {
         LeaseTerm current = leading;
         return current == null ? 0 : current.size();
@@ -147,7 +147,7 @@ public final class LeaseKeeper implements AppliedListener, Replicator.Answerer, 
         }
     }
 
-    /** Does this node still lead in the term, at some moment after the call? */
+    /** Confirms that this node is still the leader in the term at some point after the call. */
     private CompletableFuture<Boolean> confirm(LeaseTerm mine) {
         return replicator
                 .readBarrier()
@@ -186,8 +186,8 @@ public final class LeaseKeeper implements AppliedListener, Replicator.Answerer, 
     }
 
     /**
-     * While the fate of a proposal is unknown it may still come true, so the leases must not be renewed: they end by
-     * another proposal, or live on under the next leader.
+     * A proposal with an unknown outcome may still be applied, so the leases must not be renewed: they expire through
+     * another proposal, or survive under the next leader.
      */
     private void proposed(LeaseTerm mine, List<Long> due, Reply<?> reply) {
         switch (reply) {
@@ -203,39 +203,41 @@ public final class LeaseKeeper implements AppliedListener, Replicator.Answerer, 
     }
 
     @Override
-    public CompletableFuture<Bytes> answer(Bytes question) {
+    public CompletableFuture<Bytes> respond(Bytes question) {
         LeaseTerm current = leading;
-        CompletableFuture<LeaseAnswer> answer = current == null || !current.isLoaded()
-                ? CompletableFuture.completedFuture(new LeaseAnswer.NotLeading())
+        CompletableFuture<LeaseResponse> response = current == null || !current.isLoaded()
+                ? CompletableFuture.completedFuture(new LeaseResponse.NotLeading())
                 : switch (LeaseQuestion.decode(question)) {
                     case LeaseQuestion.Renew(long id) -> renew(current, id);
                     case LeaseQuestion.Remaining(long id) -> remaining(current, id);
                 };
-        return answer.thenApply(LeaseQuestion::encode);
+        return response.thenApply(LeaseQuestion::encode);
     }
 
-    private CompletableFuture<LeaseAnswer> renew(LeaseTerm mine, long id) {
+    private CompletableFuture<LeaseResponse> renew(LeaseTerm mine, long id) {
         return switch (mine.renew(id, ticker.nanos())) {
-            case LeaseTerm.Renewal.Ending(CompletableFuture<Void> outcome) -> outcome.thenCompose(_ -> renew(mine, id));
-            case LeaseTerm.Renewal.Renewed() -> confirmed(mine, id, lease -> new LeaseAnswer.Alive(lease.timeToLive()));
-            case LeaseTerm.Renewal.Absent() -> confirmed(mine, id, _ -> new LeaseAnswer.NotLeading());
+            case LeaseTerm.Renewal.Expiring(CompletableFuture<Void> outcome) ->
+                outcome.thenCompose(_ -> renew(mine, id));
+            case LeaseTerm.Renewal.Renewed() ->
+                confirmed(mine, id, lease -> new LeaseResponse.Alive(lease.timeToLive()));
+            case LeaseTerm.Renewal.Absent() -> confirmed(mine, id, _ -> new LeaseResponse.NotLeading());
         };
     }
 
-    private CompletableFuture<LeaseAnswer> remaining(LeaseTerm mine, long id) {
-        LeaseAnswer ifAlive = mine.remaining(id, ticker.nanos())
-                .<LeaseAnswer>map(LeaseAnswer.Alive::new)
-                .orElseGet(LeaseAnswer.NotLeading::new);
+    private CompletableFuture<LeaseResponse> remaining(LeaseTerm mine, long id) {
+        LeaseResponse ifAlive = mine.remaining(id, ticker.nanos())
+                .<LeaseResponse>map(LeaseResponse.Alive::new)
+                .orElseGet(LeaseResponse.NotLeading::new);
         return confirmed(mine, id, _ -> ifAlive);
     }
 
-    /** The last word on whether there is such a lease has the state, as it is once our leadership is confirmed. */
-    private CompletableFuture<LeaseAnswer> confirmed(
-            LeaseTerm mine, long id, Function<Store.Lease, LeaseAnswer> ifThere) {
+    /** Whether the lease exists is decided by the state after leadership is confirmed. */
+    private CompletableFuture<LeaseResponse> confirmed(
+            LeaseTerm mine, long id, Function<Store.Lease, LeaseResponse> ifThere) {
         return confirm(mine)
                 .thenApply(confirmed -> confirmed
-                        ? lease(id).map(ifThere).orElseGet(LeaseAnswer.Ended::new)
-                        : new LeaseAnswer.NotLeading());
+                        ? lease(id).map(ifThere).orElseGet(LeaseResponse.Ended::new)
+                        : new LeaseResponse.NotLeading());
     }
 
     private List<Store.Lease> stored() {

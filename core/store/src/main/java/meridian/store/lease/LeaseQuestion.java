@@ -6,25 +6,25 @@ import meridian.base.ByteReader.Malformed;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 
-/** What nodes ask the leader about a lease. Both sides may run different versions for a while: tags keep their meaning. */
+/** Lease requests from nodes to the leader. The two sides may run different versions, so tags keep their meaning. */
 sealed interface LeaseQuestion {
     long id();
 
-    /** Starts the lease's time afresh. */
+    /** Resets the lease's TTL. */
     record Renew(long id) implements LeaseQuestion {}
 
-    /** Asks how long it has left. */
+    /** Queries the remaining TTL. */
     record Remaining(long id) implements LeaseQuestion {}
 
-    /** What the leader says. */
-    sealed interface LeaseAnswer {
-        /** @param time the full time after a renewal, else what is left */
-        record Alive(Duration time) implements LeaseAnswer {}
+    /** The leader's response. */
+    sealed interface LeaseResponse {
+        /** @param time the full TTL after a renewal, otherwise the remaining TTL */
+        record Alive(Duration time) implements LeaseResponse {}
 
-        record Ended() implements LeaseAnswer {}
+        record Ended() implements LeaseResponse {}
 
-        /** The node that was asked does not lead, or does not yet know the leases: ask again. */
-        record NotLeading() implements LeaseAnswer {}
+        /** The node is not the leader, or has not loaded the leases yet: retry. */
+        record NotLeading() implements LeaseResponse {}
     }
 
     int RENEW = 1;
@@ -49,28 +49,28 @@ sealed interface LeaseQuestion {
         return switch (tag) {
             case RENEW -> new Renew(reader.varint());
             case REMAINING -> new Remaining(reader.varint());
-            default -> throw new Malformed("an unknown question about a lease " + tag);
+            default -> throw new Malformed("an unknown lease request " + tag);
         };
     }
 
-    static Bytes encode(LeaseAnswer answer) {
+    static Bytes encode(LeaseResponse response) {
         ByteWriter writer = new ByteWriter(CAPACITY);
-        switch (answer) {
-            case LeaseAnswer.Alive(Duration time) -> writer.u8(ALIVE).varint(time.toMillis());
-            case LeaseAnswer.Ended() -> writer.u8(ENDED);
-            case LeaseAnswer.NotLeading() -> writer.u8(NOT_LEADING);
+        switch (response) {
+            case LeaseResponse.Alive(Duration time) -> writer.u8(ALIVE).varint(time.toMillis());
+            case LeaseResponse.Ended() -> writer.u8(ENDED);
+            case LeaseResponse.NotLeading() -> writer.u8(NOT_LEADING);
         }
         return Bytes.wrap(writer.toArray());
     }
 
-    static LeaseAnswer decodeAnswer(Bytes bytes) {
+    static LeaseResponse decodeResponse(Bytes bytes) {
         ByteReader reader = new ByteReader(bytes.array());
         int tag = reader.u8();
         return switch (tag) {
-            case ALIVE -> new LeaseAnswer.Alive(Duration.ofMillis(reader.varint()));
-            case ENDED -> new LeaseAnswer.Ended();
-            case NOT_LEADING -> new LeaseAnswer.NotLeading();
-            default -> throw new Malformed("an unknown answer about a lease " + tag);
+            case ALIVE -> new LeaseResponse.Alive(Duration.ofMillis(reader.varint()));
+            case ENDED -> new LeaseResponse.Ended();
+            case NOT_LEADING -> new LeaseResponse.NotLeading();
+            default -> throw new Malformed("an unknown lease response " + tag);
         };
     }
 }

@@ -22,7 +22,7 @@ import meridian.store.StoreConfig;
 import meridian.store.StoreError;
 import meridian.store.Submitter;
 import meridian.store.Threads;
-import meridian.store.lease.LeaseQuestion.LeaseAnswer;
+import meridian.store.lease.LeaseQuestion.LeaseResponse;
 import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreAuthorizer;
 import meridian.store.state.StoreCodec;
@@ -30,7 +30,7 @@ import meridian.store.state.StoreCommand;
 import meridian.store.state.View;
 import org.jspecify.annotations.Nullable;
 
-/** What clients ask about leases, on any node: writes go through the log, the rest to the {@link LeaseKeeper}. */
+/** Client lease requests on any node: writes go through the log, the rest to the {@link LeaseKeeper}. */
 public final class LeaseRequests implements AutoCloseable {
     private final Replicator replicator;
     private final Submitter submitter;
@@ -40,7 +40,7 @@ public final class LeaseRequests implements AutoCloseable {
     private final Threads threads;
     private final Randomness randomness;
     private final Backoff backoff;
-    private final Set<Asking> open = ConcurrentHashMap.newKeySet();
+    private final Set<PendingRequest> open = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     public LeaseRequests(
@@ -74,20 +74,20 @@ public final class LeaseRequests implements AutoCloseable {
                 StoreCodec.encode(new StoreCommand.GrantLease(chosen, seconds).from(caller)), ResultCodec.LEASE);
     }
 
-    /** A positive number; among 2^63 nobody has to look whether it is taken. */
+    /** A positive number; among 2^63 values a collision check is unnecessary. */
     private long choose() {
         return Math.max(1, randomness.nextLong() >>> 1);
     }
 
     public CompletableFuture<Reply<Store.Lease>> keepAlive(long id) {
-        return ask(new LeaseQuestion.Renew(id), time -> reader.done(new Store.Lease(id, time)));
+        return request(new LeaseQuestion.Renew(id), time -> reader.done(new Store.Lease(id, time)));
     }
 
     public CompletableFuture<Reply<Store.LeaseStatus>> status(Caller caller, long id, boolean withKeys) {
         return reader.linearizable(!withKeys, view -> found(view, caller, id, withKeys))
                 .thenCompose(reply -> switch (reply) {
                     case Reply.Done<Found>(Found found, Reply.Header header) ->
-                        ask(
+                        request(
                                 new LeaseQuestion.Remaining(id),
                                 rest -> new Reply.Done<>(
                                         new Store.LeaseStatus(id, found.lease.timeToLive(), rest, found.keys), header));
@@ -122,7 +122,7 @@ public final class LeaseRequests implements AutoCloseable {
                                 view.leases().stream().map(Store.Lease::id).toList(), Reader.header(view))));
     }
 
-    private <T> CompletableFuture<Reply<T>> ask(LeaseQuestion question, Function<Duration, Reply<T>> ifAlive) {
+    private <T> CompletableFuture<Reply<T>> request(LeaseQuestion question, Function<Duration, Reply<T>> ifAlive) {
         Limit limit = config.leases().questions();
         if (closed || !limit.allows(open.size() + 1L)) {
             return CompletableFuture.completedFuture(
@@ -130,57 +130,57 @@ public final class LeaseRequests implements AutoCloseable {
                             ? Reply.notApplied(Refusal.STOPPED, "the node is stopping")
                             : new Reply.Refused<>(new StoreError.TooManyRequests(limit)));
         }
-        Asking asking = new Asking(
+        PendingRequest requesting = new PendingRequest(
                 question, ticker.nanos() + config.requests().timeout().toNanos());
-        open.add(asking);
-        asking.attempt();
-        return asking.answer.thenApply(answer -> switch (answer) {
-            case LeaseAnswer.Alive(Duration time) -> ifAlive.apply(time);
-            case LeaseAnswer.Ended() -> new Reply.Refused<>(new StoreError.LeaseNotFound(question.id()));
-            case LeaseAnswer.NotLeading() -> Reply.notApplied(Refusal.NO_LEADER, "no leader knows the lease");
+        open.add(requesting);
+        requesting.attempt();
+        return requesting.response.thenApply(response -> switch (response) {
+            case LeaseResponse.Alive(Duration time) -> ifAlive.apply(time);
+            case LeaseResponse.Ended() -> new Reply.Refused<>(new StoreError.LeaseNotFound(question.id()));
+            case LeaseResponse.NotLeading() -> Reply.notApplied(Refusal.NO_LEADER, "no leader knows the lease");
         });
     }
 
     @Override
     public void close() {
         closed = true;
-        open.forEach(asking -> asking.giveUp());
+        open.forEach(requesting -> requesting.abort());
     }
 
     private record Found(Store.Lease lease, List<Bytes> keys) {}
 
-    /** A question until it is answered by somebody who leads. To ask twice does no harm. */
-    private final class Asking {
+    /** A request that is retried until a leader responds. It is idempotent. */
+    private final class PendingRequest {
         private final LeaseQuestion question;
         private final long deadlineNanos;
-        private final CompletableFuture<LeaseAnswer> answer = new CompletableFuture<>();
+        private final CompletableFuture<LeaseResponse> response = new CompletableFuture<>();
         private int attempts;
 
-        Asking(LeaseQuestion question, long deadlineNanos) {
+        PendingRequest(LeaseQuestion question, long deadlineNanos) {
             this.question = question;
             this.deadlineNanos = deadlineNanos;
         }
 
         void attempt() {
             attempts++;
-            replicator.askLeader(question.encode()).whenComplete((answered, _) -> attempted(answered));
+            replicator.callLeader(question.encode()).whenComplete((responded, _) -> attempted(responded));
         }
 
         private void attempted(@Nullable Bytes bytes) {
-            LeaseAnswer given = bytes == null ? new LeaseAnswer.NotLeading() : LeaseQuestion.decodeAnswer(bytes);
-            if (!(given instanceof LeaseAnswer.NotLeading)) {
+            LeaseResponse given = bytes == null ? new LeaseResponse.NotLeading() : LeaseQuestion.decodeResponse(bytes);
+            if (!(given instanceof LeaseResponse.NotLeading)) {
                 open.remove(this);
-                answer.complete(given);
+                response.complete(given);
             } else if (closed || ticker.nanos() - deadlineNanos >= 0) {
-                giveUp();
+                abort();
             } else {
                 threads.later(backoff.pause(attempts), this::attempt);
             }
         }
 
-        void giveUp() {
+        void abort() {
             open.remove(this);
-            answer.complete(new LeaseAnswer.NotLeading());
+            response.complete(new LeaseResponse.NotLeading());
         }
     }
 }

@@ -9,8 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import meridian.store.Store;
 
 /**
- * The leases as this node keeps them while it leads in one term: it hears which are granted and which end from the
- * beginning on, and learns those that were there before a little later.
+ * This node's lease table for one term as leader: it sees grants and revocations from the start, and loads the earlier
+ * leases a little later.
  */
 final class LeaseTerm {
     private final long term;
@@ -46,7 +46,7 @@ final class LeaseTerm {
         }
     }
 
-    /** Gives leases that were there before this term their full time, unless there is newer word of them. */
+    /** Gives leases from before this term their full TTL, unless a newer event was seen for them. */
     synchronized void load(List<Store.Lease> leases, long now) {
         for (Store.Lease lease : leases) {
             if (!deadlines.has(lease.id()) && !endedWhileLoading.contains(lease.id())) {
@@ -60,10 +60,10 @@ final class LeaseTerm {
         endedWhileLoading.clear();
     }
 
-    /** Starts the lease's time afresh. Does nothing to one that is not there. */
+    /** Resets the lease's TTL. Does nothing if it does not exist. */
     synchronized Renewal renew(long id, long now) {
-        if (deadlines.isEnding(id)) {
-            return new Renewal.Ending(expiry);
+        if (deadlines.isExpiring(id)) {
+            return new Renewal.Expiring(expiry);
         }
         return deadlines.renew(id, now).isPresent() ? new Renewal.Renewed() : new Renewal.Absent();
     }
@@ -76,7 +76,7 @@ final class LeaseTerm {
         deadlines.delay(by);
     }
 
-    /** The leases whose end is to be put to the log now; none while an earlier proposal has no outcome. */
+    /** The leases whose expiry should be proposed now; none while an earlier proposal is pending. */
     synchronized List<Long> takeDue(long now, int max) {
         if (!loaded || !expiry.isDone()) {
             return List.of();
@@ -89,8 +89,8 @@ final class LeaseTerm {
     }
 
     /**
-     * The proposal has an outcome. Those that ended have gone from here when it was applied; whatever kept the others, they
-     * may be renewed until they are proposed again.
+     * The proposal has an outcome. Expired leases were removed when it was applied; the others may be renewed until
+     * they are proposed again.
      */
     void proposed(List<Long> ids) {
         settle(ids).complete(null);
@@ -101,13 +101,13 @@ final class LeaseTerm {
         return expiry;
     }
 
-    /** What became of a renewal. */
+    /** The outcome of a renewal. */
     sealed interface Renewal {
         record Renewed() implements Renewal {}
 
         record Absent() implements Renewal {}
 
-        /** Its end is on its way through the log: after {@code outcome} it is known whether it got there. */
-        record Ending(CompletableFuture<Void> outcome) implements Renewal {}
+        /** Its expiry is being replicated: after {@code outcome} it is known whether it was applied. */
+        record Expiring(CompletableFuture<Void> outcome) implements Renewal {}
     }
 }

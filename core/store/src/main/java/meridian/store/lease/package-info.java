@@ -1,4 +1,4 @@
-/** Leases: their deadlines on the leader, and what clients ask about them. */
+/** Leases: their deadlines on the leader, and client requests. */
 @NullMarked
 package meridian.store.lease;
 

@@ -14,7 +14,7 @@ import meridian.base.ByteReader;
 import meridian.base.ByteReader.Malformed;
 import meridian.base.ByteWriter;
 
-/** How users, roles, tokens and what belongs to all of them lie in RocksDB: a row for each. */
+/** RocksDB layout of users, roles, tokens and shared access settings: one row each. */
 public final class AccessRows {
     private static final int VERSION = 1;
     private static final int SWITCH = 1;

@@ -2,22 +2,22 @@ package meridian.store.rocks;
 
 /** The column families: sorted tables that share one atomic write and one flush. */
 public enum ColumnFamily {
-    /** Where the state stands, a handful of rows. RocksDB insists on a family of this name. */
+    /** State metadata, a few rows. RocksDB requires a family of this name. */
     META("default"),
     /** User key to its newest version, without the value: small rows, because every put reads one. */
     LATEST("latest"),
     /** User key and revision, newest first, to versions that were overwritten or deleted, without their values. */
     HISTORY("history"),
     /**
-     * Revision and sequence to what changed: the log that watches read, and the one place where values lie. Rows come
-     * in order, so merging files never rewrites them; only what a compaction deletes costs that.
+     * Revision and sequence to the change: the log that watches read, and the only place where values are stored. Rows
+     * are appended in order, so merging files never rewrites them; only a compaction's deletions do.
      */
     CHANGES("changes"),
-    /** Leases, and which keys go with them. */
+    /** Leases and their attached keys. */
     LEASES("leases"),
     /** Sessions, and the results kept for them. */
     SESSIONS("sessions"),
-    /** Users, roles, and whether it matters who asks. */
+    /** Users, roles, and whether access control is on. */
     ACCESS("access");
 
     private final String title;

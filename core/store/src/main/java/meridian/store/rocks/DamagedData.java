@@ -2,7 +2,7 @@ package meridian.store.rocks;
 
 import java.nio.file.Path;
 
-/** A file of the state is not what was written. The node must not start from it; it can rejoin empty. */
+/** A state file is corrupt. The node must not start from it; it can rejoin empty. */
 public final class DamagedData extends RuntimeException {
     private final transient Path file;
 

@@ -26,8 +26,8 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * One open RocksDB. Whoever uses it holds it ({@link #hold}, {@link #release}); it closes when the last one lets go,
- * because native code would crash under a reader whose database is gone.
+ * One open RocksDB, reference-counted ({@link #hold}, {@link #release}). It closes at the last release, because native
+ * code would crash under a reader whose database is closed.
  */
 public final class Database {
     private final Path folder;
@@ -77,7 +77,7 @@ public final class Database {
         }
     }
 
-    /** Reads one row of {@link ColumnFamily#META} in a folder that nothing has open. */
+    /** Reads one row of {@link ColumnFamily#META} from a database that is not open. */
     public static Optional<byte[]> peek(Path folder, byte[] key) {
         try (DBOptions options = new DBOptions();
                 ColumnFamilyOptions familyOptions = new ColumnFamilyOptions()) {
@@ -96,7 +96,7 @@ public final class Database {
         }
     }
 
-    /** Does nothing and says no when it is closed already. */
+    /** Returns false if it is already closed. */
     public boolean hold() {
         return holders.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
     }
@@ -135,7 +135,7 @@ public final class Database {
         return new Scan(rocks, handle(family), options, from, to);
     }
 
-    /** An empty memory of rows, for the one who writes. */
+    /** An empty row cache, for the writer. */
     RecentRows recentRows() {
         return new RecentRows(recentRowsBytes);
     }
@@ -162,7 +162,7 @@ public final class Database {
         snapshot.close();
     }
 
-    /** Writes out everything in memory, all families at the same point. Blocks; writes go on. */
+    /** Flushes all memtables atomically across families. Blocks; writes continue. */
     public void flush() {
         try (FlushOptions options = new FlushOptions().setWaitForFlush(true).setAllowWriteStall(true)) {
             rocks.flush(options, families);
@@ -189,7 +189,7 @@ public final class Database {
         }
     }
 
-    /** Rewrites all files without what is deleted in them. */
+    /** Rewrites all files without their deleted rows. */
     public void compactFiles() {
         try (CompactRangeOptions options = new CompactRangeOptions()
                 .setExclusiveManualCompaction(false)
@@ -202,7 +202,7 @@ public final class Database {
         }
     }
 
-    /** Adds up a number that RocksDB knows of each family. */
+    /** Sums a RocksDB property over all families. */
     public long property(String name) {
         try {
             return rocks.getAggregatedLongProperty(name);
@@ -211,7 +211,7 @@ public final class Database {
         }
     }
 
-    /** Ends work in the background, which closing would otherwise wait for. */
+    /** Cancels background work, which closing would otherwise wait for. */
     void stopBackgroundWork() {
         rocks.cancelAllBackgroundWork(true);
     }
@@ -225,8 +225,8 @@ public final class Database {
     }
 
     /**
-     * Damage shows in many ways, depending on what the damaged byte meant: an unknown format, a file of a name that does
-     * not exist. What the operating system refuses is no damage, but a file that should be there is.
+     * Corruption has many symptoms, depending on the damaged byte: an unknown format, a nonexistent file name. An
+     * operating system error is not corruption, but a missing file is.
      */
     private static boolean isDamage(RocksDBException e) {
         Status status = e.getStatus();

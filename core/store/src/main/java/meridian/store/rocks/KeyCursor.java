@@ -2,9 +2,9 @@ package meridian.store.rocks;
 
 import meridian.base.Bytes;
 
-/** Walks the keys of a range in order, each as it was at one revision. Starts before the first one. */
+/** Iterates over the keys of a range in order, at one revision. Starts before the first key. */
 public interface KeyCursor extends AutoCloseable {
-    /** Goes to the next key; false behind the last one. */
+    /** Advances to the next key; false after the last one. */
     boolean next();
 
     Bytes key();

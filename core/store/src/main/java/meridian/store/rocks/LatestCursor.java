@@ -2,7 +2,7 @@ package meridian.store.rocks;
 
 import meridian.base.Bytes;
 
-/** Walks the newest versions. */
+/** Iterates over the newest versions. */
 final class LatestCursor implements KeyCursor {
     private final Scan scan;
     private boolean started;

@@ -11,7 +11,7 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.store.Store;
 
-/** How leases lie in RocksDB: a row for each lease, and a row for each key that goes with one. */
+/** RocksDB layout of leases: one row per lease, and one per attached key. */
 public final class LeaseRows {
     private static final int LEASE = 1;
     private static final int ATTACHED = 2;
@@ -50,7 +50,7 @@ public final class LeaseRows {
         return leases;
     }
 
-    /** The keys that go with the lease, in order. */
+    /** The keys attached to the lease, in order. */
     public static List<Bytes> keys(Stored stored, long id) {
         byte[] prefix = attachedKey(id, Bytes.EMPTY);
         KeyRange range = KeyRange.prefix(Bytes.wrap(prefix));

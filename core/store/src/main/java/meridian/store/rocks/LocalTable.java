@@ -18,14 +18,14 @@ import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
-/** A sorted map on this node's disk alone: a RocksDB with its own write-ahead log. For any thread, until it is closed. */
+/** A node-local sorted map: a RocksDB with its own write-ahead log. Thread-safe until it is closed. */
 public final class LocalTable implements AutoCloseable {
     private final RocksSettings settings;
     private final RocksDB rocks;
     private final ManifestChecksum seal;
     private final WriteOptions synced;
 
-    /** @throws DamagedData if it is not there, or may have forgotten anything */
+    /** @throws DamagedData if it is missing or may have lost data */
     public LocalTable(Path folder, StorageConfig config, Disk disk) {
         ManifestChecksum.check(disk, folder);
         settings = new RocksSettings(config);
@@ -35,10 +35,10 @@ public final class LocalTable implements AutoCloseable {
         seal.write();
     }
 
-    /** An empty one, in place of whatever is there. */
+    /** Creates an empty table, replacing any existing one. */
     public static void create(Path folder, StorageConfig config, Disk disk) {
         disk.delete(folder);
-        disk.makeFolders(folder);
+        disk.createFolders(folder);
         try (RocksSettings settings = new RocksSettings(config)) {
             open(folder, settings).close();
         }
@@ -47,7 +47,7 @@ public final class LocalTable implements AutoCloseable {
     private static RocksDB open(Path folder, RocksSettings settings) {
         RocksDB opened = null;
         try (Options options = new Options(settings.database(), settings.of(ColumnFamily.LATEST))) {
-            // By default damage in the middle of the log would pass for its end.
+            // By default, corruption in the middle of the log would be mistaken for its end.
             opened = RocksDB.open(
                     options.setAtomicFlush(false)
                             .setAllowFAllocate(false)
@@ -87,7 +87,7 @@ public final class LocalTable implements AutoCloseable {
     }
 
     /**
-     * All or nothing, and on the disk when it returns.
+     * Atomic, and durable when it returns.
      *
      * @param cleared are deleted first
      * @param rows an empty value deletes
@@ -110,7 +110,7 @@ public final class LocalTable implements AutoCloseable {
         }
     }
 
-    /** Moves the log into sealed files, where no damage can pass for the end of a write that a crash cut off. */
+    /** Flushes the log into immutable files, where corruption cannot be mistaken for a torn write. */
     public void seal() {
         try (FlushOptions options = new FlushOptions()) {
             rocks.flush(options);

@@ -10,9 +10,9 @@ import meridian.base.ByteWriter;
 import meridian.base.Disk;
 
 /**
- * Vouches for RocksDB's manifest, the list of its files. RocksDB takes a damaged length in the manifest for its end and
- * would silently go back to an older state. So after each flush a small file notes how long the manifest was and its
- * checksum; the log is kept from there on.
+ * Checksum of RocksDB's manifest, the list of its files. RocksDB treats a corrupt length in the manifest as its end and
+ * would silently revert to an older state. So after each flush a small file (the seal) records the manifest's length
+ * and checksum; the log is kept from there on.
  */
 public final class ManifestChecksum {
     private static final String FILE = "SEAL";
@@ -27,7 +27,7 @@ public final class ManifestChecksum {
     private final CRC32C checksum = new CRC32C();
     private long length;
 
-    /** @throws DamagedData if the folder does not say which manifest is its own */
+    /** @throws DamagedData if the folder does not name its manifest */
     public ManifestChecksum(Disk disk, Path folder) {
         this.disk = disk;
         this.folder = folder;
@@ -88,7 +88,7 @@ public final class ManifestChecksum {
         }
     }
 
-    /** Vouches for the manifest as long as it is now. */
+    /** Seals the manifest at its current length. */
     public void write() {
         extend(disk.size(manifest));
         try (Disk.Appender appender = disk.append(manifest)) {
@@ -102,7 +102,7 @@ public final class ManifestChecksum {
                 writer.u64(checksum(content, content.length)).toArray());
     }
 
-    /** True if RocksDB has gone over to another manifest. */
+    /** True if RocksDB has switched to another manifest. */
     public boolean isOutdated() {
         return !new ManifestChecksum(disk, folder).name().equals(name());
     }

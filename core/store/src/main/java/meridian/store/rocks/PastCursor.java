@@ -3,8 +3,8 @@ package meridian.store.rocks;
 import meridian.base.Bytes;
 
 /**
- * Walks the keys as they were at a past revision: a key's version is in the newest ones if it has not changed since,
- * else in the history if it existed.
+ * Iterates over the keys at a past revision: a key's version is among the newest ones if it has not changed since,
+ * otherwise in the history if it existed.
  */
 final class PastCursor implements KeyCursor {
     private final Scan latest;

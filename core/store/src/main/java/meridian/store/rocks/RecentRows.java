@@ -29,36 +29,36 @@ final class RecentRows implements AutoCloseable {
     private static final int POSITION_BITS = 48;
     private static final long POSITION_MASK = (1L << POSITION_BITS) - 1;
 
-    /** Of all memory, so much is for the index: enough for records of the usual size. */
+    /** The index's share of the memory: enough for records of typical size. */
     private static final int INDEX_SHARE = 4;
 
-    /** So many or more. A record that is longer than a part would push out many others. */
+    /** Minimum number of parts. A record longer than a part would evict many others. */
     private static final int PARTS = 64;
 
     private final Arena arena = Arena.ofShared();
     private final @Nullable MemorySegment[] parts;
-    /** The length of a part is a power of two: this one. */
+    /** Log2 of the part length. */
     private final int partBits;
 
     private final int ringLength;
     private final int recordMax;
     private final long[] index;
 
-    /** Where the next record goes. Begins one round on, so that an empty place in the index is a record that is gone. */
+    /** Position of the next record. Starts one lap ahead, so that an empty index slot reads as an evicted record. */
     private long head;
 
     RecentRows(long bytes) {
         this.index = new long[Math.max(BUCKET, Integer.highestOneBit((int) (bytes / INDEX_SHARE / Long.BYTES)))];
-        int room = (int) Math.min(bytes - bytes / INDEX_SHARE, Integer.MAX_VALUE);
-        int partLength = Math.max(1, Integer.highestOneBit(room / PARTS));
+        int capacity = (int) Math.min(bytes - bytes / INDEX_SHARE, Integer.MAX_VALUE);
+        int partLength = Math.max(1, Integer.highestOneBit(capacity / PARTS));
         this.partBits = Integer.numberOfTrailingZeros(partLength);
-        this.parts = new MemorySegment[room >>> partBits];
+        this.parts = new MemorySegment[capacity >>> partBits];
         this.ringLength = parts.length << partBits;
         this.recordMax = Math.min(partLength, Short.MAX_VALUE);
         this.head = ringLength;
     }
 
-    /** The row of the key, or nothing when it is not known here. */
+    /** The key's row; empty if it is not cached. */
     Optional<byte[]> get(Bytes key) {
         int place = find(key);
         if (place < 0) {
@@ -72,7 +72,7 @@ final class RecentRows implements AutoCloseable {
         return Optional.of(row);
     }
 
-    /** The key has this row now. */
+    /** Caches the key's new row. */
     void put(Bytes key, byte[] row) {
         int place = find(key);
         if (HEAD_LENGTH + key.length() + row.length > recordMax) {
@@ -84,7 +84,7 @@ final class RecentRows implements AutoCloseable {
         }
     }
 
-    /** The key has no row any more. */
+    /** Removes the key's row. */
     void remove(Bytes key) {
         forget(find(key));
     }
@@ -151,7 +151,7 @@ final class RecentRows implements AutoCloseable {
         return part(at).get(SHORT, offset(at) + Short.BYTES);
     }
 
-    /** Where the index says where the key's record lies, or a negative number. */
+    /** The index slot of the key's record, or a negative number. */
     private int find(Bytes key) {
         int hash = hash(key);
         int bucket = bucket(hash);
@@ -165,7 +165,7 @@ final class RecentRows implements AutoCloseable {
         return -1;
     }
 
-    /** Has the record not been overwritten? */
+    /** Whether the record has not been overwritten. */
     private boolean isThere(long entry) {
         return head - (entry & POSITION_MASK) < ringLength;
     }
@@ -178,7 +178,7 @@ final class RecentRows implements AutoCloseable {
                         < 0;
     }
 
-    /** A place in the key's bucket whose record is gone, or else the one with the oldest. */
+    /** A slot in the key's bucket whose record was evicted, or else the one with the oldest record. */
     private int freePlace(Bytes key) {
         int bucket = bucket(hash(key));
         int oldest = bucket;

@@ -32,7 +32,7 @@ public final class RocksRegisters implements AcceptorStorage, AutoCloseable {
         LocalTable.create(parent.resolve("registers"), config, disk);
     }
 
-    /** @throws DamagedData if it may have forgotten anything */
+    /** @throws DamagedData if it may have lost data */
     public RocksRegisters(Path parent, StorageConfig config, Disk disk) {
         table = new LocalTable(parent.resolve("registers"), config, disk);
         header = table.get(HEADER).map(PaxosCodec::header).orElse(Header.EMPTY);

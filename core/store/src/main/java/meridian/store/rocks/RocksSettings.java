@@ -35,7 +35,7 @@ final class RocksSettings implements AutoCloseable {
     private final Map<ColumnFamily, ColumnFamilyOptions> families = new EnumMap<>(ColumnFamily.class);
 
     RocksSettings(StorageConfig config) {
-        // Looking up takes no lock, which also spares the thread that applies: it reads a row for every put.
+        // Lookups are lock-free, which also helps the apply thread: it reads a row for every put.
         this.cache = new HyperClockCache(config.blockCacheBytes(), 0, SHARDS_BY_SIZE, false);
         this.database = new DBOptions()
                 .setCreateIfMissing(true)
@@ -45,9 +45,9 @@ final class RocksSettings implements AutoCloseable {
                 .setAtomicFlush(true)
                 .setDbWriteBufferSize(config.writeBufferBytes())
                 .setMaxBackgroundJobs(config.backgroundJobs())
-                // The seal vouches for a manifest from its beginning, so it must not be exchanged while we run.
+                // The seal covers a manifest from its beginning, so the manifest must not be rotated at run time.
                 .setMaxManifestFileSize(Long.MAX_VALUE)
-                // One thread writes the batches: what serves several only costs.
+                // One thread writes the batches, so concurrent writes would only add overhead.
                 .setAllowConcurrentMemtableWrite(false)
                 .setEnableWriteThreadAdaptiveYield(false)
                 .setAvoidUnnecessaryBlockingIO(true)
@@ -79,20 +79,19 @@ final class RocksSettings implements AutoCloseable {
     private ColumnFamilyOptions family(ColumnFamily family, StorageConfig config) {
         ColumnFamilyOptions options = new ColumnFamilyOptions()
                 .setTableFormatConfig(family == ColumnFamily.LATEST ? pointTable() : table())
-                // The limit for all families together decides; this one must only not be in its way.
+                // The limit across all families applies; this one only must not be lower.
                 .setWriteBufferSize(config.writeBufferBytes())
                 .setMaxWriteBufferNumber(4)
                 // Levels near the top are rewritten soon: compressing them costs more than it saves.
                 .setCompressionType(CompressionType.NO_COMPRESSION)
                 .setBottommostCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setLevelCompactionDynamicLevelBytes(true)
-                // Rows of keys picked evenly lie all over: each merge rewrites the whole level below, so seldom is
-                // better.
+                // Uniformly distributed keys make each merge rewrite the whole next level, so merge less often.
                 .setLevel0FileNumCompactionTrigger(LEVEL0_FILES)
                 .setTargetFileSizeBase(64 * MEGABYTE)
                 .setMaxBytesForLevelBase(256 * MEGABYTE);
         if (family == ColumnFamily.LATEST) {
-            // Every put asks whether the key is there: most memtables and files can say no at once.
+            // Every put looks up its key: Bloom filters let most memtables and files reject it immediately.
             options.setMemtablePrefixBloomSizeRatio(0.05).setMemtableWholeKeyFiltering(true);
         }
         return options;

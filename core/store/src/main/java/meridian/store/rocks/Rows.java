@@ -8,7 +8,7 @@ import meridian.base.Bytes;
 import meridian.store.KeyValue;
 import meridian.store.WatchEvent;
 
-/** How versions and changes of keys lie in RocksDB. */
+/** RocksDB layout of key versions and changes. */
 public final class Rows {
     private static final int REVISION_LENGTH = Long.BYTES;
     private static final int ROW_LENGTH_USUAL = 32;
@@ -64,7 +64,7 @@ public final class Rows {
         return new Version(keyValue, sequence, (int) reader.varint());
     }
 
-    /** All versions of a key stand together, the newest first, and keys sort as they do alone. */
+    /** All versions of a key are adjacent, the newest first, and keys keep their natural order. */
     public static byte[] historyKey(Bytes key, long revision) {
         byte[] escaped = historyPrefix(key);
         byte[] result = Arrays.copyOf(escaped, escaped.length + REVISION_LENGTH);
@@ -81,7 +81,7 @@ public final class Rows {
         return result;
     }
 
-    /** Behind all versions of the key and before every greater key. */
+    /** Sorts after all versions of the key and before every greater key. */
     static byte[] historyBehind(Bytes key) {
         byte[] result = escape(key, 2);
         result[result.length - 1] = 2;
@@ -93,7 +93,7 @@ public final class Rows {
         return escape(key, 0);
     }
 
-    private static byte[] escape(Bytes key, int room) {
+    private static byte[] escape(Bytes key, int capacity) {
         byte[] array = key.array();
         int zeros = 0;
         for (byte b : array) {
@@ -101,7 +101,7 @@ public final class Rows {
                 zeros++;
             }
         }
-        byte[] result = new byte[array.length + zeros + room];
+        byte[] result = new byte[array.length + zeros + capacity];
         int next = 0;
         for (byte b : array) {
             result[next++] = b;
@@ -186,8 +186,8 @@ public final class Rows {
      * A row of {@link ColumnFamily#CHANGES}.
      *
      * @param keyValue the key after the change, as in {@link WatchEvent}
-     * @param previousRevision with {@code previousSequence} where the version stands that this change ended; 0 if none
-     * @param deadBytes the size of all versions ended by this change and the ones before it, since the beginning
+     * @param previousRevision with {@code previousSequence}, locates the version that this change superseded; 0 if none
+     * @param deadBytes the cumulative size of all versions superseded up to and including this change
      */
     public record Change(
             WatchEvent.Kind kind, KeyValue keyValue, long previousRevision, int previousSequence, long deadBytes) {

@@ -8,7 +8,7 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 
-/** Walks the rows of one family in order. It must be closed. */
+/** Iterates over the rows of one family in order. It must be closed. */
 public final class Scan implements AutoCloseable {
     private final RocksIterator iterator;
     private final ReadOptions options;
@@ -16,10 +16,10 @@ public final class Scan implements AutoCloseable {
     private boolean valid;
 
     /**
-     * Stands on the first row from {@code from} on.
+     * Starts at the first row at or after {@code from}.
      *
      * @param options taken over, closed with the scan
-     * @param to where to end; empty for the family's end
+     * @param to the end; empty for the family's end
      */
     Scan(RocksDB rocks, ColumnFamilyHandle family, ReadOptions options, byte[] from, byte[] to) {
         this.options = options;
@@ -31,14 +31,14 @@ public final class Scan implements AutoCloseable {
         seek(from);
     }
 
-    /** Does it stand on a row? */
+    /** Whether it is positioned on a row. */
     public boolean isValid() {
         return valid;
     }
 
-    /** Goes one row on. Behind the last one native code would crash, so that is checked. */
+    /** Advances one row. Checked, because native code would crash after the last one. */
     public void next() {
-        Invariant.check(valid, "a scan was moved on behind its end");
+        Invariant.check(valid, "a scan was advanced past its end");
         iterator.next();
         poll();
     }

@@ -33,10 +33,10 @@ public final class SnapshotArchive {
         this.disk = disk;
     }
 
-    /** Takes an archive piece by piece. It may block. */
+    /** Receives an archive in chunks. It may block. */
     @FunctionalInterface
     public interface Sink {
-        /** @param remaining bytes that follow this piece */
+        /** @param remaining bytes that follow this chunk */
         void accept(byte[] piece, long remaining);
     }
 
@@ -99,7 +99,7 @@ public final class SnapshotArchive {
         return (content + BLOCK - 1) / BLOCK * BLOCK;
     }
 
-    /** Reads the whole archive and says what is in it, or throws {@link BrokenSnapshot}. */
+    /** Verifies the whole archive and returns its summary, or throws {@link BrokenSnapshot}. */
     public Summary check(Path archive) {
         Summary summary = readHead(archive);
         MessageDigest sha = Hashes.sha256();
@@ -115,10 +115,10 @@ public final class SnapshotArchive {
         return summary;
     }
 
-    /** Checks the archive and writes the snapshot's files into the folder, which is made if it does not exist. */
+    /** Verifies the archive and extracts the snapshot's files into the folder, which is created if needed. */
     public Summary extract(Path archive, Path folder) {
         Summary summary = check(archive);
-        disk.makeFolders(folder);
+        disk.createFolders(folder);
         long offset = head(summary.position(), summary.parts()).length;
         for (Part part : summary.parts()) {
             extract(archive, offset, part, folder);
@@ -178,12 +178,12 @@ public final class SnapshotArchive {
         return new Summary(position, parts, size, digest);
     }
 
-    /** An archive from elsewhere must not write outside of the folder that it is extracted to. */
+    /** Prevents path traversal by an untrusted archive. */
     private static boolean isPlainName(String name) {
         return !name.isEmpty() && !name.equals(".") && !name.equals("..") && name.indexOf('/') < 0;
     }
 
-    /** Counts and digests what goes by. */
+    /** Counts and digests the written bytes. */
     private static final class Writing {
         private final Sink sink;
         private final MessageDigest sha = Hashes.sha256();

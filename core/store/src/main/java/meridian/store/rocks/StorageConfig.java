@@ -5,10 +5,7 @@ import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
-/**
- * How the state lies on disk and how much memory outside the Java heap that may take. Nothing here changes what a
- * command does, so nodes may differ in it.
- */
+/** Storage and off-heap memory settings. None affects the result of a command, so nodes may differ. */
 public record StorageConfig(long writeBufferBytes, long blockCacheBytes, long recentRowsBytes, int backgroundJobs) {
     private static final long MEGABYTE = 1L << 20;
 
@@ -22,20 +19,18 @@ public record StorageConfig(long writeBufferBytes, long blockCacheBytes, long re
                         "write-buffer-bytes",
                         Kinds.BYTES,
                         "64MiB",
-                        "Changes that wait in memory before they are written out, outside the Java heap, and about as much again while that happens."),
-                fields.value(
-                        "block-cache-bytes",
-                        Kinds.BYTES,
-                        "128MiB",
-                        "Blocks of the store's files kept in memory, outside the Java heap."),
+                        "Off-heap write buffer (memtable) size; about as much again is used during a flush."),
+                fields.value("block-cache-bytes", Kinds.BYTES, "128MiB", "Off-heap block cache size."),
                 fields.value(
                         "recent-rows-bytes",
                         Kinds.BYTES,
                         "80MiB",
-                        "Rows of the keys used last, kept in memory so that overwriting a key need not read it from a file; about"
-                                + " 60 bytes for each key of 20."),
+                        "Cache of recently used keys' rows, so that overwriting a key needs no file read; about 60 bytes per 20-byte key."),
                 fields.value(
-                        "background-jobs", Kinds.COUNT, "2", "Threads that write out and merge the store's files."));
+                        "background-jobs",
+                        Kinds.COUNT,
+                        "2",
+                        "Background threads that flush and merge the store's files."));
     }
 
     public StorageConfig {

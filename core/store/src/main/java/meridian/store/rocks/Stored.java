@@ -9,7 +9,7 @@ import meridian.store.KeyValue;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 
-/** Reads the keys that are written: of one snapshot, or whatever is newest for the thread that writes. */
+/** Reads stored keys: from a snapshot, or the newest state for the writer thread. */
 public final class Stored implements Values, AutoCloseable {
     private final Database database;
     private final Optional<Snapshot> snapshot;
@@ -27,12 +27,12 @@ public final class Stored implements Values, AutoCloseable {
         return new Stored(database, Optional.empty(), Optional.empty());
     }
 
-    /** For the one thread that writes. It tells of the newest rows it {@link #wrote}. */
+    /** For the single writer thread, which reports its newest rows through {@link #wrote}. */
     public static Stored writing(Database database) {
         return new Stored(database, Optional.empty(), Optional.of(database.recentRows()));
     }
 
-    /** The state as it is now, whatever is written later. */
+    /** A snapshot of the current state. */
     public static Stored frozen(Database database) {
         return new Stored(database, Optional.of(database.snapshot()), Optional.empty());
     }
@@ -57,7 +57,7 @@ public final class Stored implements Values, AutoCloseable {
         return row;
     }
 
-    /** The newest row of the key is this one now, or none. */
+    /** Records the key's newest row, or its deletion. */
     public void wrote(Bytes key, Optional<byte[]> row) {
         recent.ifPresent(rows -> row.ifPresentOrElse(next -> rows.put(key, next), () -> rows.remove(key)));
     }
@@ -79,7 +79,7 @@ public final class Stored implements Values, AutoCloseable {
         }
     }
 
-    /** The versions of a key that hold no more and are not forgotten, the newest first. */
+    /** The superseded versions of a key that are not compacted, the newest first. */
     public List<Version.Ended> ended(Bytes key, int limit) {
         List<Version.Ended> found = new ArrayList<>();
         try (Scan scan = scan(ColumnFamily.HISTORY, Rows.historyPrefix(key), Rows.historyBehind(key))) {
@@ -97,7 +97,7 @@ public final class Stored implements Values, AutoCloseable {
                 : change(version.revision(), version.sequence()).keyValue();
     }
 
-    /** A change that is known to be there. */
+    /** A change that is known to exist. */
     public Rows.Change change(long revision, int sequence) {
         return findChange(revision, sequence)
                 .orElseThrow(() -> new IllegalStateException("change " + sequence + " of " + revision + " is missing"));
@@ -129,7 +129,7 @@ public final class Stored implements Values, AutoCloseable {
         return database.scan(family, newOptions(), from, to);
     }
 
-    /** A scan over much of the data, which should not push out of the cache what others use. */
+    /** A large scan that does not evict other entries from the cache. */
     public Scan sweep(ColumnFamily family) {
         return database.scan(family, newOptions().setFillCache(false), new byte[0], new byte[0]);
     }

@@ -2,7 +2,7 @@ package meridian.store.rocks;
 
 import meridian.store.KeyValue;
 
-/** Finds the values that versions leave out. */
+/** Loads the values that versions omit. */
 public interface Values {
     KeyValue whole(Version version);
 }

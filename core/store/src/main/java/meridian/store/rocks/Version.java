@@ -3,11 +3,11 @@ package meridian.store.rocks;
 import meridian.store.KeyValue;
 
 /**
- * One version of a key. Its value is left out unless the entry that is being applied wrote it: values lie in {@link
- * ColumnFamily#CHANGES}, where revision and sequence say.
+ * One version of a key. Its value is omitted unless the entry being applied wrote it: values are stored in {@link
+ * ColumnFamily#CHANGES}, by revision and sequence.
  *
- * @param sequence the place of the change among those of its revision
- * @param valueLength the length of the value, whether it is here or not
+ * @param sequence the index of the change within its revision
+ * @param valueLength the length of the value, even if omitted
  */
 public record Version(KeyValue keyValue, int sequence, int valueLength) {
     public static Version whole(KeyValue keyValue, int sequence) {
@@ -22,7 +22,7 @@ public record Version(KeyValue keyValue, int sequence, int valueLength) {
         return keyValue.modRevision();
     }
 
-    /** What the key and its value take. */
+    /** The size of the key and its value. */
     public long bytes() {
         return keyValue.key().length() + (long) valueLength;
     }

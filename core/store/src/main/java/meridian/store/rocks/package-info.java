@@ -1,4 +1,4 @@
-/** How the state lies in RocksDB, is checked, and is read. */
+/** The state's RocksDB layout, verification and read access. */
 @NullMarked
 package meridian.store.rocks;
 

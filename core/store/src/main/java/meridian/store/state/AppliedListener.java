@@ -5,11 +5,11 @@ import meridian.raft.Role;
 import meridian.store.Store;
 import meridian.store.WatchEvent;
 
-/** Hears what the state machine did or was told. Called on the thread that does so: it must not block. */
+/** Listener for state machine events. Called on the state machine's thread: it must not block. */
 public interface AppliedListener {
     /**
-     * Shall the next entry's events say what was there before? That takes reading it, which nothing else does. Asked
-     * before each entry, and the answer may be too old when the entry is applied.
+     * Whether the next entry's events should include previous values, which costs an extra read. Called before each
+     * entry; the result may be stale when the entry is applied.
      */
     default boolean wantsPrevious() {
         return false;
@@ -18,19 +18,19 @@ public interface AppliedListener {
     /** An entry was applied, and a view that includes it is published. */
     void applied(Changes changes);
 
-    /** The whole state was replaced by another node's: everything known about it must be read again. */
+    /** The whole state was replaced by a snapshot from another node: all derived data must be reread. */
     void replaced();
 
-    /** This node's part in the group changed, in the order of {@link meridian.raft.StateMachine#roleChanged}. */
+    /** This node's role changed, in the order of {@link meridian.raft.StateMachine#roleChanged}. */
     default void roleChanged(Role role, long term) {}
 
     /**
-     * What one entry changed.
+     * The changes of one entry.
      *
      * @param revision the store's revision afterwards
      * @param term the entry's term
      * @param events in order of revision
-     * @param withPrevious the events say what was there before: a listener wanted that
+     * @param withPrevious whether the events include previous values, at a listener's request
      */
     record Changes(
             long revision,

@@ -16,9 +16,9 @@ import meridian.store.rocks.BatchBuilder;
 import meridian.store.rocks.Database;
 import meridian.store.rocks.Stored;
 
-/** Applies entries to one database. Belongs to the thread that applies. */
+/** Applies entries to one database. Confined to the apply thread. */
 final class Applier implements AutoCloseable {
-    /** What an entry's batch takes besides its commands, roughly doubled by the history: saves growing step by step. */
+    /** Initial batch capacity besides the commands, which the history roughly doubles: avoids repeated growth. */
     private static final int BATCH_BYTES_USUAL = 16 * 1024;
 
     private final Database database;
@@ -28,7 +28,7 @@ final class Applier implements AutoCloseable {
     private State state;
     private Access access;
 
-    /** @throws Refusal if the state may hold what only a newer version knows */
+    /** @throws Refusal if the state may contain data that only a newer version supports */
     Applier(Database database, int newestFeatureLevel) {
         this.database = database;
         this.newestFeatureLevel = newestFeatureLevel;
@@ -38,7 +38,7 @@ final class Applier implements AutoCloseable {
         this.sessions = DedupSessions.read(stored);
     }
 
-    /** Who goes on with commands that it does not know has another state than the others afterwards. */
+    /** Continuing with unknown commands would make this replica diverge. */
     private State known(State next) {
         if (next.featureLevel() > newestFeatureLevel) {
             throw new Refusal("The cluster uses feature level " + next.featureLevel()
@@ -59,15 +59,15 @@ final class Applier implements AutoCloseable {
         return access;
     }
 
-    record Applied(List<Bytes> answers, AppliedListener.Changes changes) {}
+    record Applied(List<Bytes> responses, AppliedListener.Changes changes) {}
 
-    /** @param withPrevious tell in the events what was there before */
+    /** @param withPrevious include previous values in the events */
     Applied apply(Entry entry, boolean withPrevious) {
         checkOrder(entry.position());
         BatchBuilder batch = database.batch(BATCH_BYTES_USUAL);
         WriteOverlay overlay = new WriteOverlay(stored, batch, new StateCounters(state), withPrevious);
         AccessOverlay accessDraft = new AccessOverlay(access);
-        List<Bytes> answers = run(entry, overlay, accessDraft, batch);
+        List<Bytes> responses = run(entry, overlay, accessDraft, batch);
         overlay.finish();
         if (accessDraft.hasChanged()) {
             AccessRows.write(access, accessDraft.now(), batch);
@@ -81,10 +81,10 @@ final class Applier implements AutoCloseable {
                 withPrevious,
                 overlay.leases().granted(),
                 overlay.leases().ended());
-        return new Applied(answers, changes);
+        return new Applied(responses, changes);
     }
 
-    /** Takes over whole revisions of another store. */
+    /** Imports whole revisions of another store. */
     void load(Position position, List<WatchEvent> changes) {
         checkOrder(position);
         BatchBuilder batch = database.batch(BATCH_BYTES_USUAL);
@@ -108,14 +108,14 @@ final class Applier implements AutoCloseable {
         DedupOverlay dedup = new DedupOverlay(sessions, batch, entry.position().index());
         CommandRunner runner =
                 new CommandRunner(overlay, accessDraft, dedup, entry.position().term());
-        List<Bytes> answers = new ArrayList<>(entry.commands().size());
+        List<Bytes> responses = new ArrayList<>(entry.commands().size());
         long timestamp = entry.timestamp().bits();
         for (Command command : entry.commands()) {
             overlay.begin(timestamp++);
-            answers.add(dedup.once(command, runner));
+            responses.add(dedup.once(command, runner));
         }
         dedup.finish();
-        return answers;
+        return responses;
     }
 
     void skip(Position position) {

@@ -3,19 +3,19 @@ package meridian.store.state;
 import meridian.store.Reply;
 
 /**
- * What the state machine says to one command.
+ * The state machine's result for one command.
  *
- * @param <T> what the command is answered with when it was done
+ * @param <T> the result type on success
  */
 public sealed interface CommandResult<T> {
     record Given<T>(Reply<T> reply) implements CommandResult<T> {}
 
-    /** The session is not known (any more), or has settled the number: the command was not done by this attempt. */
+    /** The session is unknown or expired, or has settled the number: this attempt did not apply the command. */
     record SessionExpired<T>() implements CommandResult<T> {}
 
-    /** An earlier attempt was done, but its result was too large to be kept for a repetition. */
+    /** An earlier attempt was applied, but its result was too large to keep for a retry. */
     record Forgotten<T>() implements CommandResult<T> {}
 
-    /** The command makes no sense; nothing was done. */
+    /** The command is malformed; nothing was applied. */
     record Malformed<T>(String reason) implements CommandResult<T> {}
 }

@@ -17,8 +17,8 @@ import meridian.store.StoreError;
 import meridian.store.Transaction;
 
 /**
- * Does one command on a draft and answers it. Nothing but the log decides the answer: no clock, no configuration, and
- * limits that are the same on all nodes.
+ * Executes one command on an overlay and returns its result. Deterministic: depends only on the log and on limits that
+ * are the same on all nodes, not on clocks or configuration.
  */
 final class CommandRunner {
     /** The longest lease, as in etcd. */
@@ -51,38 +51,38 @@ final class CommandRunner {
     private Bytes run(StoreCommand command) {
         return switch (command) {
             case StoreCommand.Transact(Transaction transaction) ->
-                answer(ResultCodec.TRANSACTION, transact(transaction));
-            case StoreCommand.Compact(long revision) -> answer(ResultCodec.NUMBER, compact(revision));
-            case StoreCommand.GrantLease(long id, long seconds) -> answer(ResultCodec.LEASE, grant(id, seconds));
-            case StoreCommand.RevokeLease(long id) -> answer(ResultCodec.NUMBER, revoke(id));
+                respond(ResultCodec.TRANSACTION, transact(transaction));
+            case StoreCommand.Compact(long revision) -> respond(ResultCodec.NUMBER, compact(revision));
+            case StoreCommand.GrantLease(long id, long seconds) -> respond(ResultCodec.LEASE, grant(id, seconds));
+            case StoreCommand.RevokeLease(long id) -> respond(ResultCodec.NUMBER, revoke(id));
             case StoreCommand.ExpireLeases(long wanted, List<Long> ids) ->
-                answer(ResultCodec.NUMBER, expire(wanted, ids));
-            case StoreCommand.OpenSession(long nonce) -> answer(ResultCodec.NUMBER, done(openSession(nonce)));
-            case StoreCommand.CloseSession(long session) -> answer(ResultCodec.NUMBER, done(sessions.close(session)));
+                respond(ResultCodec.NUMBER, expire(wanted, ids));
+            case StoreCommand.OpenSession(long nonce) -> respond(ResultCodec.NUMBER, done(openSession(nonce)));
+            case StoreCommand.CloseSession(long session) -> respond(ResultCodec.NUMBER, done(sessions.close(session)));
             case StoreCommand.ChangeAlarm(Store.AlarmChange change) ->
-                answer(ResultCodec.ALARMS, done(changed(change)));
+                respond(ResultCodec.ALARMS, done(changed(change)));
             case StoreCommand.SetQuota(NodeId node, long bytes) ->
-                answer(ResultCodec.NUMBER, done(setQuota(node, bytes)));
+                respond(ResultCodec.NUMBER, done(setQuota(node, bytes)));
             case StoreCommand.AddMember(UnstartedMember member) ->
-                answer(ResultCodec.UNSTARTED, done(counters.addMember(member)));
+                respond(ResultCodec.UNSTARTED, done(counters.addMember(member)));
             case StoreCommand.ForgetMember(Address peer) ->
-                answer(ResultCodec.UNSTARTED, done(counters.forgetMember(peer)));
+                respond(ResultCodec.UNSTARTED, done(counters.forgetMember(peer)));
             case StoreCommand.RaiseFeatureLevel(int level) ->
-                answer(ResultCodec.NUMBER, done((long) counters.raiseFeatureLevel(level)));
+                respond(ResultCodec.NUMBER, done((long) counters.raiseFeatureLevel(level)));
             case StoreCommand.ChangeCatalogue(Bytes expected, Bytes next) ->
-                answer(ResultCodec.NUMBER, done(counters.changeCatalogue(expected, next) ? 1L : 0L));
-            case StoreCommand.AdoptAccess(Access other) -> answer(ResultCodec.NUMBER, done(access.adopt(other)));
-            case StoreCommand.ChangeAccess(AccessChange change) -> answer(ResultCodec.NUMBER, changeAccess(change));
+                respond(ResultCodec.NUMBER, done(counters.changeCatalogue(expected, next) ? 1L : 0L));
+            case StoreCommand.AdoptAccess(Access other) -> respond(ResultCodec.NUMBER, done(access.adopt(other)));
+            case StoreCommand.ChangeAccess(AccessChange change) -> respond(ResultCodec.NUMBER, changeAccess(change));
             case StoreCommand.OnBehalf(Caller caller, StoreCommand inner) -> runFor(caller, inner);
         };
     }
 
-    /** A refusal reads the same whatever the command would have been answered with. */
+    /** A refusal is encoded the same way for every result type. */
     private Bytes runFor(Caller caller, StoreCommand command) {
         StoreAuthorizer authorizer = new StoreAuthorizer(access.now(), caller, overlay.leases()::keys);
         return authorizer
                 .refusal(command)
-                .map(error -> answer(ResultCodec.NUMBER, new Reply.Refused<>(error)))
+                .map(error -> respond(ResultCodec.NUMBER, new Reply.Refused<>(error)))
                 .orElseGet(() -> run(command));
     }
 
@@ -92,7 +92,7 @@ final class CommandRunner {
                 .orElseGet(() -> done(access.now().revision()));
     }
 
-    private static <T> Bytes answer(ResultCodec.Of<T> codec, Reply<T> reply) {
+    private static <T> Bytes respond(ResultCodec.Of<T> codec, Reply<T> reply) {
         return codec.encode(new CommandResult.Given<>(reply));
     }
 
@@ -117,7 +117,7 @@ final class CommandRunner {
         return counters.hasAlarm(Store.Alarm.Kind.CORRUPT) ? Optional.of(new StoreError.Corrupt()) : Optional.empty();
     }
 
-    /** What takes no space goes through also when there is none, so that space can be made. */
+    /** Commands that need no space pass even at the quota, so that space can be freed. */
     private Optional<StoreError> spaceRefusal(long bytes) {
         if (bytes == 0) {
             return Optional.empty();

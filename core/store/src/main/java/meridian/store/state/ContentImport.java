@@ -13,7 +13,7 @@ import meridian.store.Reply;
 import meridian.store.Store;
 import meridian.store.WatchEvent;
 
-/** Fills a store that is still empty and that no log feeds yet. The same content makes the same state. */
+/** Imports content into an empty store that has no log yet. The same content yields the same state. */
 public final class ContentImport implements ContentSink {
     private static final long TERM = 1;
     private static final long BATCH_BYTES = 4 << 20;
@@ -28,7 +28,7 @@ public final class ContentImport implements ContentSink {
         this.machine = machine;
     }
 
-    /** The content contradicts itself. */
+    /** The content is inconsistent. */
     public static final class Contradiction extends RuntimeException {
         Contradiction(String message) {
             super(message);
@@ -48,7 +48,8 @@ public final class ContentImport implements ContentSink {
     private void run(StoreCommand command) {
         Entry entry = new Entry(next(), Timestamp.ZERO, List.of(Command.sessionless(StoreCodec.encode(command))));
         ResultCodec.Of<?> codec = command instanceof StoreCommand.GrantLease ? ResultCodec.LEASE : ResultCodec.NUMBER;
-        if (codec.decode(machine.apply(entry).getFirst()) instanceof CommandResult.Given<?>(Reply.Refused<?>(var error))) {
+        if (codec.decode(machine.apply(entry).getFirst())
+                instanceof CommandResult.Given<?>(Reply.Refused<?>(var error))) {
             throw new Contradiction(command + " is refused: " + error);
         }
     }
@@ -63,7 +64,7 @@ public final class ContentImport implements ContentSink {
             throw new Contradiction(
                     "a change at revision " + keyValue.modRevision() + " comes after revision " + revision);
         }
-        // A revision is not torn apart: it ends where the next one begins.
+        // A revision is never split across batches.
         if (keyValue.modRevision() > revision && waitingBytes > BATCH_BYTES) {
             write();
         }
@@ -85,7 +86,7 @@ public final class ContentImport implements ContentSink {
         if (!waiting.isEmpty()) {
             write();
         }
-        // Whoever does not know this content cannot have a part in what begins with it.
+        // A version that does not support this content must not join the new cluster.
         run(new StoreCommand.RaiseFeatureLevel(machine.newestFeatureLevel()));
         if (compactedRevision > 0) {
             run(new StoreCommand.Compact(compactedRevision));

@@ -6,20 +6,18 @@ import meridian.store.Store;
 import meridian.store.WatchEvent;
 
 /**
- * Takes what a store holds, piece by piece: first who may do what, then the leases, then all changes of keys that are
- * kept, in order. So content goes from one product's format to another's with its revisions and versions.
+ * Receives a store's content as a stream: first users and roles, then leases, then all retained key changes in order.
+ * Used to convert between product formats while keeping revisions and versions.
  */
 public interface ContentSink {
-    /** One step of making the users, roles and permissions from nothing. */
+    /** One step of recreating the users, roles and permissions. */
     void access(AccessChange change);
 
     void lease(Store.Lease lease);
 
-    /**
-     * @param keyValue as it was after the change; for a deletion only key and modification revision mean something
-     */
+    /** @param keyValue after the change; for a deletion only key and modification revision are valid */
     void change(WatchEvent.Kind kind, KeyValue keyValue);
 
-    /** That was all; what was before the revision is forgotten. */
+    /** End of the content; history before the revision is compacted. */
     void finish(long compactedRevision);
 }

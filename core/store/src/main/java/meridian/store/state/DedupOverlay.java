@@ -16,13 +16,13 @@ import meridian.store.rocks.ColumnFamily;
  * not of the configuration.
  */
 public final class DedupOverlay {
-    /** The session that was not heard of for longest goes when one more is opened. */
+    /** The least recently used session is evicted when one more is opened. */
     static final int SESSIONS_MAX = 1024;
 
-    /** The oldest result goes, and counts as settled, when a session leaves more than this unsettled. */
+    /** When a session has more unsettled results than this, the oldest is dropped and counts as settled. */
     static final int RESULTS_PER_SESSION_MAX = 65_536;
 
-    /** Of a larger result only that there was one is kept. */
+    /** For a larger result, only its existence is recorded. */
     public static final int RESULT_BYTES_MAX = 1024;
 
     private static final Bytes EXPIRED = ResultCodec.NUMBER.encode(new CommandResult.SessionExpired<>());
@@ -42,7 +42,7 @@ public final class DedupOverlay {
         this.row = new DedupSession.Row(index);
     }
 
-    /** Has the command done, unless it was done before, and answers it. */
+    /** Executes the command unless it is a duplicate, and returns its result. */
     Bytes once(Command command, CommandRunner runner) {
         if (command.session() == Command.NO_SESSION) {
             return runner.run(command.body());
@@ -59,14 +59,14 @@ public final class DedupOverlay {
             return EXPIRED;
         }
         return session.result(command.number()).orElseGet(() -> {
-            Bytes answer = runner.run(command.body());
-            keep(session, command.number(), answer);
-            return answer;
+            Bytes response = runner.run(command.body());
+            keep(session, command.number(), response);
+            return response;
         });
     }
 
-    private void keep(DedupSession session, long number, Bytes answer) {
-        Bytes result = answer.length() <= RESULT_BYTES_MAX ? answer : FORGOTTEN;
+    private void keep(DedupSession session, long number, Bytes response) {
+        Bytes result = response.length() <= RESULT_BYTES_MAX ? response : FORGOTTEN;
         session.keep(number, result, row);
         rowResults.varint(session.id()).varint(number).bytes(result);
         if (session.resultCount() > RESULTS_PER_SESSION_MAX) {

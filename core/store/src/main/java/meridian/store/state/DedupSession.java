@@ -9,7 +9,7 @@ import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 
-/** What is kept of one sender of commands. */
+/** Deduplication state of one command sender. */
 final class DedupSession {
     private final long id;
     private final long nonce;
@@ -25,7 +25,7 @@ final class DedupSession {
     /** A result, and the row of the entry it was given in. */
     record Kept(Bytes result, Row row) {}
 
-    /** The results of one entry: its row goes when none of them is kept any more. */
+    /** The results of one entry: its row is deleted when none of them is kept any more. */
     static final class Row {
         private final long index;
         private int kept;
@@ -63,7 +63,7 @@ final class DedupSession {
         return nonce;
     }
 
-    /** The index of the entry in which it was heard of last. */
+    /** The index of the entry that last used it. */
     long usedAt() {
         return usedAt;
     }
@@ -104,7 +104,7 @@ final class DedupSession {
                 drop(number, emptied);
             }
         } else {
-            // The number came from outside and may be anything: walk what is there instead of counting up to it.
+            // The number is untrusted: iterate over the existing results instead of counting up to it.
             results.keySet().stream()
                     .filter(number -> number < below)
                     .toList()

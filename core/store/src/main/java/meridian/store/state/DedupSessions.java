@@ -12,9 +12,9 @@ import meridian.store.rocks.Scan;
 import meridian.store.rocks.Stored;
 
 /**
- * Who sends commands, and the results that are kept so that a request that arrives twice is done once. They lie in
- * memory, and in RocksDB in the same batches as what the requests changed: one row for each session, and one for each
- * entry with the results of its commands.
+ * Deduplication sessions and their results, so that a duplicate request is applied once. They are kept in memory, and
+ * in RocksDB in the same batches as the requests' changes: one row per session, and one per entry with the results of
+ * its commands.
  */
 final class DedupSessions {
     private static final int SESSION = 1;

@@ -10,8 +10,8 @@ import meridian.store.RangeQuery;
 import meridian.store.Store;
 
 /**
- * Enum constants as single bytes: their place in a list that only ever grows at its end, so that reordering an enum
- * does not change what old bytes mean.
+ * Encodes enum constants as single bytes: their index in an append-only list, so that reordering an enum does not
+ * change the meaning of old bytes.
  */
 public record EnumCodes<E extends Enum<E>>(List<E> inOrder) {
     public static final EnumCodes<Comparison.Target> TARGET = new EnumCodes<>(List.of(

@@ -6,25 +6,25 @@ import meridian.access.Permission;
 import meridian.base.Bytes;
 
 /**
- * What the log may hold. A node that does not know a command would go on with another state than the others, so none
- * enters the log before all members know it: the state has a level, which a new group takes from its members.
- * Later only {@code meridian upgrade finish} raises it, so until then a node can go back.
- * Whoever adds a kind of command, or a new form of one, gives it the next level here.
+ * Feature levels, which gate the commands that the log may contain. A node that does not support a command would
+ * diverge, so none enters the log before all members support it: the state has a level, which a new group takes from
+ * its members. Later only {@code meridian upgrade finish} raises it, so until then a node can be rolled back. Each new
+ * kind or form of command gets the next level here.
  */
 public final class FeatureLevel {
     /** Everything up to the first release with levels. */
     public static final int FIRST = 1;
 
-    /** Permissions on other things than keys. */
+    /** Permissions on resources other than keys. */
     public static final int NAMED_RESOURCES = 2;
 
-    /** The catalogue. The groups of spaces are only founded from here on, so their commands need no level. */
+    /** The catalogue. Space groups are only created from this level on, so their commands need no level. */
     public static final int SPACES = 3;
 
     /** Components keep their state in {@link meridian.store.SystemKeys}, and members can be drained. */
     public static final int SYSTEM_STATE = 4;
 
-    /** What this version knows. */
+    /** The newest level that this version supports. */
     public static final int NEWEST = SYSTEM_STATE;
 
     private FeatureLevel() {}

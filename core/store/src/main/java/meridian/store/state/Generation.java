@@ -9,7 +9,7 @@ import meridian.store.rocks.Database;
 import meridian.store.rocks.ManifestChecksum;
 import meridian.store.rocks.StorageConfig;
 
-/** One state from its opening until another node's state takes its place. */
+/** One state, from its opening until a snapshot from another node replaces it. */
 final class Generation {
     private final Disk disk;
     private final Database database;
@@ -47,7 +47,7 @@ final class Generation {
     /** Creates an empty state in a folder that does not exist yet. */
     static Generation create(
             Disk disk, Path folder, StorageConfig config, int newestFeatureLevel, Runnable whenClosed) {
-        disk.makeFolders(folder);
+        disk.createFolders(folder);
         Database database = Database.open(folder, config, whenClosed);
         return closeOnFailure(database, () -> begin(disk, database, newestFeatureLevel));
     }
@@ -79,7 +79,7 @@ final class Generation {
         return view.state();
     }
 
-    /** The newest view, to be closed by the caller; it may have been closed for good if the generation is over. */
+    /** The newest view, to be closed by the caller; it may already be closed if the generation has been replaced. */
     View view() {
         return view;
     }
@@ -99,7 +99,7 @@ final class Generation {
         return durable;
     }
 
-    /** The lock is held while the disk works because that is what it is for: one seal is written at a time. */
+    /** The lock is deliberately held during disk I/O: one seal is written at a time. */
     void persist() {
         persisting.lock();
         try {
@@ -115,7 +115,7 @@ final class Generation {
         }
     }
 
-    /** Lets go of the database, which closes when the last view of it is closed. */
+    /** Releases the database, which closes when its last view is closed. */
     void close() {
         compactor.close();
         applier.close();

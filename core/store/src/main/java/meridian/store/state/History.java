@@ -4,7 +4,7 @@ import meridian.base.KeyRange;
 import meridian.store.Reply;
 import meridian.store.Watcher;
 
-/** The changes that were, as far back as they are kept. */
+/** The retained change history. */
 public interface History {
     long revision();
 

@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Removes from the files what a compaction has made unreadable: the versions that were ended before it. It works in the background in small steps, so that applying never waits for it; nothing that can be
- * read depends on how far it has come.
+ * Physically removes compacted versions, which were superseded before the compacted revision. It works in the
+ * background in small steps, so that applying never waits for it; no read depends on its progress.
  */
 final class HistoryCompactor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryCompactor.class);
@@ -47,14 +47,14 @@ final class HistoryCompactor implements AutoCloseable {
         return compactor;
     }
 
-    /** Everything before this revision that was to be removed is removed; perhaps some of that revision, too. */
+    /** Removal is complete before this revision, and may be partial at it. */
     static long progress(Stored stored) {
         return stored.row(ColumnFamily.META, PROGRESS_KEY)
                 .map(Rows::changeRevision)
                 .orElse(0L);
     }
 
-    /** Everything before the revision may go. */
+    /** Allows removal of everything before the revision. */
     synchronized void sweepBefore(long revision) {
         target.accumulateAndGet(revision, Math::max);
         if (closed.getCount() > 0 && queued.compareAndSet(false, true)) {
@@ -77,7 +77,7 @@ final class HistoryCompactor implements AutoCloseable {
         }
     }
 
-    /** Returns where to go on. */
+    /** Returns the position to continue from. */
     private byte[] step(Stored stored, byte[] from, byte[] end) {
         BatchBuilder batch = database.batch(64 * STEP_CHANGES);
         byte[] next = end;
@@ -93,7 +93,9 @@ final class HistoryCompactor implements AutoCloseable {
         return next;
     }
 
-    /** A put stays as long as its version can be read, which a later change ends; a deletion has nothing to keep. */
+    /**
+     * A put is kept while its version is readable, until a later change supersedes it; a deletion has nothing to keep.
+     */
     private static void sweep(BatchBuilder batch, byte[] rowKey, Rows.Change change) {
         if (change.hasPrevious()) {
             Bytes key = change.keyValue().key();

@@ -10,47 +10,47 @@ import meridian.base.KeyRange;
 import meridian.store.KeyBrowser;
 import meridian.store.KeyBrowser.Entry;
 import meridian.store.KeyBrowser.History;
+import meridian.store.KeyBrowser.ListQuery;
 import meridian.store.KeyBrowser.Listing;
-import meridian.store.KeyBrowser.Look;
 import meridian.store.KeyBrowser.Past;
 import meridian.store.SystemKeys;
 import meridian.store.rocks.KeyCursor;
 import meridian.store.rocks.Stored;
 import meridian.store.rocks.Version;
 
-/** Answers what a {@link KeyBrowser} is asked. */
+/** Serves {@link KeyBrowser} requests. */
 record KeyListing(Stored stored) {
-    /** To count more takes longer than anybody wants to wait for a number. */
+    /** Counting more would take too long. */
     private static final int COUNT_MAX = 10_000;
 
     /** Of all values of one history together. */
     private static final int HISTORY_BYTES_MAX = 1 << 20;
 
-    Listing list(Look look) {
-        KeyRange all = SystemKeys.hide(KeyRange.prefix(look.prefix()));
+    Listing list(ListQuery sample) {
+        KeyRange all = SystemKeys.hide(KeyRange.prefix(sample.prefix()));
         List<Entry> keys = new ArrayList<>();
         List<Bytes> folders = new ArrayList<>();
-        Optional<Bytes> next = Optional.of(look.after().orElse(all.start()));
-        while (next.isPresent() && keys.size() + folders.size() < look.limit()) {
-            next = collect(look, new KeyRange(next.get(), all.end()), keys, folders);
+        Optional<Bytes> next = Optional.of(sample.after().orElse(all.start()));
+        while (next.isPresent() && keys.size() + folders.size() < sample.limit()) {
+            next = collect(sample, new KeyRange(next.get(), all.end()), keys, folders);
         }
         return new Listing(
                 keys, folders, count(all), next.filter(start -> isAnythingIn(new KeyRange(start, all.end()))));
     }
 
-    /** Ends behind a folder, over whose keys it need not go. Says where to go on, if anywhere. */
-    private Optional<Bytes> collect(Look look, KeyRange range, List<Entry> keys, List<Bytes> folders) {
+    /** Skips the keys inside a folder. Returns the position to continue from, if any. */
+    private Optional<Bytes> collect(ListQuery sample, KeyRange range, List<Entry> keys, List<Bytes> folders) {
         try (KeyCursor cursor = stored.latest(range)) {
             while (cursor.next()) {
                 Bytes key = cursor.key();
-                Optional<Bytes> folder = look.delimiter()
-                        .flatMap(sign -> folder(key, look.prefix().length(), sign));
+                Optional<Bytes> folder = sample.delimiter()
+                        .flatMap(sign -> folder(key, sample.prefix().length(), sign));
                 if (folder.isPresent()) {
                     folders.add(folder.get());
                     return Optional.of(KeyRange.prefix(folder.get()).end());
                 }
                 keys.add(entry(cursor.version(), KeyBrowser.PREVIEW_BYTES_MAX));
-                if (keys.size() + folders.size() == look.limit()) {
+                if (keys.size() + folders.size() == sample.limit()) {
                     return Optional.of(key.successor());
                 }
             }
@@ -88,7 +88,7 @@ record KeyListing(Stored stored) {
                 version.valueLength() <= valueMax ? stored.whole(version) : version.keyValue(), version.valueLength());
     }
 
-    /** @param compacted what ended before is forgotten */
+    /** @param compacted versions superseded before this revision are gone */
     History history(Bytes key, int limit, long compacted) {
         if (SystemKeys.ALL.contains(key)) {
             return new History(List.of(), true);

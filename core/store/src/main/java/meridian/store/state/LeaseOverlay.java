@@ -16,7 +16,7 @@ import meridian.store.rocks.ColumnFamily;
 import meridian.store.rocks.LeaseRows;
 import meridian.store.rocks.Stored;
 
-/** The leases as the commands of one entry leave them, and which keys go with them. */
+/** The leases and their attached keys, as modified by the commands of one entry. */
 final class LeaseOverlay {
     private static final byte[] NOTHING = {};
 
@@ -45,7 +45,7 @@ final class LeaseOverlay {
         return lease;
     }
 
-    /** Ends a lease whose keys are gone. */
+    /** Removes a lease whose keys are deleted. */
     void end(long id) {
         changed.put(id, Optional.empty());
         ended.add(id);
@@ -60,7 +60,7 @@ final class LeaseOverlay {
         return ended;
     }
 
-    /** The keys that go with the lease now, in order. */
+    /** The keys currently attached to the lease, in order. */
     List<Bytes> keys(long id) {
         TreeSet<Bytes> keys = new TreeSet<>(LeaseRows.keys(stored, id));
         moved.getOrDefault(id, new TreeMap<>()).forEach((key, attached) -> {
@@ -73,7 +73,7 @@ final class LeaseOverlay {
         return List.copyOf(keys);
     }
 
-    /** Ties a key to another lease than before; 0 is none. */
+    /** Attaches a key to another lease; 0 is none. */
     void move(Bytes key, long from, long to) {
         if (from == to) {
             return;

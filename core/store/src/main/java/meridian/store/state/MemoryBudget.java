@@ -5,8 +5,8 @@ import meridian.base.Limit;
 import meridian.store.StoreError;
 
 /**
- * How much memory the transactions of one entry may take together for something beside what they write. Every node applies
- * every entry, also those that come back after a restart, so one that took too much would end them all for good.
+ * Memory budget shared by the transactions of one entry, besides what they write. Every node applies every entry, also
+ * on replay after a restart, so an oversized one would crash them all permanently.
  */
 final class MemoryBudget {
     private final Limit limit;
@@ -17,12 +17,13 @@ final class MemoryBudget {
         this.limit = new Limit(what, bytesMax);
     }
 
-    /** What all transactions of an entry are answered with lies in memory until the entry is done. */
-    static MemoryBudget answers() {
-        return new MemoryBudget("bytes in the answers to the transactions of one entry", RangeReader.ANSWER_BYTES_MAX);
+    /** The results of all transactions of an entry stay in memory until the entry is applied. */
+    static MemoryBudget responses() {
+        return new MemoryBudget(
+                "bytes in the answers to the transactions of one entry", RangeReader.RESPONSE_BYTES_MAX);
     }
 
-    /** The keys that are deleted lie in memory until the entry is written. */
+    /** Deleted keys stay in memory until the entry is written. */
     static MemoryBudget deletions() {
         return new MemoryBudget("bytes that the transactions of one entry delete", 256L << 20);
     }
@@ -31,7 +32,7 @@ final class MemoryBudget {
         return limit.max();
     }
 
-    /** The transaction wants so much more. Why it cannot have it, if it cannot. */
+    /** Reserves more bytes for the transaction. Returns the error if the budget is exceeded. */
     Optional<StoreError> want(long bytes) {
         wanted += bytes;
         if (!limit.allows(wanted)) {
@@ -40,7 +41,7 @@ final class MemoryBudget {
         return limit.allows(taken + wanted) ? Optional.empty() : Optional.of(new StoreError.TooManyRequests(limit));
     }
 
-    /** The transaction is done, or refused, and then it takes nothing. */
+    /** Finishes the transaction; a refused one releases its reservation. */
     void settle(boolean isDone) {
         taken += isDone ? wanted : 0;
         wanted = 0;

@@ -8,7 +8,7 @@ import meridian.base.Bytes;
 import meridian.store.rocks.KeyCursor;
 import meridian.store.rocks.Version;
 
-/** Walks what is stored with an entry's changes laid over it. */
+/** Iterates over the stored keys with an entry's changes overlaid. */
 final class OverlayCursor implements KeyCursor {
     private final WriteOverlay overlay;
     private final KeyCursor stored;

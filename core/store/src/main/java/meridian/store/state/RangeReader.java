@@ -13,12 +13,12 @@ import meridian.store.rocks.KeyCursor;
 import meridian.store.rocks.Values;
 import meridian.store.rocks.Version;
 
-/** Answers one range query from a cursor over its keys. */
+/** Evaluates one range query from a cursor over its keys. */
 public final class RangeReader {
-    /** What one answer may take in memory, where several are made at a time. */
-    public static final long ANSWER_BYTES_MAX = 96L << 20;
+    /** Memory limit of one response; several are built concurrently. */
+    public static final long RESPONSE_BYTES_MAX = 96L << 20;
 
-    /** What a key takes beside its bytes and those of its value, here and in the message that is made from it. */
+    /** Per-key overhead besides key and value bytes, here and in the resulting message. */
     private static final long KEY_OVERHEAD_BYTES = 200;
 
     private final RangeQuery query;
@@ -37,10 +37,7 @@ public final class RangeReader {
         this.keep = query.limit() > 0 ? query.limit() : Long.MAX_VALUE;
     }
 
-    /**
-     * Reads to the cursor's end and leaves closing it to the caller. Nothing is the answer when its keys and values
-     * take more than {@code bytesMax}.
-     */
+    /** Reads to the cursor's end; the caller closes it. Empty if the keys and values exceed {@code bytesMax}. */
     static Optional<Result.Read> read(KeyCursor cursor, RangeQuery query, Values values, long bytesMax) {
         RangeReader reader = new RangeReader(query, values, bytesMax);
         if (query.countOnly()) {
@@ -49,7 +46,7 @@ public final class RangeReader {
         return reader.sorts ? reader.readSorted(cursor) : reader.readInOrder(cursor);
     }
 
-    /** As above, for keys that are at hand and in order. */
+    /** As above, for sorted keys in memory. */
     public static Result.Read of(List<KeyValue> keys, RangeQuery query) {
         KeyCursor cursor = new KeyCursor() {
             private int place = -1;
@@ -113,7 +110,7 @@ public final class RangeReader {
         return Optional.of(new Result.Read(found, count + count(cursor), more));
     }
 
-    /** Keeps no more than the limit in memory: the worst one leaves when a better one comes. */
+    /** Top-N selection: keeps no more than the limit in memory. */
     private Optional<Result.Read> readSorted(KeyCursor cursor) {
         Comparator<Version> order = order();
         PriorityQueue<Version> worstFirst = new PriorityQueue<>(order.reversed());
@@ -178,7 +175,7 @@ public final class RangeReader {
         return KEY_OVERHEAD_BYTES + key.length() + valueLength;
     }
 
-    /** What the version takes in the answer. Where values decide the order they are in memory even if nobody wants them. */
+    /** The version's size in the response. When sorting by value, values are in memory even if not requested. */
     private long size(Version version) {
         boolean needsValue = !query.keysOnly() || query.sortTarget() == RangeQuery.SortTarget.VALUE;
         return size(version.keyValue().key(), needsValue ? version.valueLength() : 0);

@@ -16,11 +16,11 @@ import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.Transaction;
 
-/** A transaction about one key, as the change function of its register. */
+/** A single-key transaction, as the change function of its register. */
 public record RegisterTransaction(Bytes key, Transaction transaction) implements Change {
     private static final String SEVERAL_KEYS = "transactions or deletes over several keys";
 
-    /** About the first key that it names. */
+    /** For the first key that it names. */
     public static RegisterTransaction of(Transaction transaction) {
         return new RegisterTransaction(
                 ranges(transaction).findFirst().map(KeyRange::start).orElse(Bytes.EMPTY), transaction);
@@ -38,7 +38,7 @@ public record RegisterTransaction(Bytes key, Transaction transaction) implements
         return ranges(transaction).count();
     }
 
-    /** What it asks for that a register does not have. */
+    /** The feature it needs that a register lacks, if any. */
     public Optional<String> lack() {
         return ranges(transaction).allMatch(KeyRange.single(key)::equals)
                 ? lacks(transaction).findFirst()
@@ -76,7 +76,7 @@ public record RegisterTransaction(Bytes key, Transaction transaction) implements
         return run.content;
     }
 
-    /** What the call that took effect has to tell. */
+    /** The reply of the call that took effect. */
     public Reply<Store.TransactionResult> reply(Change.Applied applied) {
         long revision = applied.after().modRevision();
         Result.Nested result = new Run(key, applied.before(), revision).run(transaction);

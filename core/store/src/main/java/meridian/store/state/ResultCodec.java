@@ -17,9 +17,9 @@ import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.StoreError;
 
-/** Answers as bytes: how they travel from the state machine to whoever sent the command, and how a session keeps them. */
+/** Encodes command results, for transport from the state machine to the sender and for storage in a session. */
 public final class ResultCodec {
-    /** Commands that are answered with a number: all but those that have a codec of their own below. */
+    /** For commands with a numeric result: all except those with their own codec below. */
     public static final ResultCodec.Of<Long> NUMBER =
             new Of<>((writer, number) -> writer.varint(number), ByteReader::varint);
 
@@ -49,11 +49,11 @@ public final class ResultCodec {
 
     private ResultCodec() {}
 
-    /** The answers to one kind of command. */
+    /** The result codec of one kind of command. */
     public record Of<T>(BiConsumer<ByteWriter, T> write, Function<ByteReader, T> read) {
-        public Bytes encode(CommandResult<T> answer) {
+        public Bytes encode(CommandResult<T> response) {
             ByteWriter writer = new ByteWriter(CAPACITY).u8(VERSION);
-            switch (answer) {
+            switch (response) {
                 case CommandResult.Given<T>(Reply.Done<T>(T value, Reply.Header header)) ->
                     write.accept(writer.u8(DONE).varint(header.revision()).varint(header.term()), value);
                 case CommandResult.Given<T>(Reply.Refused<T>(StoreError error)) ->
@@ -62,12 +62,13 @@ public final class ResultCodec {
                     throw new IllegalArgumentException("a state machine that answers " + other);
                 case CommandResult.SessionExpired<T>() -> writer.u8(SESSION_EXPIRED);
                 case CommandResult.Forgotten<T>() -> writer.u8(FORGOTTEN);
-                case CommandResult.Malformed<T>(String reason) -> writer.u8(MALFORMED).text(reason);
+                case CommandResult.Malformed<T>(String reason) ->
+                    writer.u8(MALFORMED).text(reason);
             }
             return Bytes.wrap(writer.toArray());
         }
 
-        /** @throws Malformed if the bytes are not an answer */
+        /** @throws Malformed if the bytes are not a result */
         public CommandResult<T> decode(Bytes bytes) {
             ByteReader reader = new ByteReader(bytes.array());
             int version = reader.u8();

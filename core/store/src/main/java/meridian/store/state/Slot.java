@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.store.rocks.Version;
 
-/** What an entry knows of one key: its newest version, and those that the entry has ended. */
+/** One key's state within an entry: its newest version, and those that the entry has superseded. */
 final class Slot {
     private Optional<Version> now;
     private List<Version.Ended> ended = List.of();
@@ -32,7 +32,7 @@ final class Slot {
         changed = true;
     }
 
-    /** Is the version of this revision, or that there was none, known without asking what is stored? */
+    /** Whether the version at this revision, or its absence, is known without reading storage. */
     boolean knows(long revision) {
         return isNewest(revision)
                 || (!ended.isEmpty() && ended.getFirst().version().revision() <= revision);

@@ -16,17 +16,17 @@ import meridian.store.rocks.Stored;
 import meridian.store.rocks.Version;
 
 /**
- * The numbers that belong to the replicated state, one row that is written with every entry.
+ * Counters of the replicated state, in one row that is written with every entry.
  *
  * @param compacted reads below it are refused
- * @param keys how many keys there are
+ * @param keys the number of keys
  * @param written the size of all versions ever written
  * @param dead the size of all versions ever overwritten or deleted
- * @param reclaimed the part of {@code dead} that compactions gave back
- * @param lastSession the id of the session opened last: no later one may have it or a smaller one
+ * @param reclaimed the part of {@code dead} that compactions freed
+ * @param lastSession the id of the last opened session: later ids must be greater
  * @param quotaNode the node the quota comes from; empty while there is none
  * @param featureLevel see {@link FeatureLevel}
- * @param catalogue of regions and spaces, which the store does not look into. It has a row of its own
+ * @param catalogue of regions and spaces, opaque to the store. It has its own row
  */
 public record State(
         Position applied,
@@ -50,7 +50,7 @@ public record State(
     private static final byte[] KEY = {'s'};
     private static final byte[] CATALOGUE = {'c'};
     private static final int VERSION = 1;
-    /** What a version takes besides its key and value, about. */
+    /** Approximate per-version overhead besides key and value. */
     private static final long OVERHEAD_BYTES = 64;
 
     public State {
@@ -97,7 +97,7 @@ public record State(
                 .orElse(EMPTY);
     }
 
-    /** The state in a folder that nothing has open. */
+    /** Reads the state from a database that is not open. */
     static State peek(Path folder) {
         return Database.peek(folder, KEY).map(State::decode).orElse(EMPTY);
     }

@@ -13,7 +13,7 @@ import meridian.store.rocks.Version;
 
 /** The numbers of a {@link State} while an entry changes them. */
 public final class StateCounters {
-    /** Also of members that have started: their places go when they are removed. */
+    /** Includes started members: their reservations are deleted when they are removed. */
     public static final int PLACES_MAX = 64;
 
     private final State before;
@@ -171,7 +171,7 @@ public final class StateCounters {
         return unchanged;
     }
 
-    /** It never falls: what is in the log stays there. */
+    /** It never decreases: log entries are permanent. */
     int raiseFeatureLevel(int level) {
         featureLevel = Math.max(featureLevel, level);
         return featureLevel;

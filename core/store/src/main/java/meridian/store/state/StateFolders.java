@@ -9,11 +9,11 @@ import meridian.base.Disk;
 import meridian.store.rocks.DamagedData;
 
 /**
- * Which folder holds the state. A received state gets a folder of its own beside the present one; one small file, that
- * is replaced as a whole, says which of them counts, so a crash leaves either the old or the new state. It also lists
- * the folders that do not count and are to be deleted.
+ * Tracks which folder holds the active state. A received state gets its own folder next to the current one; one small,
+ * atomically replaced file names the active one, so a crash leaves either the old or the new state. It also lists the
+ * obsolete folders to delete.
  *
- * <p>The lock is held while that file is written, because what it protects is the order of these writes.
+ * <p>The lock is held while that file is written, because it protects the order of these writes.
  */
 public final class StateFolders {
     private static final String FILE = "active";
@@ -26,11 +26,11 @@ public final class StateFolders {
     private long lastNumber;
     private boolean uncertain;
 
-    /** Reads the file and deletes what is obsolete. */
+    /** Reads the file and deletes obsolete folders. */
     public StateFolders(Disk disk, Path folder) {
         this.disk = disk;
         this.folder = folder;
-        disk.makeFolders(folder);
+        disk.createFolders(folder);
         if (disk.exists(folder.resolve(FILE))) {
             layout = read(new String(disk.read(folder.resolve(FILE)), StandardCharsets.UTF_8));
         }
@@ -111,17 +111,17 @@ public final class StateFolders {
         return folder.resolve(name);
     }
 
-    /** From now on this reserved folder counts, and the one before is obsolete. */
+    /** Makes this reserved folder the active one, and the previous one obsolete. */
     public synchronized void activate(Path reserved) {
         String name = String.valueOf(reserved.getFileName());
         Layout next = hasActive() ? layout.withObsolete(layout.active) : layout;
-        // Until the file is known to be written, either folder may be the one that counts.
+        // Until the file is known to be written, either folder may be the active one.
         uncertain = true;
         write(new Layout(name, next.without(name).obsolete));
         uncertain = false;
     }
 
-    /** Deletes the folder of a state that is no longer open, unless it is the one that counts. */
+    /** Deletes the folder of a closed state, unless it is the active one. */
     public void delete(Path closed) {
         if (mayDelete(closed)) {
             disk.delete(closed);

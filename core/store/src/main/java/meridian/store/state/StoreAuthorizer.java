@@ -21,18 +21,18 @@ import meridian.store.StoreError;
 import meridian.store.Transaction;
 
 /**
- * Whether a caller may do what a command or a read of the store wants. What that needs is said here; whether the caller has
- * it, the {@link Authorizer} of the same state says.
+ * Authorizes store commands and reads. This class defines the required permissions; the {@link Authorizer} of the same
+ * state checks whether the caller has them.
  */
 public final class StoreAuthorizer {
     private final Authorizer authorizer;
     private final boolean isNode;
     private final LongFunction<List<Bytes>> leaseKeys;
 
-    /** Of leases that were asked about: one transaction may tie thousands of keys to a lease that has a million. */
+    /** Cache by lease: one transaction may attach thousands of keys to a lease that has a million. */
     private final Map<Long, Optional<StoreError>> leases = new HashMap<>();
 
-    /** @param leaseKeys finds the keys that go with a lease in the same state */
+    /** @param leaseKeys finds the keys attached to a lease in the same state */
     public StoreAuthorizer(Access access, Caller caller, LongFunction<List<Bytes>> leaseKeys) {
         this.authorizer = new Authorizer(access, caller);
         this.isNode = caller instanceof Caller.Node;
@@ -48,7 +48,7 @@ public final class StoreAuthorizer {
             case StoreCommand.ChangeAccess(AccessChange change) -> refused(authorizer.change(change));
             case StoreCommand.ChangeAlarm(Store.AlarmChange change) ->
                 change instanceof Store.AlarmChange.ListAll ? login() : admin();
-            // What only nodes send to each other.
+            // Node-internal commands.
             case StoreCommand.ExpireLeases _,
                     StoreCommand.OpenSession _,
                     StoreCommand.CloseSession _,
@@ -63,7 +63,7 @@ public final class StoreAuthorizer {
         };
     }
 
-    /** As in etcd, both branches must be allowed, whichever is taken: what is refused must not depend on the data. */
+    /** As in etcd, both branches must be allowed, whichever is taken: a refusal must not depend on the data. */
     public Optional<StoreError> refusal(Transaction transaction) {
         if (authorizer.isOpen()) {
             return Optional.empty();
@@ -101,7 +101,7 @@ public final class StoreAuthorizer {
                 .or(() -> tying(put.lease()));
     }
 
-    /** Who ties a key to a lease has the lease's keys deleted together, so all of them must be the caller's. */
+    /** A lease's keys are deleted together, so attaching a key requires write permission on all of them. */
     private Optional<StoreError> tying(long lease) {
         return lease == 0 ? Optional.empty() : leases.computeIfAbsent(lease, this::writingKeysOf);
     }
@@ -118,7 +118,7 @@ public final class StoreAuthorizer {
         return refused(authorizer.use(kind, action, names));
     }
 
-    /** @param lease what is written in the range goes with it, or 0 */
+    /** @param lease the lease attached to writes in the range, or 0 */
     public Optional<StoreError> use(Permission.Action action, KeyRange range, long lease) {
         return use(Permission.KEYS, action, range).or(() -> tying(lease));
     }
@@ -127,7 +127,7 @@ public final class StoreAuthorizer {
         return keys.stream().flatMap(key -> read(KeyRange.single(key)).stream()).findFirst();
     }
 
-    /** A lease may have very many keys, which need not be looked at for who may write them all. */
+    /** A lease may have very many keys; they are not scanned if the caller may write all keys. */
     private Optional<StoreError> writingKeysOf(long lease) {
         if (authorizer.isUnlimited()) {
             return Optional.empty();

@@ -17,8 +17,8 @@ import meridian.store.Store;
 import meridian.store.Transaction;
 
 /**
- * Commands as bytes. The first byte is the format's version, the second says which command it is. Entries live long:
- * what was written once must stay readable, so a tag never gets another meaning.
+ * Command encoding. The first byte is the format version, the second the command tag. Entries are long-lived and must
+ * stay readable, so a tag never changes its meaning.
  */
 public final class StoreCodec {
     private static final int VERSION = 1;
@@ -121,7 +121,7 @@ public final class StoreCodec {
         };
     }
 
-    /** A transaction is most of the traffic: its keys and values should not make the buffer grow step by step. */
+    /** Transactions are most of the traffic: presize the buffer for their keys and values. */
     private static int capacity(StoreCommand command) {
         return switch (command) {
             case StoreCommand.Transact(Transaction transaction) -> 16 + TransactionCodec.estimate(transaction);

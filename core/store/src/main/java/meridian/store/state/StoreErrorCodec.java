@@ -7,15 +7,15 @@ import meridian.base.ByteWriter;
 import meridian.base.Limit;
 import meridian.store.StoreError;
 
-/** Refusals as bytes, a part of {@link ResultCodec}'s format. */
+/** Encoding of store errors, a part of {@link ResultCodec}'s format. */
 final class StoreErrorCodec {
     private StoreErrorCodec() {}
 
     static void write(ByteWriter writer, StoreError error) {
         switch (error) {
             case StoreError.Compacted(long compactedRevision) -> writer.u8(1).varint(compactedRevision);
-            case StoreError.FutureRevision(long asked, long current) ->
-                writer.u8(2).varint(asked).varint(current);
+            case StoreError.FutureRevision(long requested, long current) ->
+                writer.u8(2).varint(requested).varint(current);
             case StoreError.LeaseNotFound(long lease) -> writer.u8(3).varint(lease);
             case StoreError.LeaseExists(long lease) -> writer.u8(4).varint(lease);
             case StoreError.LeaseTooLong(long seconds, long max) ->
@@ -30,7 +30,8 @@ final class StoreErrorCodec {
             case StoreError.NoSpace(long used, long quota) ->
                 writer.u8(11).varint(used).varint(quota);
             case StoreError.Corrupt() -> writer.u8(12);
-            case StoreError.AccessRefused(AccessProblem problem) -> EnumCodes.ACCESS_PROBLEM.write(writer.u8(14), problem);
+            case StoreError.AccessRefused(AccessProblem problem) ->
+                EnumCodes.ACCESS_PROBLEM.write(writer.u8(14), problem);
             case StoreError.FeatureLevelTooLow(int needed, int current) ->
                 writer.u8(15).varint(needed).varint(current);
             case StoreError.TooManyRequests(Limit limit) ->

@@ -51,16 +51,16 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
     }
 
     /**
-     * Opens or creates the state in a folder and checks every byte of it.
+     * Opens or creates the state in a folder and verifies every byte of it.
      *
-     * @throws DamagedData if something is not what was written
+     * @throws DamagedData if it is corrupt
      * @throws meridian.server.Refusal if a newer version wrote it
      */
     public static StoreMachine open(Path folder, StorageConfig config, Disk disk) {
         return open(folder, config, disk, FeatureLevel.NEWEST);
     }
 
-    /** As a version that knows commands up to this level. */
+    /** Opens it as a version that supports commands up to this level. */
     public static StoreMachine open(Path folder, StorageConfig config, Disk disk, int newestFeatureLevel) {
         return new StoreMachine(disk, config, new StateFolders(disk, folder), newestFeatureLevel);
     }
@@ -104,7 +104,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
         return view;
     }
 
-    /** Who may do what, in the newest state. */
+    /** Users, roles and permissions in the newest state. */
     public Access access() {
         return generation.view().access();
     }
@@ -115,14 +115,14 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
     }
 
     /** The first entry of a cluster that is restored from this state. It has other nodes, and none of the spaces. */
-    public void beginAnew(List<KeyRange> forgotten) {
+    public void reset(List<KeyRange> forgotten) {
         Stream<StoreCommand> commands = Stream.concat(
                 Stream.<StoreCommand>concat(
                         Stream.of(new StoreCommand.ChangeCatalogue(catalogue(), Bytes.EMPTY)),
                         unstarted().stream().map(member -> new StoreCommand.ForgetMember(member.peer()))),
                 forgotten.stream()
                         .map(range -> new StoreCommand.Transact(Transaction.of(new Operation.Delete(range, false)))));
-        // The new group counts its terms from the beginning, and its log goes on behind the snapshot.
+        // The new group's terms restart, and its log continues after the snapshot.
         apply(new Entry(
                 new Position(1, applied().index() + 1),
                 Timestamp.ZERO,
@@ -145,7 +145,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
         });
     }
 
-    /** Gives unused disk space back. Blocks; applying and reading go on. */
+    /** Frees unused disk space. Blocks; applying and reading continue. */
     public void defragment() {
         using(held -> {
             held.database().compactFiles();
@@ -158,8 +158,8 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
         Applier.Applied applied =
                 generation.applier().apply(entry, listeners.stream().anyMatch(AppliedListener::wantsPrevious));
         generation.publish();
-        tell(listener -> listener.applied(applied.changes()));
-        return applied.answers();
+        report(listener -> listener.applied(applied.changes()));
+        return applied.responses();
     }
 
     /** See {@link ContentImport}. */
@@ -168,7 +168,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
         generation.publish();
     }
 
-    /** Gives away all that clients put here, as it is now. */
+    /** Exports all current client data. */
     public void export(ContentSink sink) {
         try (View view = view()) {
             view.access().asChanges().forEach(sink::access);
@@ -205,11 +205,11 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
     @Override
     public Snapshot snapshot() {
         return using(held -> {
-            disk.makeFolders(folders.snapshots());
+            disk.createFolders(folders.snapshots());
             Path folder = folders.snapshots().resolve(String.valueOf(snapshots.incrementAndGet()));
             held.database().checkpoint(folder);
             new ManifestChecksum(disk, folder).write();
-            return new Copy(disk, folder, State.peek(folder).applied());
+            return new Checkpoint(disk, folder, State.peek(folder).applied());
         });
     }
 
@@ -221,7 +221,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
         Generation before = generation;
         generation = next;
         before.close();
-        tell(AppliedListener::replaced);
+        report(AppliedListener::replaced);
     }
 
     private Generation openReceived(Path folder) {
@@ -250,7 +250,7 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
 
     @Override
     public void roleChanged(Role role, long term) {
-        tell(listener -> listener.roleChanged(role, term));
+        report(listener -> listener.roleChanged(role, term));
     }
 
     @Override
@@ -264,18 +264,18 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
         }
     }
 
-    /** A space may be deleted while somebody still asks. */
+    /** A space may be deleted while requests are in flight. */
     private void requireOpen() {
         if (closed) {
             throw new IllegalStateException("the store is closed");
         }
     }
 
-    private void tell(Consumer<AppliedListener> news) {
+    private void report(Consumer<AppliedListener> news) {
         listeners.forEach(news);
     }
 
-    /** The state may be replaced and closed meanwhile: whoever works on it must hold it. */
+    /** The state may be replaced and closed concurrently, so its user must hold a reference. */
     private <T> T using(Function<Generation, T> work) {
         Generation held = generation;
         while (!held.database().hold()) {
@@ -291,11 +291,11 @@ public final class StoreMachine implements StateMachine, AutoCloseable {
 
     /**
      * @param onDisk bytes of all files
-     * @param inUse bytes without what {@link #defragment} would give back, as far as known
+     * @param inUse estimated bytes after {@link #defragment}
      */
     public record Sizes(long onDisk, long inUse) {}
 
-    private record Copy(Disk disk, Path folder, Position position) implements Snapshot {
+    private record Checkpoint(Disk disk, Path folder, Position position) implements Snapshot {
         @Override
         public void close() {
             disk.delete(folder);

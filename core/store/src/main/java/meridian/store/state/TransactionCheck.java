@@ -12,8 +12,8 @@ import meridian.store.Transaction;
 import meridian.store.watch.KeyRanges;
 
 /**
- * What can be wrong with a transaction whatever the state is. Two branches of which one is taken may write the same
- * key; steps that are all done may not, and none may put a key that another deletes.
+ * State-independent transaction validation. Alternative branches may write the same key; steps that all run may not,
+ * and none may put a key that another deletes.
  */
 public final class TransactionCheck {
     private TreeSet<Bytes> puts = new TreeSet<>();
@@ -21,7 +21,7 @@ public final class TransactionCheck {
 
     private TransactionCheck() {}
 
-    /** The reason why the transaction cannot be done in any state. */
+    /** The reason why the transaction is invalid in any state. */
     public static Optional<StoreError> refusal(Transaction transaction) {
         if (hasEmptyKey(transaction)) {
             return Optional.of(new StoreError.EmptyKey());
@@ -30,10 +30,7 @@ public final class TransactionCheck {
         return clean ? Optional.empty() : Optional.of(new StoreError.DuplicateKey());
     }
 
-    /**
-     * How much the transaction may write at most, keys and values and what goes with them; 0 if it puts nothing,
-     * whichever way its comparisons go.
-     */
+    /** Upper bound on the bytes that the transaction writes, including overhead; 0 if no branch puts anything. */
     public static long putBytes(Transaction transaction) {
         return Math.max(putBytes(transaction.then()), putBytes(transaction.otherwise()));
     }
@@ -74,7 +71,7 @@ public final class TransactionCheck {
         return false;
     }
 
-    /** What the steps write, or nothing if they write a key twice. */
+    /** The steps' write set; empty if they write a key twice. */
     private static Optional<TransactionCheck> of(List<Operation> steps) {
         TransactionCheck check = new TransactionCheck();
         for (Operation step : steps) {
@@ -110,7 +107,7 @@ public final class TransactionCheck {
         return true;
     }
 
-    /** Adds the fewer to the more, whoever they belong to: so no write is moved often, however deep it lies. */
+    /** Merges the smaller set into the larger, so that no write is moved often, however deeply it is nested. */
     private TransactionCheck merge(TransactionCheck other) {
         TransactionCheck more = size() >= other.size() ? this : other;
         TransactionCheck fewer = more == this ? other : this;

@@ -12,7 +12,7 @@ import meridian.store.Operation;
 import meridian.store.RangeQuery;
 import meridian.store.Transaction;
 
-/** Transactions as bytes, a part of {@link StoreCodec}'s format. */
+/** Transaction encoding, a part of {@link StoreCodec}'s format. */
 public final class TransactionCodec {
     /** How deep transactions may nest; deeper ones could exhaust the stack of a replica. */
     public static final int NESTING_MAX = 16;

@@ -20,8 +20,8 @@ import meridian.store.rocks.KeyCursor;
 import meridian.store.rocks.Version;
 
 /**
- * Does one transaction on a draft. As in etcd, all comparisons, also those of nested transactions, and all reasons to
- * refuse are looked at before the first step, so that a transaction is done completely or not at all.
+ * Executes one transaction on an overlay. As in etcd, all comparisons, including nested ones, and all refusal
+ * conditions are evaluated before the first step, so that a transaction is atomic.
  */
 final class TransactionRunner {
     private static final long DELETED_KEY_OVERHEAD_BYTES = 400;
@@ -30,7 +30,7 @@ final class TransactionRunner {
     private final WriteOverlay overlay;
     private final long startRevision;
 
-    /** How long the values are that the steps looked at so far will have written when later ones read them. */
+    /** Lengths of the values that the steps checked so far will have written when later steps read them. */
     private final Map<Bytes, Long> written = new HashMap<>();
 
     TransactionRunner(WriteOverlay overlay) {
@@ -44,7 +44,7 @@ final class TransactionRunner {
     Reply<Store.TransactionResult> run(Transaction transaction, long term) {
         Path path = choose(transaction);
         Optional<StoreError> refusal = refusal(path);
-        overlay.answers().settle(refusal.isEmpty());
+        overlay.responses().settle(refusal.isEmpty());
         overlay.deletions().settle(refusal.isEmpty());
         if (refusal.isPresent()) {
             return new Reply.Refused<>(refusal.get());
@@ -142,7 +142,7 @@ final class TransactionRunner {
             return Optional.of(new StoreError.LeaseNotFound(put.lease()));
         }
         written.put(put.key(), (long) put.value().length());
-        return put.withPrevious() ? overlay.answers().want(bytes(overlay.get(put.key()))) : Optional.empty();
+        return put.withPrevious() ? overlay.responses().want(bytes(overlay.get(put.key()))) : Optional.empty();
     }
 
     private static long bytes(Optional<Version> version) {
@@ -162,17 +162,17 @@ final class TransactionRunner {
 
     private Optional<StoreError> sizeRefusal(RangeQuery query) {
         if (query.range().isSingle()) {
-            return overlay.answers().want(query.keysOnly() ? 0 : bytes(single(query)) + written(query));
+            return overlay.responses().want(query.keysOnly() ? 0 : bytes(single(query)) + written(query));
         }
-        long max = overlay.answers().max();
+        long max = overlay.responses().max();
         return size(query)
-                .map(stored -> overlay.answers().want(stored + written(query)))
+                .map(stored -> overlay.responses().want(stored + written(query)))
                 .orElseGet(() -> Optional.of(new StoreError.TooLarge(max + 1, max)));
     }
 
-    /** Reads once for nothing but the size, because a refusal after the first step would come too late. */
+    /** A dry run for the size only, because a refusal after the first step would come too late. */
     private Optional<Long> size(RangeQuery query) {
-        return read(query, overlay.answers().max()).map(RangeReader::size);
+        return read(query, overlay.responses().max()).map(RangeReader::size);
     }
 
     private long written(RangeQuery query) {
@@ -185,11 +185,11 @@ final class TransactionRunner {
                 .sum();
     }
 
-    /** Nothing that is deleted here is written here, too. */
+    /** No key deleted here is also written here. */
     private Optional<StoreError> refusal(Operation.Delete delete) {
         if (delete.range().isSingle()) {
             return delete.withPrevious()
-                    ? overlay.answers().want(bytes(overlay.get(delete.range().start())))
+                    ? overlay.responses().want(bytes(overlay.get(delete.range().start())))
                     : Optional.empty();
         }
         try (KeyCursor cursor = overlay.cursor(delete.range())) {
@@ -197,7 +197,7 @@ final class TransactionRunner {
                 long bytes = cursor.version().bytes();
                 Optional<StoreError> refusal = overlay.deletions()
                         .want(bytes + DELETED_KEY_OVERHEAD_BYTES)
-                        .or(() -> delete.withPrevious() ? overlay.answers().want(bytes) : Optional.empty());
+                        .or(() -> delete.withPrevious() ? overlay.responses().want(bytes) : Optional.empty());
                 if (refusal.isPresent()) {
                     return refusal;
                 }

@@ -8,9 +8,9 @@ import meridian.store.rocks.Scan;
 import meridian.store.rocks.Stored;
 
 /**
- * A hash of what can be read between two revisions. It is the sum of a hash of each change that still matters: of every
- * put whose version was not ended before the compacted revision, and of every deletion from there on. As a sum it can
- * leave out again what a compaction made unreadable but has not removed from the files yet.
+ * A hash of everything readable between two revisions. It is the sum of the hashes of all relevant changes: every put
+ * whose version was not superseded before the compacted revision, and every deletion from there on. As a sum, it can
+ * subtract changes that are compacted but not yet removed from the files.
  */
 final class VersionHash {
     private static final long PRIME_A = 0x9E3779B185EBCA87L;

@@ -30,10 +30,10 @@ import meridian.store.rocks.Rows;
 import meridian.store.rocks.Scan;
 import meridian.store.rocks.Stored;
 
-/** The state at one revision. It never changes, and it must be closed: it keeps old files from being deleted. */
+/** An immutable snapshot of the state at one revision. It must be closed: it keeps old files from being deleted. */
 public final class View implements AutoCloseable {
-    /** How many changes one call of {@link #changes} looks at, so that it ends soon also when none is wanted. */
-    private static final int CHANGES_LOOKED_AT_MAX = 10_000;
+    /** Maximum changes scanned per call of {@link #changes}, so that it returns quickly even if none matches. */
+    private static final int CHANGES_SCANNED_MAX = 10_000;
 
     private static final int EVENT_OVERHEAD_BYTES = 64;
 
@@ -43,7 +43,7 @@ public final class View implements AutoCloseable {
     private final Access access;
     private final AtomicInteger readers = new AtomicInteger(1);
 
-    /** Freezes what is written now; the caller holds the first reference. */
+    /** Snapshots the current state; the caller holds the first reference. */
     View(Database database, State state, Access access) {
         Invariant.check(database.hold(), "a view of a database that is closed");
         this.database = database;
@@ -52,7 +52,7 @@ public final class View implements AutoCloseable {
         this.access = access;
     }
 
-    /** Adds a reader, who closes the view once more. False if it has been closed for good. */
+    /** Adds a reference, to be released by another close. False if the view is already fully closed. */
     boolean hold() {
         return readers.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
     }
@@ -75,12 +75,12 @@ public final class View implements AutoCloseable {
         return state.compacted();
     }
 
-    /** The quota that holds in the group, in bytes; 0 before the first was set. */
+    /** The group's effective quota in bytes; 0 before the first was set. */
     public long quota() {
         return state.quota();
     }
 
-    /** Bytes of all keys and values that can be read at some revision; what the quota is held against. */
+    /** Bytes of all keys and values readable at some revision; the quota applies to this. */
     public long size() {
         return state.size();
     }
@@ -97,7 +97,7 @@ public final class View implements AutoCloseable {
         return access;
     }
 
-    /** Decides what of this state the caller may see. */
+    /** Authorizes the caller against this state. */
     public StoreAuthorizer authorizer(Caller caller) {
         return new StoreAuthorizer(access, caller, this::leaseKeys);
     }
@@ -138,7 +138,7 @@ public final class View implements AutoCloseable {
                 .orElseGet(() -> read(transaction));
     }
 
-    /** Does a transaction that writes nothing, on a draft that nobody will write. */
+    /** Executes a read-only transaction on an overlay that is discarded. */
     public Reply<Store.TransactionResult> read(Transaction transaction) {
         return new TransactionRunner(new WriteOverlay(stored, database.batch(0), new StateCounters(state), false))
                 .run(transaction, term());
@@ -156,14 +156,14 @@ public final class View implements AutoCloseable {
 
     private Reply<Result.Read> readRange(RangeQuery query, boolean past) {
         try (KeyCursor cursor = past ? stored.past(query.range(), query.revision()) : stored.latest(query.range())) {
-            return RangeReader.read(cursor, query, stored, RangeReader.ANSWER_BYTES_MAX)
+            return RangeReader.read(cursor, query, stored, RangeReader.RESPONSE_BYTES_MAX)
                     .map(this::done)
                     .orElseGet(View::tooLarge);
         }
     }
 
     private static Reply<Result.Read> tooLarge() {
-        long max = RangeReader.ANSWER_BYTES_MAX;
+        long max = RangeReader.RESPONSE_BYTES_MAX;
         return new Reply.Refused<>(new StoreError.TooLarge(max + 1, max));
     }
 
@@ -171,12 +171,12 @@ public final class View implements AutoCloseable {
         return new Reply.Done<>(value, new Reply.Header(revision(), term()));
     }
 
-    /** Why nothing can be read at the revision. */
-    private Optional<StoreError> refusal(long asked) {
-        if (asked > revision()) {
-            return Optional.of(new StoreError.FutureRevision(asked, revision()));
+    /** Why the revision cannot be read, if it cannot. */
+    private Optional<StoreError> refusal(long requested) {
+        if (requested > revision()) {
+            return Optional.of(new StoreError.FutureRevision(requested, revision()));
         }
-        if (asked != 0 && asked < state.compacted()) {
+        if (requested != 0 && requested < state.compacted()) {
             return Optional.of(new StoreError.Compacted(state.compacted()));
         }
         return Optional.empty();
@@ -186,8 +186,8 @@ public final class View implements AutoCloseable {
         return stored.latest(key).map(stored::whole);
     }
 
-    public KeyBrowser.Listing list(KeyBrowser.Look look) {
-        return new KeyListing(stored).list(look);
+    public KeyBrowser.Listing list(KeyBrowser.ListQuery sample) {
+        return new KeyListing(stored).list(sample);
     }
 
     /** @param limit of versions, the newest first */
@@ -224,22 +224,22 @@ public final class View implements AutoCloseable {
 
     /**
      * The changes of a range from a revision on, always whole revisions, about {@code maxBytes} of them. The batch's
-     * revision says how far was looked, which may be short of this view's even when there are no events: ask again from
-     * the revision behind it.
+     * revision shows how far was scanned, which may be short of this view's even without events: call again from the
+     * next revision.
      */
     public Reply<Watcher.Batch> changes(long fromRevision, KeyRange range, boolean withPrevious, int maxBytes) {
         if (fromRevision < state.compacted()) {
             return new Reply.Refused<>(new StoreError.Compacted(state.compacted()));
         }
         List<WatchEvent> events = new ArrayList<>();
-        long looked = revision();
+        long polled = revision();
         try (Scan scan = stored.scan(ColumnFamily.CHANGES, Rows.changeKey(fromRevision, 0), new byte[0])) {
             long bytes = 0;
             long revision = fromRevision;
             for (int count = 0; scan.isValid(); scan.next(), count++) {
                 long next = Rows.changeRevision(scan.key());
-                if (next != revision && (bytes >= maxBytes || count >= CHANGES_LOOKED_AT_MAX)) {
-                    looked = next - 1;
+                if (next != revision && (bytes >= maxBytes || count >= CHANGES_SCANNED_MAX)) {
+                    polled = next - 1;
                     break;
                 }
                 revision = next;
@@ -251,10 +251,13 @@ public final class View implements AutoCloseable {
                 }
             }
         }
-        return done(new Watcher.Batch(events, looked));
+        return done(new Watcher.Batch(events, polled));
     }
 
-    /** All of clients that are kept, in order: also what is older than the compacted revision, if it is the newest of its key. */
+    /**
+     * All retained changes of client keys, in order, including a key's newest one if it predates the compacted
+     * revision.
+     */
     void forEachChange(BiConsumer<WatchEvent.Kind, KeyValue> consumer) {
         try (Scan scan = stored.sweep(ColumnFamily.CHANGES)) {
             for (; scan.isValid(); scan.next()) {

@@ -22,8 +22,8 @@ import meridian.store.rocks.Values;
 import meridian.store.rocks.Version;
 
 /**
- * The keys as the commands of one entry leave them, before anything of it is written: what they changed lies over what
- * is stored, so that later commands see what earlier ones did.
+ * The uncommitted key changes of one entry, overlaid on the stored state, so that later commands see the effects of
+ * earlier ones.
  */
 final class WriteOverlay implements Values {
     private final Stored stored;
@@ -33,12 +33,12 @@ final class WriteOverlay implements Values {
     private final List<WatchEvent> events = new ArrayList<>();
     private final StateCounters counters;
     private final boolean withPrevious;
-    private final MemoryBudget answers = MemoryBudget.answers();
+    private final MemoryBudget responses = MemoryBudget.responses();
     private final MemoryBudget deletions = MemoryBudget.deletions();
     private long writing;
     private int sequence;
 
-    /** @param withPrevious tell in the events what was there before, which takes reading it */
+    /** @param withPrevious include previous values in the events, which costs a read */
     WriteOverlay(Stored stored, BatchBuilder batch, StateCounters counters, boolean withPrevious) {
         this.withPrevious = withPrevious;
         this.stored = stored;
@@ -55,12 +55,12 @@ final class WriteOverlay implements Values {
         return leases;
     }
 
-    /** What the answers to this entry's transactions may take. */
-    MemoryBudget answers() {
-        return answers;
+    /** The memory budget for this entry's transaction results. */
+    MemoryBudget responses() {
+        return responses;
     }
 
-    /** What this entry's transactions may delete. */
+    /** The memory budget for this entry's deletions. */
     MemoryBudget deletions() {
         return deletions;
     }
@@ -70,7 +70,7 @@ final class WriteOverlay implements Values {
         return events;
     }
 
-    /** Makes what changes from now on happen at this revision, or at the next free one if that is greater. */
+    /** Subsequent changes use this revision, or the next free one if that is greater. */
     void begin(long revision) {
         writing = Math.max(revision, counters.revision() + 1);
         sequence = 0;
@@ -90,7 +90,7 @@ final class WriteOverlay implements Values {
         return slot == null || !slot.isChanged() ? stored.at(key, revision) : at(key, slot, revision);
     }
 
-    /** A past version may be one that this entry ended, or an older one. */
+    /** A past version may be one that this entry superseded, or an older one. */
     Optional<Version> at(Bytes key, Slot slot, long revision) {
         return slot.knows(revision) ? slot.at(revision) : stored.past(key, revision);
     }
@@ -116,7 +116,7 @@ final class WriteOverlay implements Values {
         return range.hasEnd() ? from.headMap(range.end(), false) : from;
     }
 
-    /** Returns what was there before. */
+    /** Returns the previous version. */
     Optional<Version> put(Bytes key, Bytes value, long lease) {
         Optional<KeyValue> previous = slot(key).now().map(Version::keyValue);
         return put(
@@ -131,7 +131,7 @@ final class WriteOverlay implements Values {
                         : new KeyValue(key, value, writing, writing, 1, lease));
     }
 
-    /** As it is, at the revision that is being written. */
+    /** Stores the pair unchanged, at the revision being written. */
     Optional<Version> put(KeyValue next) {
         Slot slot = slot(next.key());
         Optional<Version> previous = slot.now();
@@ -141,7 +141,7 @@ final class WriteOverlay implements Values {
         return previous;
     }
 
-    /** Returns what was there before; deleting nothing changes nothing. */
+    /** Returns the previous version; deleting a missing key changes nothing. */
     Optional<Version> delete(Bytes key) {
         Slot slot = slot(key);
         Optional<Version> previous = slot.now();
@@ -192,8 +192,8 @@ final class WriteOverlay implements Values {
     }
 
     /**
-     * The size of all versions ended before the revision, which is what a compaction there gives back. The last change
-     * before it knows, unless that is so old that the compaction before this one has counted it and perhaps removed it.
+     * The size of all versions superseded before the revision, which a compaction there frees. The last change before
+     * it records this, unless it is so old that the previous compaction has counted and perhaps removed it.
      */
     long deadBefore(long revision) {
         Invariant.check(revision <= counters.revision(), "revision %d is still to come", revision);

@@ -8,9 +8,8 @@ import meridian.store.Watcher;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A watcher for a caller who may lose the right to it. Each time, it takes what there is and then asks whether the
- * caller still may, in a state that is at least as new as what it took: so nothing that happened after the right was
- * lost is ever given away.
+ * A watcher whose caller may lose the permission. Each poll takes the events and then checks the permission in a state
+ * at least as new, so that no event after the revocation is ever delivered.
  */
 public final class AuthorizedWatcher implements Watcher {
     private final Watcher watcher;

@@ -7,9 +7,8 @@ import meridian.base.KeyRange;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Values by key range, and the question which ranges contain a key: a balanced (AVL) tree sorted by start, then end,
- * in which every node knows the furthest end below it (Cormen et al., "Introduction to Algorithms", interval trees).
- * For one thread.
+ * Interval tree that finds the key ranges containing a key: an AVL tree sorted by start, then end, in which every node
+ * stores the greatest end in its subtree (Cormen et al., "Introduction to Algorithms"). Not thread-safe.
  */
 final class IntervalIndex<V> {
     private @Nullable Node<V> root;
@@ -54,7 +53,7 @@ final class IntervalIndex<V> {
         }
     }
 
-    /** Hands over the values of all ranges that contain the key. */
+    /** Passes the values of all ranges that contain the key to the action. */
     void forEachContaining(Bytes key, Consumer<V> action) {
         visit(root, key, action);
     }
@@ -192,7 +191,7 @@ final class IntervalIndex<V> {
         return byStart != 0 ? byStart : compareEnds(a.end(), b.end());
     }
 
-    /** No end is the furthest end. */
+    /** An open end is the greatest. */
     private static int compareEnds(Bytes a, Bytes b) {
         if (a.isEmpty() || b.isEmpty()) {
             return Boolean.compare(a.isEmpty(), b.isEmpty());

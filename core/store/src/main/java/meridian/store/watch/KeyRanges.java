@@ -6,7 +6,7 @@ import java.util.TreeMap;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 
-/** The keys that lie in any of some ranges. What touches is one range here, so a key is looked up in one step. */
+/** A union of key ranges. Adjacent ranges are merged, so a key is looked up in one step. */
 public final class KeyRanges {
     /** The start of each and its end, {@link Bytes#EMPTY} for none. */
     private final TreeMap<Bytes, Bytes> ends = new TreeMap<>();
@@ -47,7 +47,7 @@ public final class KeyRanges {
         return range != null && new KeyRange(range.getKey(), range.getValue()).contains(key);
     }
 
-    /** Takes as many steps as there are of whichever are fewer. */
+    /** Iterates over the smaller of the two sets. */
     public boolean containsAny(NavigableSet<Bytes> keys) {
         if (keys.size() <= ends.size()) {
             return keys.stream().anyMatch(this::contains);

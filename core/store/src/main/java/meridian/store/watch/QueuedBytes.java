@@ -2,7 +2,7 @@ package meridian.store.watch;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** How much all watchers of the node hold in their queues; a segment that many hold counts once. */
+/** Total bytes in the queues of all watchers of the node; a shared segment counts once. */
 final class QueuedBytes {
     private final long max;
     private final AtomicLong bytes = new AtomicLong();

@@ -16,24 +16,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A watcher: a bounded queue that the {@link WatchHub} fills, over the store's history.
+ * A watcher: a bounded queue that the {@link WatchHub} fills, backed by the store's history.
  *
- * <p>Two revisions say where it stands. Everything up to {@code position} was handed to the owner. Everything up to
- * {@code missed} did, or may, not go through the queue; everything behind it does. So the queue is enough exactly while
- * {@code position >= missed}: the watcher is <em>live</em>. If not, it reads the history from behind its position until
- * it is. Why nothing is lost or told twice when it goes over from one to the other:
+ * <p>Two revisions track its state. Everything up to {@code position} was delivered to the owner. Events up to {@code
+ * missed} may have bypassed the queue; all later ones go through it. So the queue suffices exactly while {@code
+ * position >= missed}: the watcher is <em>live</em>. Otherwise it reads the history after its position until it is. No
+ * event is lost or duplicated at the transition: <ul> <li>A new watcher has missed everything up to its creation
+ * revision and, once the hub knows it ({@link #joined}), everything that the hub dispatched before that. <li>A full
+ * queue is cleared, and everything up to the rejected segment is missed. Later segments are queued again immediately,
+ * so a watcher that reads history never chases a moving target. <li>Events in both the history and the queue are
+ * deduplicated by revision, which is never split, because both sources return whole revisions only. </ul>
  *
- * <ul>
- *   <li>A new watcher has missed everything up to the revision at which it was created, and, once the hub knows it
- *       ({@link #joined}), everything that the hub dispatched before that.
- *   <li>When the queue is full it is emptied and everything up to the refused segment is missed. Later segments go into
- *       the queue again at once, so a watcher that reads history never runs after a moving target.
- *   <li>What the history gave already and the queue holds too is left out by its revision, which cannot be cut in two,
- *       because both sides give whole revisions only.
- * </ul>
- *
- * <p>While it is live and its queue is empty, nothing of interest happened up to the revision that the hub has
- * dispatched, provided that this was read before the queue: that is the bookmark of an idle watcher.
+ * <p>While it is live and its queue is empty, no matching event exists up to the hub's dispatched revision, provided
+ * that this was read before the queue: that is the progress revision of an idle watcher.
  */
 final class RangeWatcher implements Watcher {
     private static final Logger LOG = LoggerFactory.getLogger(RangeWatcher.class);
@@ -78,7 +73,7 @@ final class RangeWatcher implements Watcher {
         return query;
     }
 
-    // What the owner calls.
+    // Called by the owner.
 
     @Override
     public Batch poll(int maxBytes) {
@@ -121,7 +116,7 @@ final class RangeWatcher implements Watcher {
         stop(null);
     }
 
-    /** Leaves the hub when it is the first to do so; true then. */
+    /** Leaves the hub; true only for the first call. */
     private boolean stop(@Nullable StoreError why) {
         synchronized (this) {
             if (isOver()) {
@@ -204,9 +199,9 @@ final class RangeWatcher implements Watcher {
         position = Math.max(position, revision);
     }
 
-    // What the hub calls, on its thread.
+    // Called by the hub, on its thread.
 
-    /** From now on every segment of interest behind {@code dispatched} will be offered. */
+    /** From now on every matching segment after {@code dispatched} will be offered. */
     void joined(long dispatched) {
         boolean wake;
         synchronized (this) {
@@ -217,7 +212,7 @@ final class RangeWatcher implements Watcher {
         signal(wake);
     }
 
-    /** @param dispatched the revision before the segment: up to there everything of interest was offered */
+    /** @param dispatched the revision before the segment: all matching events up to it were offered */
     void offer(Segment segment, long dispatched) {
         boolean wake;
         synchronized (this) {
@@ -244,7 +239,7 @@ final class RangeWatcher implements Watcher {
         signal(wake);
     }
 
-    /** A listener that fails must not keep the others from theirs. */
+    /** A failing listener must not block other watchers' events. */
     void signal() {
         try {
             listener.ready(this);
@@ -254,8 +249,8 @@ final class RangeWatcher implements Watcher {
     }
 
     private void enqueue(Segment segment) {
-        boolean hasRoom = queue.isEmpty() || !queuedBytes.isFull();
-        if (hasRoom && queue.offer(segment)) {
+        boolean hasCapacity = queue.isEmpty() || !queuedBytes.isFull();
+        if (hasCapacity && queue.offer(segment)) {
             queuedBytes.hold(segment);
         } else {
             hub.fellBehind();
@@ -264,7 +259,7 @@ final class RangeWatcher implements Watcher {
         }
     }
 
-    /** What lies before the first revision of interest need not be looked at. */
+    /** Revisions before the start revision need not be scanned. */
     private void miss(long revision) {
         missed = Math.max(missed, revision);
         if (missed < query.startRevision()) {

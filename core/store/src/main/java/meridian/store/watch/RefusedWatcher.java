@@ -5,7 +5,7 @@ import java.util.Optional;
 import meridian.store.StoreError;
 import meridian.store.Watcher;
 
-/** A watcher that never began. */
+/** A watcher that was refused at creation. */
 public record RefusedWatcher(StoreError reason, long createdRevision) implements Watcher {
     @Override
     public Batch poll(int maxBytes) {
@@ -24,6 +24,6 @@ public record RefusedWatcher(StoreError reason, long createdRevision) implements
 
     @Override
     public void close() {
-        // There is nothing to give back.
+        // Nothing to release.
     }
 }

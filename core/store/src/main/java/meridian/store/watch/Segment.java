@@ -6,12 +6,12 @@ import meridian.store.KeyValue;
 import meridian.store.WatchEvent;
 
 /**
- * Events that travel together, in order of revision, all of each revision.
+ * A batch of events in revision order, with whole revisions only.
  *
- * <p>The same segment waits in the queues of all watchers it concerns, so its bytes count once, while anybody holds it.
+ * <p>One segment is shared by the queues of all matching watchers, so its bytes count once while it is referenced.
  */
 public final class Segment {
-    /** What an event takes besides its keys and values, roughly. */
+    /** Approximate per-event overhead besides keys and values. */
     private static final int OVERHEAD = 64;
 
     private final List<WatchEvent> events;
@@ -19,7 +19,7 @@ public final class Segment {
     private final long bytes;
     private final AtomicInteger holders = new AtomicInteger();
 
-    /** @param revision up to where there are no further events than these; at least that of the last event */
+    /** @param revision there are no other events up to this revision; at least that of the last event */
     Segment(List<WatchEvent> events, long revision) {
         this.events = events;
         this.revision = revision;
@@ -38,17 +38,17 @@ public final class Segment {
         return bytes;
     }
 
-    /** Holds it once more; true if nobody did before. */
+    /** Adds a reference; true if it is the first. */
     boolean hold() {
         return holders.getAndIncrement() == 0;
     }
 
-    /** True if nobody holds it any more. */
+    /** True if this was the last reference. */
     boolean release() {
         return holders.decrementAndGet() == 0;
     }
 
-    /** The events behind a revision. */
+    /** The events after a revision. */
     List<WatchEvent> after(long seen) {
         int from = 0;
         while (from < events.size() && events.get(from).revision() <= seen) {

@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
-/** Segments that wait, within limits. For one thread at a time. */
+/** A bounded queue of segments. Not thread-safe. */
 final class SegmentQueue {
     private final Deque<Segment> segments = new ArrayDeque<>(2);
     private final long eventsMax;
@@ -17,7 +17,7 @@ final class SegmentQueue {
         this.bytesMax = bytesMax;
     }
 
-    /** Takes the segment in, or leaves everything as it is and says false. */
+    /** Adds the segment, or returns false without a change. */
     boolean offer(Segment segment) {
         if (events + segment.events().size() > eventsMax || bytes + segment.bytes() > bytesMax) {
             return false;

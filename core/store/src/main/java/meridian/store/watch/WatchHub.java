@@ -26,17 +26,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Brings changes from the state machine to the watchers.
+ * Dispatches changes from the state machine to the watchers.
  *
- * <p>The thread that applies only puts an entry's changes into the backlog. The hub's own thread takes them out, finds
- * the ranges that each change concerns once, whoever watches them, and offers the same list of events to all watchers
- * of a range. When the backlog is full it is emptied, and the hub reads what it missed from the history, once for all
- * watchers, until the backlog is enough again; so its memory is bounded and the watchers do not notice. Only when that
- * part of the history is gone does each watcher look for itself, and those that need it end as compacted.
+ * <p>The apply thread only adds an entry's changes to the backlog. The hub's thread takes them out, finds the matching
+ * ranges once per change, and offers the same event list to all watchers of a range. A full backlog is cleared, and the
+ * hub catches up from the history, once for all watchers, until the backlog suffices again; so its memory is bounded
+ * and the watchers do not notice. Only if that history is compacted does each watcher catch up by itself, and those
+ * that need it are canceled as compacted.
  *
- * <p>Watchers join and leave by messages too, so that the index belongs to the hub's thread alone. The order between
- * those messages and the changes does not matter: see {@link RangeWatcher}. While nobody watches, changes are not even
- * kept: the first one who joins has a view that is as new as all of them.
+ * <p>Watchers also join and leave by messages, so that the index is confined to the hub's thread. The order between
+ * those messages and the changes does not matter: see {@link RangeWatcher}. Without watchers, changes are not even
+ * kept: the first one to join has a view that includes them all.
  */
 public final class WatchHub implements AppliedListener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(WatchHub.class);
@@ -61,7 +61,7 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
     private boolean running;
     private volatile boolean closed;
 
-    // The hub's thread's own.
+    // Confined to the hub's thread.
     private final IntervalIndex<Map<EventFilter, WatcherGroup>> index = new IntervalIndex<>();
     private volatile long dispatched;
 
@@ -97,7 +97,7 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
         return watcher;
     }
 
-    /** From here on changes are kept for the watcher; after this it looks how far the state has come. */
+    /** From here on changes are kept for the watcher; afterwards it reads the current revision. */
     private boolean admit(WatchQuery query) {
         synchronized (lock) {
             if (closed || !limit.allows(watchers + 1L)) {
@@ -119,12 +119,12 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
         }
     }
 
-    /** A watcher's queue was full: it reads on in the history. */
+    /** A watcher's queue was full: it continues from the history. */
     void fellBehind() {
         fellBehind.incrementAndGet();
     }
 
-    /** The watcher wants nothing more. */
+    /** Unregisters the watcher. */
     void leave(RangeWatcher watcher) {
         synchronized (lock) {
             count(watcher.query(), -1);
@@ -144,7 +144,7 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
         }
     }
 
-    /** Changes that lack what a watcher wants, because it came when they were on their way, count as missed. */
+    /** Changes that lack the previous values that a newly joined watcher wants count as missed. */
     @Override
     public void applied(Changes changes) {
         synchronized (lock) {
@@ -210,13 +210,13 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
                 next.run();
             }
         } catch (RuntimeException e) {
-            LOG.error("changes could not be brought to the watchers; trying again in {}", PAUSE_AFTER_FAILURE, e);
+            LOG.error("Failed to dispatch changes to watchers; retrying in {}", PAUSE_AFTER_FAILURE, e);
             readAgain();
             threads.later(PAUSE_AFTER_FAILURE, () -> threads.hub().execute(this::run));
         }
     }
 
-    /** Takes everything that was not dispatched for missed. What some got already they know by its revision. */
+    /** Treats everything not yet dispatched as missed. Watchers drop duplicates by revision. */
     private void readAgain() {
         synchronized (lock) {
             dropBacklog(offered);
@@ -285,15 +285,15 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
             });
         }
         for (WatcherGroup group : touched) {
-            Segment theirs = group.segment(segment.revision());
+            Segment remote = group.segment(segment.revision());
             for (RangeWatcher watcher : group.watchers()) {
-                watcher.offer(theirs, dispatched);
+                watcher.offer(remote, dispatched);
             }
         }
         dispatched = segment.revision();
     }
 
-    /** Reads on behind what was dispatched, in place of the backlog that was dropped. */
+    /** Reads the history after the dispatched revision, in place of the dropped backlog. */
     private void catchUp() {
         switch (history.changes(dispatched + 1, KeyRange.ALL, true, READ_AT_ONCE)) {
             case Reply.Done<Watcher.Batch>(Watcher.Batch batch, Reply.Header _) ->
@@ -302,7 +302,7 @@ public final class WatchHub implements AppliedListener, AutoCloseable {
         }
     }
 
-    /** The history up to here is gone: every watcher has to see for itself. */
+    /** The history up to here is compacted: each watcher must catch up by itself. */
     private void leap(long revision) {
         index.forEach(groups -> {
             for (WatcherGroup group : groups.values()) {

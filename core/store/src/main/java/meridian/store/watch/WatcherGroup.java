@@ -7,7 +7,7 @@ import java.util.Set;
 import meridian.store.EventFilter;
 import meridian.store.WatchEvent;
 
-/** The watchers that want to know the same of the same range. They share their segments. For the hub's thread. */
+/** Watchers with the same range and filter, which share segments. Confined to the hub's thread. */
 final class WatcherGroup {
     private final EventFilter filter;
     private final Set<RangeWatcher> watchers = new LinkedHashSet<>();
@@ -25,7 +25,7 @@ final class WatcherGroup {
         return watchers;
     }
 
-    /** Takes the event if it is of interest; true if it is the first one since {@link #segment}. */
+    /** Collects the event if it matches; true if it is the first one since {@link #segment}. */
     boolean gather(WatchEvent event) {
         if (!filter.passes(event)) {
             return false;
@@ -34,7 +34,7 @@ final class WatcherGroup {
         return gathered.size() == 1;
     }
 
-    /** What was gathered. */
+    /** The collected events. */
     Segment segment(long revision) {
         Segment segment = new Segment(List.copyOf(gathered), revision);
         gathered = new ArrayList<>();

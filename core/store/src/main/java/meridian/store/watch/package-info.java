@@ -1,4 +1,4 @@
-/** Brings the changes that were applied to those who watch them. */
+/** Dispatches applied changes to watchers. */
 @NullMarked
 package meridian.store.watch;
 

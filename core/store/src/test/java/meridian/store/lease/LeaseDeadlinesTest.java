@@ -14,14 +14,14 @@ class LeaseDeadlinesTest {
     private final LeaseDeadlines deadlines = new LeaseDeadlines();
 
     @Test
-    void a_lease_is_due_when_its_time_is_over() {
+    void a_lease_is_due_when_its_ttl_has_elapsed() {
         deadlines.start(1, TEN, 100);
         assertThat(deadlines.takeDue(109, 10)).isEmpty();
         assertThat(deadlines.takeDue(110, 10)).containsExactly(1L);
     }
 
     @Test
-    void a_renewed_lease_gets_its_full_time_again() {
+    void a_renewed_lease_gets_its_full_ttl_again() {
         deadlines.start(1, TEN, 100);
         assertThat(deadlines.renew(1, 109)).contains(TEN);
         assertThat(deadlines.takeDue(118, 10)).isEmpty();
@@ -30,7 +30,7 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void a_lease_that_is_over_but_not_yet_proposed_can_be_renewed() {
+    void an_overdue_lease_not_yet_proposed_can_be_renewed() {
         deadlines.start(1, TEN, 100);
         assertThat(deadlines.remaining(1, 200)).contains(Duration.ZERO);
         assertThat(deadlines.renew(1, 200)).contains(TEN);
@@ -40,13 +40,13 @@ class LeaseDeadlinesTest {
     void an_ending_lease_is_not_renewed_nor_taken_twice() {
         deadlines.start(1, TEN, 100);
         deadlines.takeDue(110, 10);
-        assertThat(deadlines.isEnding(1)).isTrue();
+        assertThat(deadlines.isExpiring(1)).isTrue();
         assertThat(deadlines.renew(1, 111)).isEmpty();
         assertThat(deadlines.takeDue(1_000, 10)).isEmpty();
     }
 
     @Test
-    void a_lease_that_did_not_end_after_all_is_due_again() {
+    void a_lease_whose_expiry_failed_is_due_again() {
         deadlines.start(1, TEN, 100);
         deadlines.keep(deadlines.takeDue(110, 10));
         assertThat(deadlines.takeDue(111, 10)).containsExactly(1L);
@@ -60,7 +60,7 @@ class LeaseDeadlinesTest {
         List<Long> due = deadlines.takeDue(110, 10);
         deadlines.start(1, TEN, 111);
         deadlines.keep(due);
-        assertThat(deadlines.isEnding(1)).isFalse();
+        assertThat(deadlines.isExpiring(1)).isFalse();
         assertThat(deadlines.takeDue(120, 10)).isEmpty();
         assertThat(deadlines.takeDue(121, 10)).containsExactly(1L);
     }
@@ -75,7 +75,7 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void many_are_taken_in_the_order_of_their_deadlines_and_so_many_at_once() {
+    void due_leases_are_taken_in_deadline_order_up_to_the_limit() {
         LongStream.rangeClosed(1, 5).forEach(id -> deadlines.start(id, TEN, 100 - id));
         assertThat(deadlines.takeDue(1_000, 2)).containsExactly(5L, 4L);
         assertThat(deadlines.takeDue(1_000, 10)).containsExactly(3L, 2L, 1L);
@@ -90,7 +90,7 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void the_longest_lease_does_not_run_over() {
+    void the_longest_lease_does_not_overflow() {
         deadlines.start(1, Duration.ofSeconds(StoreConfig.Leases.SECONDS_MAX), 1L << 60);
         deadlines.start(2, TEN, 1L << 60);
         assertThat(deadlines.takeDue((1L << 60) + 10, 10)).containsExactly(2L);

@@ -8,14 +8,14 @@ import java.util.List;
 import meridian.base.ByteReader;
 import meridian.base.Bytes;
 import meridian.store.StoreConfig;
-import meridian.store.lease.LeaseQuestion.LeaseAnswer;
+import meridian.store.lease.LeaseQuestion.LeaseResponse;
 import meridian.testkit.Gen;
 import meridian.testkit.Property;
 import org.junit.jupiter.api.Test;
 
 class LeaseQuestionTest {
     @Test
-    void questions_survive_the_wire() {
+    void requests_round_trip() {
         Property.forAll(Gen.longs(), id -> {
             for (LeaseQuestion question : List.of(new LeaseQuestion.Renew(id), new LeaseQuestion.Remaining(id))) {
                 assertThat(LeaseQuestion.decode(question.encode())).isEqualTo(question);
@@ -24,22 +24,23 @@ class LeaseQuestionTest {
     }
 
     @Test
-    void answers_survive_the_wire() {
-        for (LeaseAnswer answer : List.of(
-                new LeaseAnswer.Alive(Duration.ofSeconds(StoreConfig.Leases.SECONDS_MAX)),
-                new LeaseAnswer.Alive(Duration.ZERO),
-                new LeaseAnswer.Ended(),
-                new LeaseAnswer.NotLeading())) {
-            assertThat(LeaseQuestion.decodeAnswer(LeaseQuestion.encode(answer))).isEqualTo(answer);
+    void responses_round_trip() {
+        for (LeaseResponse response : List.of(
+                new LeaseResponse.Alive(Duration.ofSeconds(StoreConfig.Leases.SECONDS_MAX)),
+                new LeaseResponse.Alive(Duration.ZERO),
+                new LeaseResponse.Ended(),
+                new LeaseResponse.NotLeading())) {
+            assertThat(LeaseQuestion.decodeResponse(LeaseQuestion.encode(response)))
+                    .isEqualTo(response);
         }
     }
 
     @Test
-    void what_makes_no_sense_is_malformed() {
+    void invalid_bytes_are_malformed() {
         Property.forAll(Gen.bytes(), bytes -> {
             try {
                 LeaseQuestion.decode(bytes);
-                LeaseQuestion.decodeAnswer(bytes);
+                LeaseQuestion.decodeResponse(bytes);
             } catch (ByteReader.Malformed expected) {
                 assertThat(expected).hasMessageContaining("malformed");
             }

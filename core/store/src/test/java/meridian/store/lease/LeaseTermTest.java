@@ -16,7 +16,7 @@ class LeaseTermTest {
     private final LeaseTerm term = new LeaseTerm(7);
 
     @Test
-    void nothing_ends_before_all_leases_are_known() {
+    void nothing_expires_before_all_leases_are_loaded() {
         term.granted(ONE, 0);
         assertThat(term.takeDue(100, 10)).isEmpty();
         term.loaded();
@@ -24,7 +24,7 @@ class LeaseTermTest {
     }
 
     @Test
-    void what_ended_while_the_others_were_read_does_not_come_back() {
+    void a_lease_that_ended_during_loading_does_not_come_back() {
         term.ended(1);
         term.load(List.of(ONE, TWO), 0);
         term.loaded();
@@ -32,7 +32,7 @@ class LeaseTermTest {
     }
 
     @Test
-    void a_lease_granted_while_the_others_were_read_keeps_its_newer_time() {
+    void a_lease_granted_during_loading_keeps_its_newer_deadline() {
         term.granted(new Store.Lease(1, Duration.ofNanos(500)), 0);
         term.load(List.of(ONE), 0);
         term.loaded();
@@ -40,7 +40,7 @@ class LeaseTermTest {
     }
 
     @Test
-    void one_proposal_is_under_way_at_a_time() {
+    void one_proposal_is_in_flight_at_a_time() {
         due(ONE, TWO);
         List<Long> first = term.takeDue(100, 1);
         assertThat(term.takeDue(100, 1)).isEmpty();
@@ -62,7 +62,7 @@ class LeaseTermTest {
     }
 
     @Test
-    void a_lease_whose_end_was_refused_can_be_renewed() {
+    void a_lease_whose_expiry_was_refused_can_be_renewed() {
         due(ONE);
         List<Long> ids = term.takeDue(100, 10);
         term.proposed(ids);
@@ -71,7 +71,7 @@ class LeaseTermTest {
     }
 
     @Test
-    void a_lease_granted_again_survives_the_end_of_its_predecessor() {
+    void a_regranted_lease_survives_the_expiry_of_its_predecessor() {
         due(ONE);
         List<Long> ids = term.takeDue(100, 10);
         term.ended(1);
@@ -86,7 +86,7 @@ class LeaseTermTest {
     }
 
     private static CompletableFuture<Void> outcome(Renewal renewal) {
-        if (renewal instanceof Renewal.Ending(CompletableFuture<Void> outcome)) {
+        if (renewal instanceof Renewal.Expiring(CompletableFuture<Void> outcome)) {
             return outcome;
         }
         throw new AssertionError("not ending: " + renewal);

@@ -59,7 +59,7 @@ class SnapshotArchiveTest {
     }
 
     @Test
-    void what_was_archived_is_extracted() throws IOException {
+    void an_archive_round_trips() throws IOException {
         write();
         Path target = folder.resolve("target");
         SnapshotArchive.Summary summary = archive.extract(file, target);
@@ -71,7 +71,7 @@ class SnapshotArchiveTest {
     }
 
     @Test
-    void the_pieces_say_how_much_follows() throws IOException {
+    void each_chunk_reports_the_remaining_bytes() throws IOException {
         List<Long> remaining = write();
         assertThat(remaining).isSortedAccordingTo((a, b) -> Long.compare(b, a)).endsWith(0L);
         assertThat(remaining.getFirst()).isLessThan(Files.size(file));
@@ -99,7 +99,7 @@ class SnapshotArchiveTest {
     }
 
     @Test
-    void an_archive_that_was_cut_off_is_found() throws IOException {
+    void a_truncated_archive_is_detected() throws IOException {
         write();
         byte[] whole = Files.readAllBytes(file);
         for (int length : new int[] {0, 8, 20, 512, whole.length - 512, whole.length - 1}) {

@@ -27,7 +27,7 @@ import meridian.testkit.Seeds;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What one store gives away makes the same store elsewhere, as far as clients can see. */
+/** An export imported elsewhere yields the same store, as far as clients can see. */
 class ContentImportTest {
     private static final int COMMANDS = 400;
 

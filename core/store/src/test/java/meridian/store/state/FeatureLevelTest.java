@@ -33,7 +33,7 @@ class FeatureLevelTest {
     Path folder;
 
     @Test
-    void what_a_member_does_not_know_stays_out_of_the_log() {
+    void a_command_that_a_member_does_not_support_stays_out_of_the_log() {
         try (StoreGroup stores =
                 new StoreGroup(folder, 3, StoreConfig.DEFAULT, 1, node -> node.equals(OLD) ? 1 : FeatureLevel.NEWEST)) {
             stores.awaitApplied(stores.leader().accounts().change(new AccessChange.AddRole("writer")));
@@ -44,7 +44,7 @@ class FeatureLevelTest {
     }
 
     @Test
-    void the_level_rises_when_all_members_know_more() {
+    void the_level_rises_when_all_members_support_it() {
         try (StoreGroup stores = new StoreGroup(folder, 3, StoreConfig.DEFAULT)) {
             assertThat(stores.store(stores.follower()).status().featureLevel()).isEqualTo(FeatureLevel.NEWEST);
             stores.awaitApplied(stores.leader().accounts().change(new AccessChange.AddRole("writer")));
@@ -53,7 +53,7 @@ class FeatureLevelTest {
     }
 
     @Test
-    void a_version_that_does_not_know_the_level_stops_and_does_not_start_again() {
+    void a_version_that_does_not_support_the_level_stops_and_does_not_restart() {
         String advice =
                 "The cluster uses feature level 3, and this version of Meridian knows 2. Start a newer version.";
         Command raise = Command.sessionless(StoreCodec.encode(new StoreCommand.RaiseFeatureLevel(3)));

@@ -53,7 +53,7 @@ class StoreAuthorizerTest {
     }
 
     @Test
-    void ranges_that_touch_are_one() {
+    void adjacent_ranges_are_merged() {
         assertThat(as(ANNA).read(range("a", "c"))).isEmpty();
         assertThat(as(ANNA).read(range("a5", "b5"))).isEmpty();
         assertThat(as(ANNA).read(range("a", "c\0"))).isPresent();
@@ -98,7 +98,7 @@ class StoreAuthorizerTest {
     }
 
     @Test
-    void a_stranger_may_nothing_before_there_is_anybody_to_log_in_as() {
+    void an_unauthenticated_client_is_refused_even_before_any_user_exists() {
         StoreAuthorizer off = new StoreAuthorizer(Access.EMPTY, Caller.UNAUTHENTICATED, _ -> List.of());
         for (Optional<StoreError> refusal : List.of(
                 off.login(),
@@ -110,11 +110,12 @@ class StoreAuthorizerTest {
                 off.viewUser("anna"))) {
             assertThat(refusal).contains(new StoreError.AccessRefused(AccessProblem.NOT_ENABLED));
         }
-        assertThat(as(Caller.UNAUTHENTICATED).login()).contains(new StoreError.AccessRefused(AccessProblem.LOGIN_REQUIRED));
+        assertThat(as(Caller.UNAUTHENTICATED).login())
+                .contains(new StoreError.AccessRefused(AccessProblem.LOGIN_REQUIRED));
     }
 
     @Test
-    void to_be_told_what_was_there_before_is_to_read() {
+    void returning_the_previous_value_needs_read_permission() {
         Bytes writableOnly = bytes("c");
         assertThat(refusal(Transaction.of(new Operation.Put(writableOnly, bytes("v"), 0, false, false, false))))
                 .isEmpty();
@@ -127,7 +128,7 @@ class StoreAuthorizerTest {
     }
 
     @Test
-    void root_may_everything_and_the_others_nothing_of_that() {
+    void only_root_may_run_administrative_commands() {
         assertThat(as(ROOT).admin()).isEmpty();
         assertThat(as(ROOT).write(KeyRange.ALL)).isEmpty();
         assertThat(as(ANNA).admin()).contains(new StoreError.AccessRefused(AccessProblem.PERMISSION_DENIED));
@@ -136,7 +137,7 @@ class StoreAuthorizerTest {
     }
 
     @Test
-    void users_may_look_at_themselves_and_their_roles() {
+    void users_may_read_their_own_account_and_roles() {
         assertThat(as(ANNA).viewUser("anna")).isEmpty();
         assertThat(as(ANNA).viewUser("root")).isPresent();
         assertThat(as(ANNA).viewRole("reader")).isEmpty();
@@ -155,7 +156,7 @@ class StoreAuthorizerTest {
     }
 
     @Test
-    void an_older_proof_is_none() {
+    void an_outdated_login_is_invalid() {
         Optional<StoreError> invalid = Optional.of(new StoreError.AccessRefused(AccessProblem.INVALID_TOKEN));
         assertThat(as(new Caller.User("root", 1)).admin()).isEqualTo(invalid);
         assertThat(as(new Caller.User("anna", 2)).read(KeyRange.single(bytes("a"))))

@@ -77,7 +77,7 @@ class StoreMachineTest {
     }
 
     @Test
-    void a_key_that_comes_back_starts_anew() {
+    void a_recreated_key_starts_at_version_one() {
         store.put("k", "1");
         store.put("k", "2");
         store.delete("k");
@@ -144,15 +144,15 @@ class StoreMachineTest {
 
     @Test
     void commands_of_one_entry_have_revisions_of_their_own_and_see_each_other() {
-        List<Bytes> answers = store.apply(List.of(
+        List<Bytes> responses = store.apply(List.of(
                 putCommand("k", "1"),
                 putCommand("k", "2"),
                 Command.sessionless(StoreCodec.encode(new StoreCommand.Transact(
                         Transaction.of(new Operation.Read(RangeQuery.of(KeyRange.single(bytes("k"))))))))));
 
-        long first = revision(given(ResultCodec.TRANSACTION, answers.get(0)));
-        long second = revision(given(ResultCodec.TRANSACTION, answers.get(1)));
-        Store.TransactionResult read = value(given(ResultCodec.TRANSACTION, answers.get(2)));
+        long first = revision(given(ResultCodec.TRANSACTION, responses.get(0)));
+        long second = revision(given(ResultCodec.TRANSACTION, responses.get(1)));
+        Store.TransactionResult read = value(given(ResultCodec.TRANSACTION, responses.get(2)));
         assertThat(second).isEqualTo(first + 1);
         assertThat(texts(((Result.Read) read.results().getFirst()).keyValues())).containsExactly("k=2");
         assertThat(store.list(ALL.at(first))).containsExactly("k=1");
@@ -213,7 +213,7 @@ class StoreMachineTest {
     }
 
     @Test
-    void a_lease_takes_its_keys_along_at_one_revision() {
+    void ending_a_lease_deletes_its_keys_at_one_revision() {
         store.grant(7, 60);
         store.put("a", "1", 7);
         store.put("b", "1", 7);
@@ -261,7 +261,7 @@ class StoreMachineTest {
     }
 
     @Test
-    void a_repeated_request_gets_its_first_answer() {
+    void a_repeated_request_gets_its_first_result() {
         long session = value(store.number(new StoreCommand.OpenSession(99)));
         Command put = new Command(session, 1, 1, putBody("k", "1"));
 
@@ -282,10 +282,10 @@ class StoreMachineTest {
         store.apply(List.of(new Command(session, 2, 2, putBody("k", "2"))));
         store.restart();
 
-        List<Bytes> answers = store.apply(List.of(
+        List<Bytes> responses = store.apply(List.of(
                 new Command(session, 1, 1, putBody("k", "3")), new Command(session + 1, 1, 1, putBody("k", "4"))));
 
-        assertThat(answers)
+        assertThat(responses)
                 .extracting(ResultCodec.TRANSACTION::decode)
                 .containsExactly(new CommandResult.SessionExpired<>(), new CommandResult.SessionExpired<>());
         assertThat(store.get("k")).contains("2");
@@ -305,15 +305,15 @@ class StoreMachineTest {
     }
 
     @Test
-    void a_command_that_makes_no_sense_is_answered() {
-        Bytes answer =
+    void a_malformed_command_gets_a_result() {
+        Bytes response =
                 store.apply(List.of(Command.sessionless(bytes("nonsense")))).getFirst();
 
-        assertThat(ResultCodec.TRANSACTION.decode(answer)).isInstanceOf(CommandResult.Malformed.class);
+        assertThat(ResultCodec.TRANSACTION.decode(response)).isInstanceOf(CommandResult.Malformed.class);
     }
 
     @Test
-    void compaction_ends_reading_before_it_and_gives_space_back() {
+    void compaction_refuses_older_reads_and_frees_space() {
         store.put("a", "1");
         long second = store.put("a", "2");
         long third = store.put("a", "3");
@@ -352,7 +352,7 @@ class StoreMachineTest {
     }
 
     @Test
-    void places_of_members_that_are_to_start_have_a_limit_and_survive_a_restart() {
+    void unstarted_members_are_limited_and_survive_a_restart() {
         for (int port = 1; port <= StateCounters.PLACES_MAX + 5; port++) {
             store.apply(new StoreCommand.AddMember(new UnstartedMember(new Address("host", port), true)));
         }
@@ -368,8 +368,8 @@ class StoreMachineTest {
     }
 
     @Test
-    void a_listener_hears_changes_with_what_was_there_before_if_it_wants_to() {
-        List<AppliedListener.Changes> heard = new ArrayList<>();
+    void a_listener_receives_previous_values_on_request() {
+        List<AppliedListener.Changes> received = new ArrayList<>();
         store.machine().listen(new AppliedListener() {
             @Override
             public boolean wantsPrevious() {
@@ -378,7 +378,7 @@ class StoreMachineTest {
 
             @Override
             public void applied(Changes changes) {
-                heard.add(changes);
+                received.add(changes);
             }
 
             @Override
@@ -387,8 +387,8 @@ class StoreMachineTest {
         store.put("a", "1");
         store.put("a", "2");
 
-        assertThat(heard).hasSize(2);
-        assertThat(heard.get(1).events()).singleElement().satisfies(event -> {
+        assertThat(received).hasSize(2);
+        assertThat(received.get(1).events()).singleElement().satisfies(event -> {
             assertThat(event.kind()).isEqualTo(WatchEvent.Kind.PUT);
             assertThat(event.keyValue().value()).isEqualTo(bytes("2"));
             assertThat(event.previous().orElseThrow().value()).isEqualTo(bytes("1"));
@@ -396,7 +396,7 @@ class StoreMachineTest {
     }
 
     @Test
-    void changes_are_told_by_whole_revisions_within_the_bytes_asked_for() {
+    void changes_are_returned_in_whole_revisions_within_the_byte_limit() {
         long first = revision(store.transact(new Transaction(
                 List.of(),
                 List.of(Operation.Put.of(bytes("a"), bytes("1")), Operation.Put.of(bytes("b"), bytes("1"))),
@@ -417,7 +417,7 @@ class StoreMachineTest {
     }
 
     @Test
-    void what_was_persisted_survives_and_the_log_continues_behind_it() {
+    void persisted_state_survives_and_the_log_continues_after_it() {
         store.put("a", "1");
         store.machine().persist();
         Position durable = store.machine().durable();
@@ -459,9 +459,9 @@ class StoreMachineTest {
             other.restart();
             assertThat(other.get("a")).contains("2");
             try (View mine = store.machine().view();
-                    View theirs = other.machine().view()) {
-                assertThat(theirs.hash(0)).isEqualTo(mine.hash(0));
-                assertThat(theirs.leases()).isEqualTo(mine.leases());
+                    View remote = other.machine().view()) {
+                assertThat(remote.hash(0)).isEqualTo(mine.hash(0));
+                assertThat(remote.leases()).isEqualTo(mine.leases());
             }
         }
     }
@@ -481,8 +481,8 @@ class StoreMachineTest {
                 }
             }
             try (View mine = store.machine().view();
-                    View theirs = other.machine().view()) {
-                assertThat(theirs.hash(0)).isEqualTo(mine.hash(0));
+                    View remote = other.machine().view()) {
+                assertThat(remote.hash(0)).isEqualTo(mine.hash(0));
             }
         }
     }

@@ -24,7 +24,7 @@ class TransactionCheckTest {
     private static final int MANY = 300_000;
 
     @Test
-    void it_refuses_what_a_look_at_every_pair_refuses() {
+    void it_refuses_the_same_transactions_as_a_pairwise_check() {
         Seeds.forEach(Seeds.of(3), seed -> {
             SeededRandomness randomness = new SeededRandomness(seed);
             int refused = 0;
@@ -69,7 +69,7 @@ class TransactionCheckTest {
     /** With a step for each pair of writes this would take hours. */
     @Test
     @Timeout(value = 5, unit = TimeUnit.MINUTES)
-    void as_many_writes_as_anybody_sends_are_looked_at_once() {
+    void a_very_large_transaction_is_checked_quickly() {
         List<Operation> deletes = IntStream.range(0, MANY)
                 .<Operation>mapToObj(i -> new Operation.Delete(KeyRange.single(Bytes.utf8("a" + i)), false))
                 .toList();
@@ -86,7 +86,7 @@ class TransactionCheckTest {
                 .contains(new StoreError.DuplicateKey());
     }
 
-    /** The rule as etcd's documentation tells it: each key that is put is held against everything else. */
+    /** The rule as etcd documents it: each put key is compared with all other writes. */
     private record Pairs(Set<Bytes> puts, List<KeyRange> deletes) {
         static Optional<Pairs> of(List<Operation> steps) {
             Pairs all = new Pairs(new HashSet<>(), new ArrayList<>());

@@ -21,7 +21,7 @@ class IntervalIndexTest {
     private record Step(KeyRange range, boolean add) {}
 
     @Test
-    void it_finds_what_a_search_through_all_ranges_finds() {
+    void it_matches_a_linear_search() {
         Property.forAll(STEPS.list(), steps -> {
             IntervalIndex<KeyRange> index = new IntervalIndex<>();
             Map<KeyRange, KeyRange> twin = new HashMap<>();

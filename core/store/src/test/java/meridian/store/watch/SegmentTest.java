@@ -24,7 +24,7 @@ class SegmentTest {
     }
 
     @Test
-    void what_was_seen_is_left_out() {
+    void events_already_seen_are_skipped() {
         Segment segment = new Segment(events(1, 1, 2, 3), 5);
         assertThat(segment.after(0)).isSameAs(segment.events());
         assertThat(segment.after(1)).hasSize(2);
@@ -32,7 +32,7 @@ class SegmentTest {
     }
 
     @Test
-    void a_segment_that_many_hold_counts_once() {
+    void a_shared_segment_counts_once() {
         QueuedBytes queued = new QueuedBytes(EACH);
         Segment one = new Segment(events(1), 1);
         Segment other = new Segment(events(2), 2);

@@ -33,7 +33,7 @@ class WatchHubTest {
     private WatchHub hub = new WatchHub(history, new SimulatedThreads(simulation), SMALL);
 
     @Test
-    void a_new_watcher_hears_what_comes_after_it() {
+    void a_new_watcher_receives_later_events() {
         write("a");
         Watcher watcher = watch("a");
         assertThat(watcher.createdRevision()).isEqualTo(2);
@@ -45,7 +45,7 @@ class WatchHubTest {
     }
 
     @Test
-    void a_hungry_watcher_is_called_once_and_again_only_after_an_empty_batch() {
+    void a_waiting_watcher_is_notified_once_and_again_only_after_an_empty_batch() {
         Watcher watcher = watch("a");
         settle();
         write("a");
@@ -64,7 +64,7 @@ class WatchHubTest {
     }
 
     @Test
-    void nobody_is_called_for_what_does_not_concern_him() {
+    void a_watcher_is_not_notified_of_other_keys() {
         watch("a");
         settle();
         write("b");
@@ -73,7 +73,7 @@ class WatchHubTest {
     }
 
     @Test
-    void the_bookmark_of_an_idle_watcher_moves_on_with_the_hub() {
+    void the_progress_revision_of_an_idle_watcher_advances_with_the_hub() {
         Watcher watcher = watch("a");
         settle();
         write("b");
@@ -105,7 +105,7 @@ class WatchHubTest {
     }
 
     @Test
-    void a_start_in_the_future_skips_what_comes_before_it() {
+    void a_start_in_the_future_skips_earlier_events() {
         Watcher watcher = hub.watch(query("a", 4), called::add);
         settle();
         write("a");
@@ -119,7 +119,7 @@ class WatchHubTest {
     }
 
     @Test
-    void a_start_before_the_compaction_ends_the_watcher() {
+    void a_start_before_the_compaction_cancels_the_watcher() {
         write("a");
         write("a");
         history.compact(3);
@@ -132,7 +132,7 @@ class WatchHubTest {
     }
 
     @Test
-    void a_slow_watcher_reads_the_history_and_then_goes_on_live() {
+    void a_slow_watcher_reads_the_history_and_then_continues_live() {
         Watcher watcher = watch("a");
         settle();
         for (int i = 0; i < 10; i++) {
@@ -152,7 +152,7 @@ class WatchHubTest {
     }
 
     @Test
-    void a_slow_watcher_ends_when_the_compaction_passes_it() {
+    void a_slow_watcher_is_canceled_when_the_compaction_passes_it() {
         Watcher watcher = watch("a");
         settle();
         for (int i = 0; i < 10; i++) {
@@ -197,7 +197,7 @@ class WatchHubTest {
     }
 
     @Test
-    void after_a_new_state_came_from_elsewhere_nothing_is_missing() {
+    void no_event_is_missing_after_a_snapshot_install() {
         Watcher watcher = watch("a");
         settle();
         history.write("a");
@@ -208,7 +208,7 @@ class WatchHubTest {
     }
 
     @Test
-    void after_a_new_state_whose_history_is_short_a_watcher_ends() {
+    void a_snapshot_with_too_little_history_cancels_a_watcher() {
         Watcher watcher = watch("a");
         settle();
         history.write("a");
@@ -235,7 +235,7 @@ class WatchHubTest {
     }
 
     @Test
-    void what_was_there_before_is_wanted_only_while_somebody_asks_for_it() {
+    void previous_values_are_read_only_while_a_watcher_requests_them() {
         assertThat(hub.wantsPrevious()).isFalse();
         Watcher without = hub.watch(query(KeyRange.ALL, 0, false), called::add);
         assertThat(hub.wantsPrevious()).isFalse();
@@ -247,7 +247,7 @@ class WatchHubTest {
     }
 
     @Test
-    void a_watcher_that_came_too_late_to_ask_gets_what_was_there_before_from_the_history() {
+    void a_late_watcher_gets_previous_values_from_the_history() {
         Watcher watcher = hub.watch(query(KeyRange.ALL, 0, true), called::add);
         List<WatchEvent> events = new EventFilter(true, true, false).apply(history.write("a"));
         hub.applied(new AppliedListener.Changes(history.revision(), 1, events, false, List.of(), List.of()));
@@ -298,7 +298,7 @@ class WatchHubTest {
     }
 
     @Test
-    void a_closed_watcher_hears_nothing_more() {
+    void a_closed_watcher_receives_no_more_events() {
         Watcher watcher = watch("a");
         settle();
         watcher.close();
@@ -311,7 +311,7 @@ class WatchHubTest {
     }
 
     @Test
-    void one_watcher_too_many_is_refused_until_another_one_goes() {
+    void a_watcher_over_the_limit_is_refused_until_another_closes() {
         hub = new WatchHub(
                 history,
                 new SimulatedThreads(simulation),
@@ -328,7 +328,7 @@ class WatchHubTest {
     }
 
     @Test
-    void what_was_written_while_nobody_watched_does_not_reach_the_next_one() {
+    void writes_made_without_watchers_do_not_reach_the_next_watcher() {
         Watcher first = watch("a");
         settle();
         first.close();
@@ -343,7 +343,7 @@ class WatchHubTest {
     }
 
     @Test
-    void a_hub_that_nobody_used_begins_where_the_first_watcher_does() {
+    void an_unused_hub_starts_at_the_revision_of_the_first_watcher() {
         for (int i = 0; i < 10; i++) {
             write("a");
         }
@@ -359,7 +359,7 @@ class WatchHubTest {
     }
 
     @Test
-    void what_is_dispatched_while_a_watcher_is_being_made_is_not_lost() {
+    void events_dispatched_during_watcher_creation_are_not_lost() {
         RacingHistory racing = new RacingHistory();
         hub = new WatchHub(racing, new SimulatedThreads(simulation), SMALL);
         watch("a");
@@ -376,7 +376,7 @@ class WatchHubTest {
     }
 
     @Test
-    void a_listener_that_fails_does_not_keep_others_from_theirs() {
+    void a_failing_listener_does_not_affect_other_watchers() {
         hub.watch(query("a", 0), _ -> {
             throw new IllegalStateException("this listener fails");
         });
@@ -388,7 +388,7 @@ class WatchHubTest {
     }
 
     @Test
-    void a_history_that_cannot_be_read_for_a_while_costs_nobody_an_event() {
+    void a_temporarily_unreadable_history_loses_no_events() {
         RacingHistory failing = new RacingHistory();
         hub = new WatchHub(failing, new SimulatedThreads(simulation), SMALL);
         Watcher watcher = watch("a");
@@ -413,7 +413,7 @@ class WatchHubTest {
         assertThat(history.reads()).isZero();
     }
 
-    /** Something happens between the look at the newest revision and what is done with it. */
+    /** Runs an action between reading the newest revision and using it. */
     private final class RacingHistory implements History {
         private Runnable afterLook = () -> {};
         private int failures;
@@ -436,7 +436,7 @@ class WatchHubTest {
     }
 
     @Test
-    void ten_thousand_watchers_of_one_key_and_of_as_many_prefixes_each_hear_theirs() {
+    void ten_thousand_key_watchers_and_as_many_prefix_watchers_each_get_their_events() {
         hub = new WatchHub(history, new SimulatedThreads(simulation), StoreConfig.DEFAULT.watches());
         List<Watcher> same =
                 IntStream.range(0, 10_000).mapToObj(_ -> watch("p/77/x")).toList();

@@ -25,7 +25,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Commands that read backups where they lie, and so need no cluster. */
+/** Commands that read backups directly from their storage, without a cluster. */
 public abstract class BackupCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "LOCATION", description = "A folder, or https://HOST/BUCKET/PREFIX.")
     private String url = "";
@@ -39,7 +39,7 @@ public abstract class BackupCommand implements Callable<Integer> {
             description = "Sets AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (default: the environment).")
     private @Nullable Path credentials;
 
-    @Option(names = "--cacert", paramLabel = "FILE", description = "PEM file with the authorities to trust.")
+    @Option(names = "--cacert", paramLabel = "FILE", description = "PEM file with the trusted CA certificates.")
     private @Nullable Path authorities;
 
     final Screen screen;
@@ -101,13 +101,13 @@ public abstract class BackupCommand implements Callable<Integer> {
 
         @Override
         void run(BackupRepository repository, List<Backup> backups) {
-            backups.forEach(each -> screen.say(each.name()));
+            backups.forEach(each -> screen.print(each.name()));
         }
     }
 
     @Command(
             name = "restore",
-            description = "Makes the data folders of a new cluster from a backup.",
+            description = "Restores the data folders of a new cluster from a backup.",
             footer = {
                 "",
                 "For several machines restore the same backup on each, before any node is started.",
@@ -120,7 +120,8 @@ public abstract class BackupCommand implements Callable<Integer> {
         @Option(
                 names = "--name",
                 paramLabel = "NAME",
-                description = "Which backup (default: the newest). A node of several machines needs it.")
+                description =
+                        "The backup to restore (default: the newest). Required for a cluster on several machines.")
         private @Nullable String name;
 
         @Mixin
@@ -144,7 +145,7 @@ public abstract class BackupCommand implements Callable<Integer> {
             screen.remark("Restoring " + backup.name());
             Path scratch = target.scratch();
             try {
-                disk.makeFolders(scratch);
+                disk.createFolders(scratch);
                 disk.hide(scratch);
                 Path snapshot = scratch.resolve(SpaceBackup.DEFAULT);
                 target.restore(
@@ -160,7 +161,8 @@ public abstract class BackupCommand implements Callable<Integer> {
 
     @Command(
             name = "now",
-            description = "Has a node make a backup to its backup.to, and prints the name once it has passed its test.",
+            description =
+                    "Creates a backup at a node's backup.to, and prints its name once it has passed its test restore.",
             footer = {"", "Examples:", "  meridian backup now"})
     static final class Now implements Callable<Integer> {
         @Mixin
@@ -175,7 +177,7 @@ public abstract class BackupCommand implements Callable<Integer> {
 
         @Override
         public Integer call() {
-            screen.say(remote.with(ClusterConnection::backUp).path("name").asText());
+            screen.print(remote.with(ClusterConnection::backUp).path("name").asText());
             return ExitCode.OK;
         }
     }

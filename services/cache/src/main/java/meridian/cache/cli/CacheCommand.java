@@ -5,7 +5,7 @@ import meridian.command.ExitCode;
 import meridian.command.Screen;
 import picocli.CommandLine.Mixin;
 
-/** A command that asks the cache to do or to tell something. */
+/** Base class of the cache's CLI commands. */
 abstract class CacheCommand implements Callable<Integer> {
     @Mixin
     private final CacheOptions options;

@@ -4,14 +4,14 @@ import java.util.List;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 
-/** All commands about the cache, by their names. */
+/** All cache CLI commands, by name. */
 public final class CacheCommands {
     private CacheCommands() {}
 
     public static List<CommandEntry> all(CommandContext context) {
         return List.of(CommandEntry.group(
                 "cache",
-                "Reads and writes the cache, and tells what is in it.",
+                "Reads, writes and inspects the cache.",
                 () -> List.of(
                         CommandEntry.of("get", () -> new KeyCommand.Get(options(context), context.screen())),
                         CommandEntry.of("set", () -> new KeyCommand.Set(options(context), context.screen())),

@@ -14,7 +14,7 @@ import meridian.command.Remote;
 import meridian.server.TlsFiles;
 import picocli.CommandLine.Mixin;
 
-/** Which cache a command talks to, and as whom. */
+/** Endpoint and credential options of a command. */
 final class CacheOptions {
     private static final int PORT = 6379;
 
@@ -28,7 +28,7 @@ final class CacheOptions {
         this.passwords = passwords;
     }
 
-    /** To the first node that answers. */
+    /** To the first node that responds. */
     RespClient connect() {
         SocketFactory sockets = remote.tls().map(CacheOptions::secure).orElseGet(SocketFactory::getDefault);
         List<String> problems = new ArrayList<>();
@@ -36,8 +36,8 @@ final class CacheOptions {
             try {
                 RespClient client = new RespClient(sockets, node);
                 login(client);
-                // Older nodes refuse this, and redirect nobody.
-                client.ask("client", "no-redirect", "on");
+                // Older nodes refuse this, and never redirect.
+                client.request("client", "no-redirect", "on");
                 return client;
             } catch (UncheckedIOException e) {
                 problems.add(node + ": " + Objects.requireNonNull(e.getCause()).getMessage());
@@ -50,9 +50,9 @@ final class CacheOptions {
         Optional<String> user = remote.user();
         Optional<String> token = passwords.token();
         if (user.isPresent()) {
-            ask(client, "auth", user.get(), token.orElseGet(() -> passwords.own(user.get())));
+            request(client, "auth", user.get(), token.orElseGet(() -> passwords.own(user.get())));
         } else {
-            token.ifPresent(secret -> ask(client, "auth", secret));
+            token.ifPresent(secret -> request(client, "auth", secret));
         }
     }
 
@@ -64,13 +64,13 @@ final class CacheOptions {
         }
     }
 
-    /** Each character of the words is one of a text, not a byte. */
-    static Object ask(RespClient client, String... args) {
+    /** The arguments are text, not bytes. */
+    static Object request(RespClient client, String... args) {
         List<String> bytes = new ArrayList<>();
         for (String word : args) {
             bytes.add(new String(word.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
         }
-        return checked(client.ask(bytes.toArray(String[]::new)));
+        return checked(client.request(bytes.toArray(String[]::new)));
     }
 
     static Object checked(Object reply) {
@@ -80,7 +80,7 @@ final class CacheOptions {
         return reply;
     }
 
-    /** Of a reply that is one text, without the letter of its kind. */
+    /** A single-string reply without its type prefix. */
     static String text(Object reply) {
         return new String(reply.toString().substring(1).getBytes(StandardCharsets.ISO_8859_1), StandardCharsets.UTF_8);
     }

@@ -29,11 +29,11 @@ abstract class KeyCommand extends CacheCommand {
 
         @Override
         void run(RespClient cache) {
-            Object value = CacheOptions.ask(cache, "get", key);
+            Object value = CacheOptions.request(cache, "get", key);
             if (value.equals(RespClient.NOTHING)) {
                 throw new Failure("There is no " + key + ".");
             }
-            screen.say(CacheOptions.text(value));
+            screen.print(CacheOptions.text(value));
         }
     }
 
@@ -48,7 +48,7 @@ abstract class KeyCommand extends CacheCommand {
         @Parameters(index = "1", paramLabel = "VALUE", description = "Its value.")
         private String value = "";
 
-        @Option(names = "--seconds", paramLabel = "N", description = "It ends after so long (default: never).")
+        @Option(names = "--seconds", paramLabel = "N", description = "Its TTL in seconds (default: none).")
         private @Nullable Long seconds;
 
         Set(CacheOptions options, Screen screen) {
@@ -61,14 +61,14 @@ abstract class KeyCommand extends CacheCommand {
             if (seconds != null) {
                 args.addAll(List.of("ex", Long.toString(seconds)));
             }
-            CacheOptions.ask(cache, args.toArray(String[]::new));
+            CacheOptions.request(cache, args.toArray(String[]::new));
             screen.remark("Set " + key + ".");
         }
     }
 
     @Command(
             name = "del",
-            description = "Removes keys, whatever they hold.",
+            description = "Deletes keys of any type.",
             footer = {"", "Examples:", "  meridian cache del greeting cart:17"})
     static final class Delete extends KeyCommand {
         @Parameters(paramLabel = "KEY", arity = "1..*", description = "The keys.")
@@ -83,7 +83,7 @@ abstract class KeyCommand extends CacheCommand {
             List<String> args = new ArrayList<>(List.of("del"));
             args.addAll(keys);
             screen.remark("Removed "
-                    + CacheOptions.text(CacheOptions.ask(cache, args.toArray(String[]::new)))
+                    + CacheOptions.text(CacheOptions.request(cache, args.toArray(String[]::new)))
                     + " of " + keys.size() + ".");
         }
     }

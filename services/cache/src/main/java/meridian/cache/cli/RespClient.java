@@ -15,11 +15,11 @@ import javax.net.SocketFactory;
 import meridian.base.Address;
 
 /**
- * A connection to a cache that sends words and returns replies as texts and lists of them. Each character is a byte, so that keys
- * and values can be anything.
+ * Minimal RESP client that returns replies as strings and lists. Each character is a byte, so keys and values are
+ * binary-safe.
  */
 public final class RespClient implements AutoCloseable {
-    /** For what is not there. */
+    /** A nil reply. */
     public static final String NOTHING = "nil";
 
     private static final int SILENCE_MAX = 20_000;
@@ -32,7 +32,7 @@ public final class RespClient implements AutoCloseable {
         this(SocketFactory.getDefault(), port);
     }
 
-    /** @param sockets makes those that talk TLS, for instance */
+    /** @param sockets for example a TLS socket factory */
     public RespClient(SocketFactory sockets, int port) {
         this(sockets, new Address(InetAddress.getLoopbackAddress().getHostAddress(), port));
     }
@@ -49,8 +49,8 @@ public final class RespClient implements AutoCloseable {
         }
     }
 
-    /** Texts begin with the letter of their kind. */
-    public Object ask(String... args) {
+    /** Strings begin with their RESP type prefix. */
+    public Object request(String... args) {
         send(args);
         return read();
     }

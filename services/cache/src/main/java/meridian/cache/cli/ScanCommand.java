@@ -13,11 +13,14 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Goes through all keys, some at a time, so that others are served meanwhile. */
+/** Iterates over all keys with SCAN, so that other clients are served meanwhile. */
 abstract class ScanCommand extends CacheCommand {
     private static final String STEP = "1000";
 
-    @Parameters(arity = "0..1", paramLabel = "PATTERN", description = "Which keys, with * for anything (default: all).")
+    @Parameters(
+            arity = "0..1",
+            paramLabel = "PATTERN",
+            description = "A key pattern, with * as wildcard (default: all).")
     private String pattern = "*";
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
@@ -31,7 +34,7 @@ abstract class ScanCommand extends CacheCommand {
     final void walk(RespClient cache, Consumer<List<String>> use) {
         String cursor = "0";
         do {
-            List<?> step = (List<?>) CacheOptions.ask(cache, "scan", cursor, "match", pattern, "count", STEP);
+            List<?> step = (List<?>) CacheOptions.request(cache, "scan", cursor, "match", pattern, "count", STEP);
             cursor = CacheOptions.text(step.getFirst());
             use.accept(((List<?>) step.getLast())
                     .stream().map(key -> key.toString().substring(1)).toList());
@@ -40,7 +43,7 @@ abstract class ScanCommand extends CacheCommand {
 
     @Command(
             name = "scan",
-            description = "Lists keys. One that comes or goes meanwhile may be missing, or be there.",
+            description = "Lists keys. One that is added or deleted meanwhile may or may not be listed.",
             footer = {"", "Examples:", "  meridian cache scan 'cart:*'"})
     static final class Scan extends ScanCommand {
         Scan(CacheOptions options, Screen screen) {
@@ -56,7 +59,7 @@ abstract class ScanCommand extends CacheCommand {
                     keys -> keys.forEach(key -> {
                         switch (output) {
                             case json -> root.withArray("keys").add(CacheOptions.text("$" + key));
-                            case text -> screen.say(CacheOptions.text("$" + key));
+                            case text -> screen.print(CacheOptions.text("$" + key));
                         }
                     }));
             if (output == OutputFormat.json) {
@@ -65,17 +68,17 @@ abstract class ScanCommand extends CacheCommand {
         }
     }
 
-    /** Shows those keys that have most of something. */
+    /** Shows the top keys by some metric. */
     abstract static class Most extends ScanCommand {
-        @Option(names = "--count", paramLabel = "N", description = "So many (default: 10).")
+        @Option(names = "--count", paramLabel = "N", description = "Number of keys (default: 10).")
         private int count = 10;
 
         private final String title;
         private final List<String> question;
 
-        private record Found(String key, long figure) {}
+        private record Found(String key, long metric) {}
 
-        /** @param question which is asked with each key behind it */
+        /** @param question the command that is sent with each key appended */
         Most(CacheOptions options, Screen screen, String title, List<String> question) {
             super(options, screen);
             this.title = title;
@@ -84,7 +87,7 @@ abstract class ScanCommand extends CacheCommand {
 
         @Override
         final void run(RespClient cache) {
-            PriorityQueue<Found> most = new PriorityQueue<>(Comparator.comparingLong(Found::figure));
+            PriorityQueue<Found> most = new PriorityQueue<>(Comparator.comparingLong(Found::metric));
             walk(cache, keys -> {
                 keys.forEach(key -> {
                     List<String> args = new ArrayList<>(question);
@@ -92,10 +95,10 @@ abstract class ScanCommand extends CacheCommand {
                     cache.send(args.toArray(String[]::new));
                 });
                 for (String key : keys) {
-                    Object figure = cache.read();
-                    // It may have gone meanwhile.
-                    if (figure.toString().startsWith(":")) {
-                        most.add(new Found(key, Long.parseLong(CacheOptions.text(figure))));
+                    Object metric = cache.read();
+                    // It may have been deleted meanwhile.
+                    if (metric.toString().startsWith(":")) {
+                        most.add(new Found(key, Long.parseLong(CacheOptions.text(metric))));
                         if (most.size() > count) {
                             most.remove();
                         }
@@ -103,7 +106,7 @@ abstract class ScanCommand extends CacheCommand {
                 }
             });
             show(most.stream()
-                    .sorted(Comparator.comparingLong(Found::figure).reversed())
+                    .sorted(Comparator.comparingLong(Found::metric).reversed())
                     .toList());
         }
 
@@ -115,14 +118,14 @@ abstract class ScanCommand extends CacheCommand {
                     found.forEach(each -> root.withArray("keys")
                             .addObject()
                             .put("key", CacheOptions.text("$" + each.key()))
-                            .put(title, each.figure()));
+                            .put(title, each.metric()));
                     screen.json(root);
                 }
                 case text -> {
                     List<List<String>> rows =
                             new ArrayList<>(List.of(List.of("KEY", title.toUpperCase(java.util.Locale.ROOT))));
                     found.forEach(each ->
-                            rows.add(List.of(CacheOptions.text("$" + each.key()), Long.toString(each.figure()))));
+                            rows.add(List.of(CacheOptions.text("$" + each.key()), Long.toString(each.metric()))));
                     screen.table(rows);
                 }
             }
@@ -141,7 +144,7 @@ abstract class ScanCommand extends CacheCommand {
 
     @Command(
             name = "hot",
-            description = "Shows the keys that are used most. Their uses are estimated, and 15 means many.",
+            description = "Shows the most frequently used keys. Frequencies are estimates, and saturate at 15.",
             footer = {"", "Examples:", "  meridian cache hot 'session:*'"})
     static final class Hot extends Most {
         Hot(CacheOptions options, Screen screen) {

@@ -15,7 +15,7 @@ import meridian.net.Service;
 import meridian.net.Transport;
 
 /**
- * Takes published messages to where subscribers are: to the first shard of each region. Each arrives once or not at all. Used by the
+ * Delivers published messages, at most once, to the first shard of each region, where subscribers are. Used by the
  * cache's thread.
  */
 final class Broadcast {
@@ -45,7 +45,7 @@ final class Broadcast {
     void publish(int shard, byte[] channel, byte[] text) {
         List<NodeId> nodes = new ArrayList<>(placement.ownersElsewhere(0).values());
         if (shard != 0) {
-            first.owner().ifPresent(nodes::add);
+            first.primary().ifPresent(nodes::add);
         }
         for (NodeId node : nodes) {
             if (unconfirmed.getOrDefault(node, 0L) < UNCONFIRMED_MAX) {

@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 import meridian.access.Caller;
 import meridian.base.Address;
 import meridian.base.ByteReader;
-import meridian.base.NodeId;
 import meridian.base.Environment;
+import meridian.base.NodeId;
 import meridian.cache.durable.DurableKeys;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Cache;
@@ -33,7 +33,7 @@ import meridian.net.Transport;
 import meridian.store.Store;
 import org.jspecify.annotations.Nullable;
 
-/** Where the keys are: each shard of them on the node that owns it. Used by the cache's thread. */
+/** The cache's shards and their primaries. Used by the cache's thread. */
 public final class CacheCluster {
     private final Around around;
     private final List<Cache> caches;
@@ -41,17 +41,17 @@ public final class CacheCluster {
     private final CompletableFuture<Void> firstUse = new CompletableFuture<>();
 
     /**
-     * What all conversations need.
+     * Dependencies of all client handlers.
      *
-     * @param requestMax the longest command, in bytes
+     * @param requestMax the maximum command size, in bytes
      */
     public record Around(CommandTable commands, AccessRules rules, int requestMax, ClientMemory clientMemory) {}
 
-    /** What a node does with a command about keys that another one owns. */
+    /** How a node handles a command for keys whose primary is another node. */
     public enum Mode {
-        /** It passes the command on. */
+        /** It forwards the command. */
         PLAIN,
-        /** It answers {@code MOVED}. */
+        /** It replies {@code MOVED}. */
         CLUSTER
     }
 
@@ -69,7 +69,7 @@ public final class CacheCluster {
         this.cluster = cluster;
     }
 
-    /** All shards are here. */
+    /** All shards are local. */
     public static CacheCluster alone(Around around, List<Cache> caches) {
         for (int i = 0; i < caches.size(); i++) {
             caches.get(i).know(new Topology.Alone(i, caches.size()));
@@ -78,10 +78,10 @@ public final class CacheCluster {
     }
 
     /**
-     * What a node lends its cache.
+     * The cache's dependencies on its node.
      *
      * @param loop the cache's thread
-     * @param ready is it known who may what? Nobody is served before
+     * @param ready whether users and roles are known; no client is served before
      */
     public record Surroundings(
             Store store,
@@ -95,19 +95,19 @@ public final class CacheCluster {
             Supplier<Optional<String>> diskRefusal) {}
 
     /**
-     * Where keys are to be kept.
+     * Placement settings.
      *
-     * @param address where clients reach this node
-     * @param region where it stands
-     * @param copies on how many other nodes each shard is kept; one that is alone is on all
-     * @param durable what the keys begin with that are kept in the store
-     * @param warmStart how old a snapshot may be; zero for none
+     * @param address this node's client address
+     * @param region this node's region
+     * @param replicas replicas per shard; a single shard is on all nodes
+     * @param durable prefixes of the keys that are kept in the store
+     * @param warmStart the maximum age of a snapshot; zero for none
      */
     public record Layout(
             Address address,
             String region,
             Mode mode,
-            int copies,
+            int replicas,
             Regions regions,
             List<String> durable,
             Duration warmStart) {
@@ -118,11 +118,11 @@ public final class CacheCluster {
     }
 
     /**
-     * What others do not have yet of this node's shards.
+     * Replication lag of this node's shards.
      *
-     * @param writes that no copy has confirmed
+     * @param writes that no replica has confirmed
      * @param keys that another region has not confirmed
-     * @param forgotten deletions that another region may never hear of
+     * @param forgotten deletions that may never reach another region
      */
     public record Lag(long writes, long keys, long forgotten) {
         private Lag plus(Lag other) {
@@ -166,13 +166,13 @@ public final class CacheCluster {
                 node.links(),
                 node.loop(),
                 shards.stream().map(LocalShard::follower).toList());
-        CacheCluster spread =
-                new CacheCluster(around, caches, new Shards(layout.mode(), placement, relay, shards, snapshots, durable));
-        placement.start(spread::use);
+        CacheCluster cacheCluster = new CacheCluster(
+                around, caches, new Shards(layout.mode(), placement, relay, shards, snapshots, durable));
+        placement.start(cacheCluster::use);
         if (layout.startsAtOnce() || caches.size() > 1) {
-            spread.use();
+            cacheCluster.use();
         }
-        return spread;
+        return cacheCluster;
     }
 
     /** The cache runs no timer and has no primary until a client connects to any node. */
@@ -188,14 +188,14 @@ public final class CacheCluster {
         firstUse.thenRunAsync(action, executor);
     }
 
-    /** Returns where the shards are to be saved; nowhere without a warm start. */
+    /** Returns the snapshot files of the shards; none without a warm start. */
     private static List<SnapshotFile> restore(List<LocalShard> shards, Duration ageMax, Surroundings node) {
         List<SnapshotFile> files = new ArrayList<>();
         for (int i = 0; i < shards.size() && ageMax.isPositive(); i++) {
             LocalShard shard = shards.get(i);
             files.add(new SnapshotFile(
                     node.ports().disk(), node.folder().resolve("shard-" + i + "-of-" + shards.size())));
-            // Of the lowest term: any node that has gone on knows better. Among snapshots the newest counts.
+            // With the lowest term, so that any node that kept running wins. Among snapshots the newest wins.
             files.getLast()
                     .load(shard.cache(), ageMax)
                     .ifPresent(written -> shard.follower().inherit(1, written));
@@ -204,7 +204,7 @@ public final class CacheCluster {
         return files;
     }
 
-    /** For a warm start. Called when the cache's thread has ended. */
+    /** For a warm start. Called after the cache's thread has stopped. */
     public void save() {
         for (int i = 0; cluster != null && i < cluster.snapshots.size(); i++) {
             if (cluster.shards.get(i).isWorthSaving()) {
@@ -219,7 +219,7 @@ public final class CacheCluster {
         return shards.stream().map(LocalShard::lag).reduce(new Lag(0, 0, 0), Lag::plus);
     }
 
-    /** What clients are told of the map. */
+    /** The topology as reported to clients. */
     private record Known(ShardController placement, String self, int shard) implements Topology {
         @Override
         public int shards() {
@@ -235,7 +235,7 @@ public final class CacheCluster {
                             Slot.first(i, shards()),
                             Slot.first(i + 1, shards()) - 1,
                             place(map, map.shards().get(i).owner()),
-                            map.shards().get(i).copies().stream()
+                            map.shards().get(i).replicas().stream()
                                     .filter(map.places()::containsKey)
                                     .map(node -> place(map, node))
                                     .toList()))
@@ -281,9 +281,9 @@ public final class CacheCluster {
         static final Health READY = new Health(ComponentStatus.State.READY, "");
     }
 
-    /** The node that owns a shard, if anybody serves it now. */
-    public Optional<NodeId> owner(int shard) {
-        return cluster == null ? Optional.empty() : cluster.shards.get(shard).owner();
+    /** The primary of a shard, if it has one now. */
+    public Optional<NodeId> primary(int shard) {
+        return cluster == null ? Optional.empty() : cluster.shards.get(shard).primary();
     }
 
     private boolean isHere(int shard) {
@@ -294,21 +294,21 @@ public final class CacheCluster {
         return cluster != null && cluster.mode == Mode.CLUSTER;
     }
 
-    /** Where clients reach the owner of a slot, if that is another node and serves it now. */
+    /** The client address of a slot's primary, if that is another node and serves it now. */
     Optional<String> elsewhere(int slot) {
         int shard = Slot.shard(slot, caches.size());
         if (cluster == null || isHere(shard)) {
             return Optional.empty();
         }
         ShardMap map = cluster.placement.map();
-        return owner(shard)
+        return primary(shard)
                 .map(NodeId::name)
                 .filter(map.places()::containsKey)
                 .map(node -> Known.place(map, node))
                 .map(place -> place.host() + ":" + place.port());
     }
 
-    /** The shards that this node owns. */
+    /** The shards that this node is the primary of. */
     public long owned() {
         return IntStream.range(0, caches.size()).filter(this::isHere).count();
     }
@@ -321,9 +321,7 @@ public final class CacheCluster {
         return around;
     }
 
-    /**
-     * Nothing as long as nobody can serve the client.
-     */
+    /** Empty while the client cannot be served. */
     public Optional<ClientHandler> open(Session.Line client, Caller caller) {
         return caches.size() == 1 && !redirects()
                 ? open(0, client, caller)
@@ -334,7 +332,7 @@ public final class CacheCluster {
         if (isHere(shard)) {
             return Optional.of(new Session(caches.get(shard), client, around, caller));
         }
-        return owner(shard)
+        return primary(shard)
                 .flatMap(node ->
                         Optional.ofNullable(cluster).map(there -> there.relay.pass(node, shard, client, caller)));
     }

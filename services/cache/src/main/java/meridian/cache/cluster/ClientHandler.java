@@ -2,14 +2,14 @@ package meridian.cache.cluster;
 
 import io.netty.buffer.ByteBuf;
 
-/** Whom a client talks to: a session here, one on another node, or several of them. */
+/** Handles a client's commands: with a local session, a remote one, or several. */
 public interface ClientHandler {
-    /** The client has sent something. */
+    /** Handles data from the client. */
     void receive(ByteBuf data);
 
-    /** It has sent all for now, or reads again what it gets. */
+    /** Called at the end of a read, or when the client is writable again. */
     void run();
 
-    /** The client is gone. */
+    /** The client has disconnected. */
     void end();
 }

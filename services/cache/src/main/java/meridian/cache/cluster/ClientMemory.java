@@ -8,8 +8,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One limit for what all clients hold besides keys: unfinished and queued commands, subscriptions, watched keys. Above it the client
- * that holds most is disconnected, as by Redis' {@code maxmemory-clients}. Used by the cache's thread; figures may be read elsewhere.
+ * Global limit on client memory besides keys: unfinished and queued commands, subscriptions, watched keys. Above it the
+ * largest client is disconnected, as by Redis' {@code maxmemory-clients}. Used by the cache's thread; metrics may be
+ * read elsewhere.
  */
 public final class ClientMemory {
     private static final Logger LOG = LoggerFactory.getLogger(ClientMemory.class);
@@ -38,7 +39,7 @@ public final class ClientMemory {
         return account;
     }
 
-    /** What one conversation holds. */
+    /** The memory of one client. */
     final class Account {
         private final ClientHandler holder;
         private final Session.Line client;
@@ -50,7 +51,7 @@ public final class ClientMemory {
             this.client = client;
         }
 
-        /** May end any conversation, also this one: call it between commands. */
+        /** May disconnect any client, including this one: call it between commands. */
         void update(long bytes) {
             if (closed) {
                 return;
@@ -64,7 +65,7 @@ public final class ClientMemory {
         }
 
         private void evict() {
-            // Ever more rarely, or clients could fill the log.
+            // With exponential backoff, or clients could fill the log.
             if (Long.bitCount(++evictions) == 1) {
                 LOG.warn(
                         "{} was disconnected: it held {} bytes, and cache.client-memory is used up ({} clients so far)",

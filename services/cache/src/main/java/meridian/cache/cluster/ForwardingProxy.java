@@ -24,11 +24,11 @@ import meridian.net.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients of one node whose session is on another one: what they send and what they get goes over the link between the nodes, in
- * pieces, each of which is confirmed. So whoever does not read holds up only its own.
+ * Proxy for clients whose session is on another node. Their traffic crosses the inter-node link in acknowledged chunks,
+ * so a client that does not read blocks only itself.
  */
 final class ForwardingProxy {
-    /** From the node that the client is at to the owner. */
+    /** From the client's node to the primary. */
     private static final Service THERE = new Service(50, "cache-request", Service.Lane.BULK);
 
     private static final Service BACK = new Service(51, "cache-reply", Service.Lane.BULK);
@@ -49,7 +49,7 @@ final class ForwardingProxy {
     private final CacheCluster.Around around;
     private final Map<Long, Passed> passed = new HashMap<>();
     private final Map<Visitor, RemoteLine> visitors = new HashMap<>();
-    private IntPredicate isOwner = _ -> false;
+    private IntPredicate isPrimary = _ -> false;
     private long last;
 
     private record Visitor(NodeId from, long id) {}
@@ -65,9 +65,9 @@ final class ForwardingProxy {
         this.around = around;
     }
 
-    /** @param owner does this node own the shard? Else nobody's session with it is opened here */
-    void start(IntPredicate owner) {
-        isOwner = owner;
+    /** @param primary whether this node is the shard's primary; otherwise no session is opened here */
+    void start(IntPredicate primary) {
+        isPrimary = primary;
         links.serve(
                 THERE,
                 (from, message) -> CompletableFuture.supplyAsync(
@@ -75,15 +75,15 @@ final class ForwardingProxy {
                         .thenCompose(taken -> taken));
         links.serve(
                 BACK,
-                (_, message) -> CompletableFuture.runAsync(() -> comeBack(new ByteReader(message), message), loop)
+                (_, message) -> CompletableFuture.runAsync(() -> reconnect(new ByteReader(message), message), loop)
                         .thenApply(_ -> CONFIRMED));
     }
 
-    private static ByteWriter message(long id, int kind, int room) {
-        return new ByteWriter(room + Long.BYTES * 2).varint(id).u8(kind);
+    private static ByteWriter message(long id, int kind, int capacity) {
+        return new ByteWriter(capacity + Long.BYTES * 2).varint(id).u8(kind);
     }
 
-    /** Sends pieces one after the other, and knows how much of them is under way. */
+    /** Sends chunks in order, and tracks the bytes in flight. */
     abstract class Pieces {
         private final NodeId to;
         private final Service service;
@@ -112,24 +112,24 @@ final class ForwardingProxy {
                         unconfirmed -= length;
                         if (failure != null) {
                             broken();
-                        } else if (length > 0 && hasRoom()) {
+                        } else if (length > 0 && hasCapacity()) {
                             ready();
                         }
                     }));
         }
 
-        final boolean hasRoom() {
+        final boolean hasCapacity() {
             return unconfirmed < UNCONFIRMED_MAX;
         }
 
-        /** There is room again. */
+        /** The window is open again. */
         abstract void ready();
 
-        /** Nobody is there any more. */
+        /** The peer is gone. */
         abstract void broken();
     }
 
-    // At the node that the client is at.
+    // On the client's node.
 
     /** A client whose session is elsewhere. */
     private final class Passed extends Pieces implements ClientHandler {
@@ -137,8 +137,8 @@ final class ForwardingProxy {
         private final int shard;
         private final Session.Line client;
 
-        Passed(NodeId owner, int shard, long id, Session.Line client) {
-            super(owner, THERE, id);
+        Passed(NodeId primary, int shard, long id, Session.Line client) {
+            super(primary, THERE, id);
             this.id = id;
             this.shard = shard;
             this.client = client;
@@ -147,12 +147,12 @@ final class ForwardingProxy {
         @Override
         public void receive(ByteBuf data) {
             sendAll(data);
-            client.listen(hasRoom());
+            client.listen(hasCapacity());
         }
 
         @Override
         public void run() {
-            // What came was sent on at once.
+            // Input was forwarded immediately.
         }
 
         @Override
@@ -176,8 +176,8 @@ final class ForwardingProxy {
         }
     }
 
-    ClientHandler pass(NodeId owner, int shard, Session.Line client, Caller caller) {
-        Passed next = new Passed(owner, shard, ++last, client);
+    ClientHandler pass(NodeId primary, int shard, Session.Line client, Caller caller) {
+        Passed next = new Passed(primary, shard, ++last, client);
         passed.put(next.id, next);
         next.send(
                 message(next.id, OPEN, client.address().length())
@@ -191,7 +191,7 @@ final class ForwardingProxy {
         return next;
     }
 
-    private void comeBack(ByteReader in, byte[] message) {
+    private void reconnect(ByteReader in, byte[] message) {
         Passed client = passed.get(in.varint());
         boolean data = in.u8() == DATA;
         if (client != null && data) {
@@ -202,7 +202,7 @@ final class ForwardingProxy {
         }
     }
 
-    // At the owner.
+    // On the primary.
 
     private CompletableFuture<byte[]> arrive(NodeId from, ByteReader in, byte[] message) {
         Visitor visitor = new Visitor(from, in.varint());
@@ -210,7 +210,7 @@ final class ForwardingProxy {
         switch (in.u8()) {
             case OPEN -> {
                 int shard = in.number();
-                if (shard < caches.size() && isOwner.test(shard)) {
+                if (shard < caches.size() && isPrimary.test(shard)) {
                     RemoteLine next = new RemoteLine(visitor, shard, in.text(), in.bool());
                     String user = in.text();
                     Caller caller = CallerText.parse(in.hasMore() ? in.text() : user);
@@ -268,21 +268,21 @@ final class ForwardingProxy {
 
         @Override
         public boolean isReady() {
-            return hasRoom();
+            return hasCapacity();
         }
 
-        /** Who sends on while its session waits is not confirmed, and so not heard any more, until that goes on. */
+        /** Back-pressure: while the session is blocked, further input is not acknowledged, and so no longer read. */
         CompletableFuture<byte[]> taken() {
-            CompletableFuture<byte[]> answer = new CompletableFuture<>();
-            unanswered.add(answer);
+            CompletableFuture<byte[]> response = new CompletableFuture<>();
+            unanswered.add(response);
             if (listening || session().waitingBytes() < UNCONFIRMED_MAX) {
                 confirm();
             }
-            return answer;
+            return response;
         }
 
         private void confirm() {
-            unanswered.forEach(answer -> answer.complete(CONFIRMED));
+            unanswered.forEach(response -> response.complete(CONFIRMED));
             unanswered.clear();
         }
 
@@ -340,7 +340,7 @@ final class ForwardingProxy {
         }
     }
 
-    /** Another node owns the shard: all its clients have to come again. */
+    /** The shard has another primary: all its clients must reconnect. */
     void closeAll(int shard) {
         List.copyOf(passed.values()).stream()
                 .filter(each -> each.shard == shard)

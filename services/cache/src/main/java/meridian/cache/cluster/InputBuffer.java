@@ -3,7 +3,7 @@ package meridian.cache.cluster;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 
-/** What has come and was not read yet. */
+/** Buffer for input that has not been parsed yet. */
 final class InputBuffer {
     private ByteBuf bytes = Unpooled.EMPTY_BUFFER;
 
@@ -30,7 +30,7 @@ final class InputBuffer {
         more.release();
     }
 
-    /** When all was read that can be for now: gives back what is not needed, and the direct memory that the whole node shares. */
+    /** After parsing: releases unused space, and the node's shared direct memory. */
     void trim() {
         if (!bytes.isReadable()) {
             release();

@@ -13,32 +13,38 @@ import meridian.net.Transport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** What this node has of one shard: all of it as its owner, a copy, or nothing. Used by the cache's thread. */
+/** This node's part in one shard: primary, replica, or none. Used by the cache's thread. */
 final class LocalShard {
     private static final Logger LOG = LoggerFactory.getLogger(LocalShard.class);
 
     private final int number;
     private final Cache cache;
     private final NodeId self;
-    private final ReplicationSender copies;
+    private final ReplicationSender replicas;
     private final ReplicationReceiver follower;
     private final ForwardingProxy relay;
     private final Optional<RegionSync> sync;
     private ShardMap.Shard now = ShardMap.Shard.NOBODYS;
-    private Optional<NodeId> owner = Optional.empty();
+    private Optional<NodeId> primary = Optional.empty();
     private long positionAtTakeover;
 
-    LocalShard(int number, Cache cache, CacheCluster.Layout layout, Transport links, EventLoop loop, ForwardingProxy relay) {
+    LocalShard(
+            int number,
+            Cache cache,
+            CacheCluster.Layout layout,
+            Transport links,
+            EventLoop loop,
+            ForwardingProxy relay) {
         this.number = number;
         this.cache = cache;
         this.self = links.self();
-        this.copies = new ReplicationSender(number, cache, links, loop);
+        this.replicas = new ReplicationSender(number, cache, links, loop);
         this.follower = new ReplicationReceiver(cache);
         this.relay = relay;
         this.sync = Optional.of(layout.regions())
                 .filter(Regions::areApart)
                 .map(regions -> new RegionSync(cache, regions, layout.region(), links, loop));
-        cache.write(copies);
+        cache.write(replicas);
     }
 
     Cache cache() {
@@ -49,13 +55,13 @@ final class LocalShard {
         return follower;
     }
 
-    /** Who serves it; nobody while it moves. */
-    Optional<NodeId> owner() {
-        return owner;
+    /** Its primary; empty during a handover. */
+    Optional<NodeId> primary() {
+        return primary;
     }
 
     boolean isOwn() {
-        return owner.filter(self::equals).isPresent();
+        return primary.filter(self::equals).isPresent();
     }
 
     private boolean isMine() {
@@ -63,48 +69,48 @@ final class LocalShard {
     }
 
     /**
-     * Called several times a second, and whenever something has changed.
+     * Called several times a second, and on each change.
      *
-     * @param connected does this node know a leader of the store? Else others may have taken over what it owns
-     * @param elsewhere who owns the shard in other regions
+     * @param connected whether this node knows a leader of the store; otherwise others may have taken over its shards
+     * @param elsewhere the shard's primaries in other regions
      */
     void poll(ShardMap.Shard next, boolean connected, Map<String, NodeId> elsewhere) {
         boolean moved = next.term() != now.term();
         if (moved && isMine()) {
-            follower.inherit(now.term(), copies.position());
-            copies.stop();
+            follower.inherit(now.term(), replicas.position());
+            replicas.stop();
             sync.ifPresent(RegionSync::stop);
         }
         now = next;
         if (moved) {
-            positionAtTakeover = copies.position();
+            positionAtTakeover = replicas.position();
         }
         if (moved && isMine() && !follower.holding().whole()) {
-            // Half a copy has values that were changed since, and keys without their states.
+            // An incomplete replica has stale values, and keys without their states.
             follower.forget();
         }
         follower.expect(next.term());
         Optional<NodeId> serving = next.ownerIfAny()
                 .filter(_ -> connected && next.successor().isEmpty())
                 .map(NodeId::new);
-        if (moved || !serving.equals(owner)) {
-            owner = serving;
-            // Clients come again, and find the new one.
+        if (moved || !serving.equals(primary)) {
+            primary = serving;
+            // Clients reconnect, and find the new primary.
             cache.clients().forEach(client -> client.outlet().close());
             relay.closeAll(number);
             if (moved && serving.isPresent()) {
-                LOG.info("{} owns shard {} of the cache", next.owner(), number);
+                LOG.info("{} is the primary of cache shard {}", next.owner(), number);
             }
         }
         if (isMine()) {
-            copies.poll(next.copies().stream().map(NodeId::new).collect(Collectors.toSet()), next.term());
+            replicas.poll(next.replicas().stream().map(NodeId::new).collect(Collectors.toSet()), next.term());
             if (isOwn()) {
                 cache.expireSome();
                 sync.ifPresent(each -> each.poll(elsewhere));
             } else {
-                copies.send();
+                replicas.send();
             }
-        } else if (serving.isPresent() && !next.copies().contains(self.name())) {
+        } else if (serving.isPresent() && !next.replicas().contains(self.name())) {
             follower.forget();
         }
     }
@@ -113,7 +119,7 @@ final class LocalShard {
     boolean isInSync() {
         return now.successor().isEmpty()
                 && (isMine()
-                        ? copies.copies() >= now.copies().size()
+                        ? replicas.replicas() >= now.replicas().size()
                         : !now.isOn(self.name()) || follower.holding().whole());
     }
 
@@ -124,22 +130,22 @@ final class LocalShard {
     }
 
     CacheCluster.Lag lag() {
-        RegionSync.Figures regions = sync.map(RegionSync::figures).orElseGet(() -> new RegionSync.Figures(0, 0));
-        return new CacheCluster.Lag(copies.unconfirmedWrites(), regions.backlog(), regions.forgotten());
+        RegionSync.Stats regions = sync.map(RegionSync::metrics).orElseGet(() -> new RegionSync.Stats(0, 0));
+        return new CacheCluster.Lag(replicas.unconfirmedWrites(), regions.backlog(), regions.forgotten());
     }
 
     /** The newest snapshot counts. That of a shard which began empty and was not written to would displace one that has the keys. */
     boolean isWorthSaving() {
         boolean hasKeys =
                 cache.databases().stream().anyMatch(each -> each.keys().size() > 0);
-        return holding().whole() && (hasKeys || copies.position() > positionAtTakeover);
+        return holding().whole() && (hasKeys || replicas.position() > positionAtTakeover);
     }
 
     ShardMap.Holding holding() {
         if (!isMine()) {
             return follower.holding();
         }
-        boolean released = !now.successor().isEmpty() && !isOwn() && copies.isComplete(new NodeId(now.successor()));
-        return new ShardMap.Holding(true, now.term(), copies.position(), released);
+        boolean released = !now.successor().isEmpty() && !isOwn() && replicas.isComplete(new NodeId(now.successor()));
+        return new ShardMap.Holding(true, now.term(), replicas.position(), released);
     }
 }

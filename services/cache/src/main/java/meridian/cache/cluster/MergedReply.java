@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** What one command is answered, which may come from several shards. */
+/** The reply to one command, possibly merged from several shards. */
 final class MergedReply {
     private final List<ByteBuf> replies;
     private final Replies.Merge merge;
@@ -21,8 +21,8 @@ final class MergedReply {
     private @Nullable ByteBuf whole;
 
     /**
-     * @param grown told by how many bytes, whenever it holds more or less
-     * @param then sees it as soon as all of it is there
+     * @param grown called with each change of its size in bytes
+     * @param then called as soon as it is complete
      */
     MergedReply(int parts, Replies.Merge merge, LongConsumer grown, Consumer<ByteBuf> then) {
         this.grown = grown;
@@ -43,7 +43,7 @@ final class MergedReply {
         then.accept(merged);
     }
 
-    /** Takes what one of the shards says. */
+    /** Receives one shard's reply. */
     ShardConnection.Taker part(int place) {
         return (reply, last) -> {
             bytes += reply.readableBytes();
@@ -55,7 +55,7 @@ final class MergedReply {
         };
     }
 
-    /** Side by side, not one within the other: a subscription has a reply for each of its channels. */
+    /** Concatenated, not nested: a subscription has a reply for each of its channels. */
     private static ByteBuf joined(ByteBuf before, ByteBuf next) {
         if (!before.isReadable()) {
             return next;
@@ -66,7 +66,7 @@ final class MergedReply {
         return all.addComponent(true, next);
     }
 
-    /** Nothing as long as a part is missing. It belongs to the caller. */
+    /** Available only once all parts have arrived. The caller owns it. */
     @Nullable
     ByteBuf whole() {
         return whole;

@@ -9,16 +9,16 @@ import meridian.cache.engine.Cache;
 import meridian.cache.engine.Database;
 import meridian.net.Transport;
 
-/** Keeps this node's copy of a shard as its owner says. What does not follow on what it has, it refuses. */
+/** Applies the primary's replication stream to this node's replica of a shard. It refuses out-of-sequence messages. */
 final class ReplicationReceiver {
     private final Cache cache;
     private long newest;
     private long term;
 
-    /** Of the last message. Each copy has its own count. */
+    /** Sequence number of the last message. Each replica has its own sequence. */
     private long number;
 
-    /** How many of the owner's changes are here, by which copies are compared. */
+    /** The replication offset in changes, by which replicas are compared. */
     private long position;
 
     private boolean whole;
@@ -30,19 +30,19 @@ final class ReplicationReceiver {
     /** @param followers of all shards, in order */
     static void serve(Transport links, EventLoop loop, List<ReplicationReceiver> followers) {
         links.serve(ReplicationSender.SERVICE, (_, message) -> {
-            CompletableFuture<byte[]> answer = new CompletableFuture<>();
+            CompletableFuture<byte[]> response = new CompletableFuture<>();
             loop.execute(() -> {
                 ByteReader in = new ByteReader(message);
                 int shard = in.number();
-                answer.complete(new byte[] {
+                response.complete(new byte[] {
                     shard < followers.size() ? followers.get(shard).take(in) : ReplicationSender.LOST
                 });
             });
-            return answer;
+            return response;
         });
     }
 
-    /** There is a newer owner: what an earlier one sent may still come, even to the newer one. */
+    /** There is a newer primary: messages of an earlier one may still arrive, even at the newer one. */
     void expect(long ownersTerm) {
         newest = Math.max(newest, ownersTerm);
     }
@@ -51,14 +51,14 @@ final class ReplicationReceiver {
         return new ShardMap.Holding(whole, term, position, false);
     }
 
-    /** This node was the owner until now, so it has everything. */
+    /** This node was the primary until now, so it is complete. */
     void inherit(long ownTerm, long ownPosition) {
         term = ownTerm;
         position = ownPosition;
         whole = true;
     }
 
-    /** What is here is not worth keeping. */
+    /** Discards the replica. */
     void forget() {
         if (term > 0) {
             cache.allDatabases().forEach(Database::clear);
@@ -70,10 +70,10 @@ final class ReplicationReceiver {
     }
 
     private byte take(ByteReader in) {
-        long theirs = in.varint();
+        long remote = in.varint();
         boolean begins = in.u8() == ReplicationSender.BEGIN;
         long next = in.varint();
-        if (theirs < Math.max(term, newest) || (!begins && (theirs != term || next != number + 1))) {
+        if (remote < Math.max(term, newest) || (!begins && (remote != term || next != number + 1))) {
             return ReplicationSender.LOST;
         }
         if (begins) {
@@ -81,9 +81,9 @@ final class ReplicationReceiver {
             whole = false;
         }
         cache.tick();
-        term = theirs;
+        term = remote;
         number = next;
-        // Unless the owner says more, as older ones do not.
+        // Unless the primary sends a position, which older versions do not.
         position = next;
         while (in.hasMore()) {
             switch (in.u8()) {
@@ -93,7 +93,8 @@ final class ReplicationReceiver {
                     long end = in.varint();
                     database.unpack(key, in.byteArray(), end);
                 }
-                case ReplicationSender.GONE -> cache.database(in.number()).keys().remove(in.byteArray());
+                case ReplicationSender.GONE ->
+                    cache.database(in.number()).keys().remove(in.byteArray());
                 case ReplicationSender.WHOLE -> whole = true;
                 default -> {
                     Database database = cache.database(in.number());

@@ -22,8 +22,8 @@ import meridian.net.Service;
 import meridian.net.Transport;
 
 /**
- * Sends what the owner of the cache changes to the other nodes. A node that has nothing yet gets all entries, a few at a time, and
- * of what changes meanwhile the whole values; from then on it gets the commands, which have the same effect there.
+ * Replicates the primary's changes to the other nodes. A new replica gets a full sync in batches, with whole values for
+ * concurrent changes; from then on it gets deterministic commands.
  */
 final class ReplicationSender implements ReplicationFeed {
     static final Service SERVICE = new Service(52, "cache-copy", Service.Lane.BULK);
@@ -35,39 +35,39 @@ final class ReplicationSender implements ReplicationFeed {
     static final int GONE = 1;
     static final int COMMAND = 2;
 
-    /** The copy has everything now. */
+    /** The full sync is complete. */
     static final int WHOLE = 3;
 
-    /** In the place of a command, which older nodes skip as unknown: how many of the owner's changes the copy has now. */
+    /** Pseudo-command with the replica's offset; older nodes skip it as unknown. */
     static final byte[] POSITION = "position".getBytes(StandardCharsets.US_ASCII);
 
-    /** An answer: this is not what comes next here. */
+    /** A response: the message is out of sequence. */
     static final byte LOST = 0;
 
     static final byte TAKEN = 1;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    /** After a message, changes are gathered for so long. One message for each write would cost several times the write. */
+    /** After a message, changes are batched for this long. One message per write would cost several times the write. */
     private static final int LINGER_MILLIS = 2;
 
     private static final int CHUNK = 256 << 10;
     private static final int ENTRIES_AT_ONCE = 200;
     private static final int UNCONFIRMED_MAX = 32 << 20;
 
-    /** A second, until a node is tried again that did not follow, and until one is asked whether it still does. */
+    /** One second: the retry delay for a failed replica, and the heartbeat interval. */
     private static final int POLLS_BETWEEN = 10;
 
     private static final int UNCONFIRMED_WHILE_COPYING = 2 << 20;
 
-    /** What is about more than the keys that it names. */
+    /** Commands that affect more than the keys that they name. */
     private static final Set<String> SWEEPING = Set.of("flushall", "flushdb", "swapdb", "move", "copy");
 
     private final int shard;
     private final Cache cache;
     private final Transport links;
     private final EventLoop loop;
-    private final Map<NodeId, Copy> copies = new HashMap<>();
+    private final Map<NodeId, Replica> replicas = new HashMap<>();
     private final List<Waiter> waiters = new ArrayList<>();
     private ByteWriter commands = new ByteWriter(CHUNK);
     private long term;
@@ -75,12 +75,12 @@ final class ReplicationSender implements ReplicationFeed {
     private int polls;
     private boolean lingering;
 
-    /** Others want to know it, too. */
+    /** Read by other threads too. */
     private volatile int whole;
 
     private volatile long unconfirmedWrites;
 
-    private record Waiter(long position, int copies, IntConsumer answer) {}
+    private record Waiter(long position, int replicas, IntConsumer response) {}
 
     ReplicationSender(int shard, Cache cache, Transport links, EventLoop loop) {
         this.shard = shard;
@@ -89,8 +89,8 @@ final class ReplicationSender implements ReplicationFeed {
         this.loop = loop;
     }
 
-    /** One of the other nodes. */
-    private final class Copy {
+    /** One replica. */
+    private final class Replica {
         private final NodeId node;
         private boolean copying = true;
         private boolean begun;
@@ -103,7 +103,7 @@ final class ReplicationSender implements ReplicationFeed {
         private int pollsLeft = POLLS_BETWEEN;
         private ByteWriter values = new ByteWriter(CHUNK);
 
-        Copy(NodeId node) {
+        Replica(NodeId node) {
             this.node = node;
         }
 
@@ -119,18 +119,18 @@ final class ReplicationSender implements ReplicationFeed {
             begun = true;
             unconfirmed += message.length;
             links.call(node, SERVICE, message, TIMEOUT)
-                    .whenComplete((answer, failure) -> loop.execute(() -> {
+                    .whenComplete((response, failure) -> loop.execute(() -> {
                         unconfirmed -= message.length;
-                        if (failure != null || answer[0] != TAKEN) {
+                        if (failure != null || response[0] != TAKEN) {
                             lost = true;
                         } else if (!copying) {
                             confirmed = Math.max(confirmed, upTo);
-                            tellWaiters();
+                            notifyWaiters();
                         }
                     }));
         }
 
-        /** Goes on with what it does not have yet. */
+        /** Sends what it is still missing. */
         void goOn() {
             while (copying && !lost && unconfirmed < UNCONFIRMED_WHILE_COPYING) {
                 if (database == cache.allDatabases().size()) {
@@ -175,51 +175,51 @@ final class ReplicationSender implements ReplicationFeed {
         }
     }
 
-    /** Called several times a second while this node owns the cache. */
+    /** Called several times a second while this node is the primary. */
     void poll(Set<NodeId> others, long newTerm) {
-        // Else a copy that becomes whole now would get these commands after the values that they have made.
+        // Otherwise a replica that completes its sync now would get these commands after their resulting values.
         sendNow();
         if (newTerm != term) {
-            copies.clear();
+            replicas.clear();
             term = newTerm;
         }
-        copies.keySet().retainAll(others);
-        copies.values().forEach(copy -> copy.lost |= copy.unconfirmed > UNCONFIRMED_MAX);
-        copies.values().removeIf(copy -> copy.lost && --copy.pollsLeft <= 0);
-        others.forEach(node -> copies.computeIfAbsent(node, Copy::new));
-        copies.values().forEach(Copy::goOn);
+        replicas.keySet().retainAll(others);
+        replicas.values().forEach(copy -> copy.lost |= copy.unconfirmed > UNCONFIRMED_MAX);
+        replicas.values().removeIf(copy -> copy.lost && --copy.pollsLeft <= 0);
+        others.forEach(node -> replicas.computeIfAbsent(node, Replica::new));
+        replicas.values().forEach(Replica::goOn);
         if (polls++ % POLLS_BETWEEN == 0) {
-            // Who was started anew has nothing, and would be taken for a copy until something changes.
-            copies.values().stream()
+            // A restarted node is empty, and would count as a replica until the next change.
+            replicas.values().stream()
                     .filter(copy -> !copy.copying && !copy.lost)
                     .forEach(copy -> copy.send(new byte[0], position));
         }
         whole = having(0);
         unconfirmedWrites = position
-                - copies.values().stream()
+                - replicas.values().stream()
                         .mapToLong(copy -> copy.confirmed)
                         .max()
                         .orElse(position);
     }
 
-    /** Another node owns the cache now. */
+    /** Another node is the primary now. */
     void stop() {
-        copies.clear();
+        replicas.clear();
         whole = 0;
         unconfirmedWrites = 0;
         commands = new ByteWriter(CHUNK);
-        List.copyOf(waiters).forEach(waiter -> waiter.answer.accept(0));
+        List.copyOf(waiters).forEach(waiter -> waiter.response.accept(0));
         waiters.clear();
     }
 
     @Override
     public void changed(Database database, long now, Command command, byte[][] args) {
         position++;
-        if (copies.isEmpty()) {
+        if (replicas.isEmpty()) {
             return;
         }
         boolean sweeping = SWEEPING.contains(command.name()) || command.is(Command.Flag.MOVABLEKEYS);
-        for (Copy copy : copies.values()) {
+        for (Replica copy : replicas.values()) {
             if (copy.copying && sweeping) {
                 copy.lost = true;
             } else if (copy.copying) {
@@ -262,15 +262,15 @@ final class ReplicationSender implements ReplicationFeed {
         if (commands.length() > 0) {
             byte[] all = commands.toArray();
             commands = new ByteWriter(all.length);
-            copies.values().stream()
+            replicas.values().stream()
                     .filter(copy -> !copy.copying && !copy.lost)
                     .forEach(copy -> copy.send(all, position));
         }
     }
 
-    /** Has the node all that there is? */
+    /** Whether the node is fully in sync. */
     boolean isComplete(NodeId node) {
-        Copy copy = copies.get(node);
+        Replica copy = replicas.get(node);
         return copy != null && !copy.copying && !copy.lost && copy.confirmed == position;
     }
 
@@ -284,31 +284,31 @@ final class ReplicationSender implements ReplicationFeed {
     }
 
     private int having(long upTo) {
-        return (int) copies.values().stream()
+        return (int) replicas.values().stream()
                 .filter(copy -> !copy.copying && !copy.lost && copy.confirmed >= upTo)
                 .count();
     }
 
     @Override
-    public int copies() {
+    public int replicas() {
         return whole;
     }
 
     @Override
-    public Runnable await(int wanted, IntConsumer answer) {
+    public Runnable await(int wanted, IntConsumer response) {
         sendNow();
-        Waiter waiter = new Waiter(position, wanted, answer);
+        Waiter waiter = new Waiter(position, wanted, response);
         waiters.add(waiter);
-        tellWaiters();
+        notifyWaiters();
         return () -> waiters.remove(waiter);
     }
 
-    private void tellWaiters() {
+    private void notifyWaiters() {
         for (Waiter waiter : List.copyOf(waiters)) {
             int having = having(waiter.position);
-            if (having >= waiter.copies) {
+            if (having >= waiter.replicas) {
                 waiters.remove(waiter);
-                waiter.answer.accept(having);
+                waiter.response.accept(having);
             }
         }
     }

@@ -8,18 +8,18 @@ import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Makes one reply of those of several shards. */
+/** Merges the replies of several shards. */
 final class Replies {
     private static final byte[] END = {'\r', '\n'};
 
     private Replies() {}
 
-    /** What becomes of several replies, of which none is an error. */
+    /** Merges several replies, none of which is an error. */
     @FunctionalInterface
     interface Merge {
         ByteBuf merge(List<ByteBuf> replies);
 
-        /** An error goes before everything else. The replies belong to this method. */
+        /** An error takes precedence. This method takes ownership of the replies. */
         default ByteBuf of(List<ByteBuf> replies) {
             ByteBuf result = replies.stream()
                     .filter(Replies::isError)
@@ -35,7 +35,7 @@ final class Replies {
         return reply.getByte(reply.readerIndex()) == '-';
     }
 
-    /** Nothing was found, in both versions of the protocol. */
+    /** Whether it is a nil reply, in RESP2 or RESP3. */
     private static boolean isNothing(ByteBuf reply) {
         int begin = reply.readerIndex();
         return reply.getByte(begin) == '_' || reply.getByte(begin + 1) == '-';
@@ -73,7 +73,7 @@ final class Replies {
         return Unpooled.copiedBuffer(line + "\r\n", StandardCharsets.UTF_8);
     }
 
-    /** One list of all. */
+    /** Concatenates arrays. */
     static ByteBuf joined(List<ByteBuf> replies) {
         ByteBuf all = text("*" + replies.stream().mapToLong(Replies::number).sum());
         for (ByteBuf each : replies) {
@@ -87,7 +87,7 @@ final class Replies {
         reply.readerIndex(reply.indexOf(reply.readerIndex(), reply.writerIndex(), END[1]) + 1);
     }
 
-    /** @param places in the list of all where the elements of each reply belong */
+    /** @param places the positions of each reply's elements in the merged array */
     static Merge interleaved(List<int[]> places) {
         return replies -> {
             SortedMap<Integer, ByteBuf> elements = new TreeMap<>();
@@ -107,7 +107,7 @@ final class Replies {
         };
     }
 
-    /** A walk over all shards, one after the other: its cursor tells which one it is at. */
+    /** A SCAN over all shards in turn: the cursor encodes the current shard. */
     static Merge walk(int shard, int shards) {
         return replies -> {
             ByteBuf reply = replies.getFirst();
@@ -129,7 +129,7 @@ final class Replies {
         };
     }
 
-    /** As clients send it. */
+    /** Encodes a command as clients do. */
     static void write(ByteBuf out, byte[][] args) {
         out.writeCharSequence("*" + args.length + "\r\n", StandardCharsets.US_ASCII);
         for (byte[] word : args) {

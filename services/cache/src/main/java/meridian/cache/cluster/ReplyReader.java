@@ -3,12 +3,12 @@ package meridian.cache.cluster;
 import io.netty.buffer.ByteBuf;
 import org.jspecify.annotations.Nullable;
 
-/** Finds where one reply ends and the next begins. It remembers how far it came, so that a long one is not read again. */
+/** Incremental parser of reply boundaries, so that a long reply is not scanned twice. */
 final class ReplyReader {
     private int missing = 1;
     private int read;
 
-    /** The next reply, if all of it is there. */
+    /** The next reply, if it is complete. */
     @Nullable
     ByteBuf next(ByteBuf in) {
         while (missing > 0) {

@@ -10,10 +10,7 @@ import java.util.Set;
 import meridian.cache.engine.Args;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Makes commands of what a client sends: lists of texts with their lengths before them, or plain lines. It remembers how far it
- * came, so that a long command is not read again with each of its parts.
- */
+/** Incremental parser of RESP and inline commands, so that a long command is not scanned twice. */
 final class RequestDecoder {
     private static final int LINE_MAX = 64 << 10;
     private static final int WORDS_MAX = 1 << 20;
@@ -24,9 +21,9 @@ final class RequestDecoder {
     private static final Set<String> HTTP = Set.of("post", "host:");
 
     /** Enough for a login. */
-    private static final int WORDS_OF_STRANGERS_MAX = 10;
+    private static final int UNAUTHENTICATED_ARGS_MAX = 10;
 
-    private static final int WORD_OF_STRANGERS_MAX = 16 << 10;
+    private static final int UNAUTHENTICATED_ARG_BYTES_MAX = 16 << 10;
 
     private final int bytesMax;
     private List<byte[]> args = new ArrayList<>();
@@ -40,7 +37,7 @@ final class RequestDecoder {
         this.bytesMax = bytesMax;
     }
 
-    /** Said of what is no request. The connection cannot be used any more. */
+    /** A protocol error. The connection is unusable afterwards. */
     static final class Malformed extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -50,9 +47,9 @@ final class RequestDecoder {
     }
 
     /**
-     * The next command, if all of it is there. An empty one means nothing.
+     * The next command, if it is complete. An empty one is a no-op.
      *
-     * @param stranger has the client still to say who it is? Then it needs little
+     * @param stranger whether the client is unauthenticated, and so has lower limits
      */
     byte @Nullable [][] next(ByteBuf in, boolean stranger) throws Malformed {
         if (missing == 0 && in.isReadable() && in.getByte(in.readerIndex()) != '*') {
@@ -69,7 +66,7 @@ final class RequestDecoder {
             if (size > WORDS_MAX) {
                 throw new Malformed("invalid multibulk length");
             }
-            if (stranger && size > WORDS_OF_STRANGERS_MAX) {
+            if (stranger && size > UNAUTHENTICATED_ARGS_MAX) {
                 throw new Malformed("unauthenticated multibulk length");
             }
             missing = size;
@@ -91,7 +88,7 @@ final class RequestDecoder {
                 if (next < 0 || bytes > bytesMax) {
                     throw new Malformed("invalid bulk length");
                 }
-                if (stranger && next > WORD_OF_STRANGERS_MAX) {
+                if (stranger && next > UNAUTHENTICATED_ARG_BYTES_MAX) {
                     throw new Malformed("unauthenticated bulk length");
                 }
                 length = next;
@@ -116,7 +113,7 @@ final class RequestDecoder {
         return whole;
     }
 
-    /** Of the command that is not complete yet. */
+    /** Of the incomplete command. */
     long heldBytes() {
         return heldBytes;
     }
@@ -126,7 +123,7 @@ final class RequestDecoder {
         args = new ArrayList<>();
     }
 
-    /** Behind the first letter of a line. Nothing if the line is not there yet. */
+    /** The number after a line's type prefix; null if the line is incomplete. */
     private static @Nullable Integer number(ByteBuf in, String problem) throws Malformed {
         int end = in.writerIndex();
         int at = in.readerIndex() + 1;
@@ -170,7 +167,7 @@ final class RequestDecoder {
         return args;
     }
 
-    /** At blanks, but for those between quotes. */
+    /** At blanks outside quotes. */
     private static byte[][] split(byte[] line, int length) throws Malformed {
         List<byte[]> found = new ArrayList<>();
         ByteArrayOutputStream word = new ByteArrayOutputStream();

@@ -15,10 +15,10 @@ import meridian.cache.engine.Slot;
 sealed interface Route {
     String CROSSES = "CROSSSLOT Keys in request don't hash to the same slot: put what they have in common in {braces}";
 
-    /** To the one with its keys. */
+    /** To the shard of its keys. */
     record One(int shard) implements Route {}
 
-    /** To several, and one reply is made of theirs. */
+    /** To several shards, whose replies are merged. */
     record Several(List<Part> parts, Replies.Merge merge) implements Route {}
 
     record Refused(String why) implements Route {}
@@ -29,7 +29,7 @@ sealed interface Route {
         }
     }
 
-    /** @param turn another one each time, for what could be anywhere */
+    /** @param turn a round-robin counter for commands that can run anywhere */
     static Route of(Command command, byte[][] args, int shards, int turn) {
         int[] keys = command.keys().find(args);
         if (keys.length == 0) {
@@ -47,7 +47,7 @@ sealed interface Route {
         };
     }
 
-    /** Nothing without keys, or if they are in several. */
+    /** Empty without keys, or if they are in several slots. */
     static OptionalInt slot(byte[][] args, int[] keys) {
         if (keys.length == 0) {
             return OptionalInt.empty();
@@ -97,10 +97,10 @@ sealed interface Route {
     }
 
     /**
-     * The keys of each shard in a command of their own.
+     * One command per shard, with that shard's keys.
      *
-     * @param step so many words belong to a key, with itself
-     * @param list has each key an element in the reply?
+     * @param step arguments per key, including the key
+     * @param list whether each key has an element in the reply
      */
     private static Route split(byte[][] args, int[] keys, int step, int shards, boolean list) {
         Map<Integer, List<Integer>> byShard = new TreeMap<>();

@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
+import meridian.cache.engine.Args;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Slot;
-import meridian.cache.engine.Args;
 
 /**
- * What a client watches and queues. All of it has to be in one slot, so that one shard can do it; what is queued before it is known
- * which one that is, waits here.
+ * A routed client's WATCH and MULTI state. All keys must be in one slot, so that one shard can run it; commands queued
+ * before that shard is known wait here.
  */
 final class RoutedTransaction {
     private static final int NONE = -1;
@@ -27,16 +27,16 @@ final class RoutedTransaction {
     private boolean begun;
     private boolean spoiled;
 
-    /** How shards and the client are reached. What returns a boolean says whether somebody serves the shard now. */
+    /** Access to the shards and the client. A boolean result is whether the shard has a primary. */
     interface Sender {
-        boolean canAsk(int shard);
+        boolean canRequest(int shard);
 
-        /** Sends it without telling the client what is replied. */
+        /** Sends it and discards the reply. */
         void ignore(int shard, byte[]... args);
 
         boolean forward(int shard, byte[][] args);
 
-        void say(String line);
+        void send(String line);
     }
 
     RoutedTransaction(int shards, Sender sender) {
@@ -48,7 +48,7 @@ final class RoutedTransaction {
         return open;
     }
 
-    /** Does a shard know something of it? */
+    /** Whether a shard holds state for it. */
     boolean holdsSession() {
         return open || watched != NONE;
     }
@@ -57,20 +57,20 @@ final class RoutedTransaction {
         return earlyBytes;
     }
 
-    void spoil() {
+    void corrupt() {
         spoiled = open;
     }
 
     void begin() {
         if (open) {
-            sender.say("-ERR MULTI calls can not be nested");
+            sender.send("-ERR MULTI calls can not be nested");
         } else {
             open = true;
-            sender.say("+OK");
+            sender.send("+OK");
         }
     }
 
-    /** The first one if it could be anywhere. */
+    /** The first shard if any would do. */
     private int shard() {
         return Slot.shard(slot != NONE ? slot : Math.max(watched, 0), shards);
     }
@@ -80,7 +80,7 @@ final class RoutedTransaction {
                 .mapToObj(key -> Slot.of(args[key]))
                 .collect(Collectors.toSet());
         if (open) {
-            sender.say("-ERR " + command.name().toUpperCase(Locale.ROOT) + " inside MULTI is not allowed");
+            sender.send("-ERR " + command.name().toUpperCase(Locale.ROOT) + " inside MULTI is not allowed");
             return true;
         }
         if (slots.isEmpty()) {
@@ -90,7 +90,7 @@ final class RoutedTransaction {
         }
         int next = slots.iterator().next();
         if (slots.size() > 1 || (watched != NONE && watched != next)) {
-            sender.say("-" + Route.CROSSES);
+            sender.send("-" + Route.CROSSES);
             return true;
         }
         watched = next;
@@ -102,13 +102,13 @@ final class RoutedTransaction {
         if (keys.length == 0 && !begun) {
             early.add(args);
             earlyBytes += Args.bytes(args);
-            sender.say("+QUEUED");
+            sender.send("+QUEUED");
             return true;
         }
         for (int key : keys) {
             int next = Slot.of(args[key]);
             if ((slot != NONE && slot != next) || (watched != NONE && watched != next)) {
-                sender.say("-" + Route.CROSSES);
+                sender.send("-" + Route.CROSSES);
                 spoiled = true;
                 return true;
             }
@@ -120,7 +120,7 @@ final class RoutedTransaction {
     private boolean beginThere() {
         int shard = shard();
         if (!begun) {
-            if (!sender.canAsk(shard)) {
+            if (!sender.canRequest(shard)) {
                 return false;
             }
             sender.ignore(shard, Args.of("multi"));
@@ -130,10 +130,10 @@ final class RoutedTransaction {
         return true;
     }
 
-    /** @param runs is it to be done, and not forgotten? */
+    /** @param runs true for EXEC, false for DISCARD */
     boolean end(byte[][] args, boolean runs) {
         if (!open) {
-            sender.say("-ERR " + (runs ? "EXEC" : "DISCARD") + " without MULTI");
+            sender.send("-ERR " + (runs ? "EXEC" : "DISCARD") + " without MULTI");
             return true;
         }
         if (!beginThere()) {
@@ -141,7 +141,7 @@ final class RoutedTransaction {
         }
         if (spoiled && runs) {
             sender.ignore(shard(), Args.of("discard"));
-            sender.say("-EXECABORT Transaction discarded because of previous errors.");
+            sender.send("-EXECABORT Transaction discarded because of previous errors.");
         } else {
             sender.forward(shard(), args);
         }

@@ -7,10 +7,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -19,27 +17,27 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.access.Caller;
+import meridian.cache.engine.Args;
 import meridian.cache.engine.CallerText;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Command.Flag;
-import meridian.cache.engine.Args;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Talks to a client whose keys are in several shards. Each command goes to the shard that has its keys, or to all of them; the client
- * gets the replies in the order in which it has asked. What is about the client itself is done in all its sessions, and again in
- * each that is opened later. Messages are published and heard in the first shard.
+ * Routes a client's commands to several shards. Each command goes to the shard of its keys, or to all; replies are
+ * returned in request order. Connection state is applied to all its sessions, and replayed in new ones. Pub/sub uses
+ * the first shard.
  */
-final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransaction.Sender {
+final class Router implements ClientHandler, ShardConnection.Listener, RoutedTransaction.Sender {
     private static final int HOME = 0;
     private static final long POLL_AGAIN_MILLIS = 50;
-    private static final int ANSWERS_MAX = 10_000;
+    private static final int RESPONSES_MAX = 10_000;
     private static final int UNREAD_MAX = 1 << 20;
 
     /** Of replies that wait for an earlier one. */
     private static final int UNDELIVERED_MAX = 32 << 20;
 
-    /** They change what the replies to others mean, so these have to be there before. */
+    /** They change the meaning of other replies, so those must arrive first. */
     private static final Set<String> ALONE = Set.of(
             "auth",
             "client",
@@ -53,25 +51,22 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
             "punsubscribe",
             "sunsubscribe");
 
-    /** Channels on which each shard tells what becomes of its own keys. */
+    /** Channels on which each shard publishes its own keyspace notifications. */
     private static final String KEY_EVENTS = "__key";
 
-    private final CacheCluster spread;
+    private final CacheCluster cacheCluster;
     private final Session.Line client;
     private final RequestDecoder decoder;
     private final InputBuffer incoming = new InputBuffer();
-    private final List<@Nullable ShardConnection> arms;
-    private final Deque<MergedReply> answers = new ArrayDeque<>();
-
-    /** What is said in each new session, by what it is about. */
-    private final Map<String, byte[][]> habits = new LinkedHashMap<>();
+    private final ShardConnections shards;
+    private final Deque<MergedReply> responses = new ArrayDeque<>();
 
     private final Subscriptions topics = new Subscriptions();
     private final RoutedTransaction transaction;
     private final ClientMemory.Account account;
     private boolean redirects;
     private Caller caller;
-    private boolean third;
+    private boolean resp3;
     private byte @Nullable [][] postponed;
     private byte @Nullable [][] caching;
     private long undelivered;
@@ -82,15 +77,15 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
     private boolean closing;
     private boolean ended;
 
-    Router(CacheCluster spread, Session.Line client, Caller caller) {
-        this.spread = spread;
+    Router(CacheCluster cacheCluster, Session.Line client, Caller caller) {
+        this.cacheCluster = cacheCluster;
         this.client = client;
         this.caller = caller;
-        this.decoder = new RequestDecoder(spread.around().requestMax());
-        this.arms = new ArrayList<>(Arrays.asList(new ShardConnection[spread.caches().size()]));
-        this.transaction = new RoutedTransaction(arms.size(), this);
-        this.account = spread.around().clientMemory().open(this, client);
-        this.redirects = spread.redirects();
+        this.decoder = new RequestDecoder(cacheCluster.around().requestMax());
+        this.shards = new ShardConnections(cacheCluster, client, this);
+        this.transaction = new RoutedTransaction(shards.size(), this);
+        this.account = cacheCluster.around().clientMemory().open(this, client);
+        this.redirects = cacheCluster.redirects();
     }
 
     @Override
@@ -119,9 +114,9 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
                 again = false;
                 takeCommands();
                 incoming.trim();
-                for (ShardConnection arm : open()) {
-                    again |= arm.sendRequests();
-                    again |= arm.resume();
+                for (ShardConnection connection : shards.open()) {
+                    again |= connection.sendRequests();
+                    again |= connection.resume();
                 }
                 deliver();
             }
@@ -129,29 +124,29 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
             running = false;
         }
         if (!ended) {
-            // Whoever waits for the rest of a long command has to hear it.
-            boolean isBusy = held || postponed != null || answers.size() >= ANSWERS_MAX;
+            // The rest of a long command must still be read.
+            boolean isBusy = held || postponed != null || responses.size() >= RESPONSES_MAX;
             client.listen(client.isReady()
                     && (!isBusy || incoming.bytes().readableBytes() < UNREAD_MAX)
-                    && open().stream().allMatch(ShardConnection::hears));
+                    && shards.open().stream().allMatch(ShardConnection::receives));
         }
     }
 
     private void takeCommands() {
-        while (!ended && !held && !closing && answers.size() < ANSWERS_MAX && client.isReady()) {
+        while (!ended && !held && !closing && responses.size() < RESPONSES_MAX && client.isReady()) {
             byte[][] args = postponed == null ? next() : postponed;
             postponed = null;
             if (args == null) {
                 return;
             }
             Command command =
-                    args.length == 0 ? null : spread.around().commands().find(args[0]);
-            if (command != null && ALONE.contains(command.name()) && !answers.isEmpty()) {
+                    args.length == 0 ? null : cacheCluster.around().commands().find(args[0]);
+            if (command != null && ALONE.contains(command.name()) && !responses.isEmpty()) {
                 postponed = args;
                 return;
             }
             if (args.length > 0 && !take(command, args)) {
-                // Nobody serves the shard now; somebody will soon.
+                // The shard has no primary now, but will soon.
                 postponed = args;
                 held = true;
                 client.later(POLL_AGAIN_MILLIS, this::release);
@@ -163,23 +158,23 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
         try {
             return decoder.next(incoming.bytes(), isUnauthenticated());
         } catch (RequestDecoder.Malformed e) {
-            say("-ERR Protocol error: " + e.getMessage());
+            send("-ERR Protocol error: " + e.getMessage());
             closing = true;
             return null;
         }
     }
 
-    /** What had to be done alone is done. */
+    /** The command that had to run alone has completed. */
     private void release() {
         held = false;
         run();
     }
 
-    /** In the order of the questions. */
+    /** In request order. */
     private void deliver() {
         List<ByteBuf> ready = new ArrayList<>();
-        for (MergedReply first = answers.peek(); first != null && first.whole() != null; first = answers.peek()) {
-            ByteBuf whole = Objects.requireNonNull(answers.remove().whole());
+        for (MergedReply first = responses.peek(); first != null && first.whole() != null; first = responses.peek()) {
+            ByteBuf whole = Objects.requireNonNull(responses.remove().whole());
             undelivered -= whole.readableBytes();
             ready.add(whole);
             again = true;
@@ -187,7 +182,7 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
         if (!ready.isEmpty()) {
             client.send(Unpooled.wrappedBuffer(ready.toArray(ByteBuf[]::new)));
         }
-        if ((closing && answers.isEmpty()) || undelivered > UNDELIVERED_MAX) {
+        if ((closing && responses.isEmpty()) || undelivered > UNDELIVERED_MAX) {
             client.close();
         }
         account.update(heldBytes());
@@ -195,91 +190,67 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
 
     private long heldBytes() {
         long bytes = incoming.heldBytes() + decoder.heldBytes() + transaction.heldBytes() + topics.heldBytes();
-        for (byte[][] habit : habits.values()) {
-            bytes += Args.bytes(habit);
+        for (byte[][] command : shards.sessionState().values()) {
+            bytes += Args.bytes(command);
         }
         return bytes + Args.bytes(postponed) + Args.bytes(caching) + undelivered;
     }
 
     @Override
-    public void say(String line) {
-        answer(0, _ -> Replies.text(line), _ -> {});
+    public void send(String line) {
+        respond(0, _ -> Replies.text(line), _ -> {});
     }
 
-    /** The next one that the client gets. */
-    private MergedReply answer(int parts, Replies.Merge merge, Consumer<ByteBuf> then) {
-        MergedReply answer = new MergedReply(parts, merge, bytes -> undelivered += bytes, then);
-        answers.add(answer);
-        return answer;
+    /** The client's next reply. */
+    private MergedReply respond(int parts, Replies.Merge merge, Consumer<ByteBuf> then) {
+        MergedReply response = new MergedReply(parts, merge, bytes -> undelivered += bytes, then);
+        responses.add(response);
+        return response;
     }
 
     // Sessions.
 
-    private List<ShardConnection> open() {
-        return arms.stream()
-                .filter(Objects::nonNull)
-                .map(Objects::requireNonNull)
-                .toList();
+    /** Returns false if one of them has no primary now. */
+    private boolean canRequest(IntStream numbers) {
+        return numbers.allMatch(this::canRequest);
     }
 
-    /** Nothing if nobody serves the shard now. */
-    private @Nullable ShardConnection arm(int shard) {
-        ShardConnection known = arms.get(shard);
-        if (known != null) {
-            return known;
-        }
-        ShardConnection next = new ShardConnection(client, this);
-        return spread.open(shard, next, caller)
-                .map(conversation -> {
-                    next.begin(conversation);
-                    habits.values().forEach(args -> next.ask(args, 1, ShardConnection.Taker.DISCARD));
-                    arms.set(shard, next);
-                    return next;
-                })
-                .orElse(null);
-    }
-
-    /** Returns false if nobody serves one of them now. */
-    private boolean canAsk(IntStream shards) {
-        return shards.allMatch(this::canAsk);
-    }
-
-    private void ask(int shard, byte[][] args, int replies, ShardConnection.Taker taker) {
-        ShardConnection arm = arm(shard);
-        if (arm == null) {
-            // It was served a moment ago: the client begins anew, as whenever a shard moves.
+    private void request(int shard, byte[][] args, int replies, ShardConnection.Taker taker) {
+        ShardConnection connection = shards.get(shard, caller);
+        if (connection == null) {
+            // It had a primary a moment ago: the client reconnects, as whenever a shard moves.
             client.close();
         } else {
-            arm.ask(args, replies, taker);
+            connection.request(args, replies, taker);
         }
     }
 
     @Override
     public void ignore(int shard, byte[]... args) {
-        ask(shard, args, 1, ShardConnection.Taker.DISCARD);
+        request(shard, args, 1, ShardConnection.Taker.DISCARD);
     }
 
     @Override
-    public boolean canAsk(int shard) {
-        return arm(shard) != null;
+    public boolean canRequest(int shard) {
+        return shards.get(shard, caller) != null;
     }
 
-    /** Returns false if nobody serves the shard now. */
+    /** Returns false if the shard has no primary now. */
     @Override
     public boolean forward(int shard, byte[][] args) {
         return forward(shard, args, 1, _ -> {});
     }
 
     private boolean forward(int shard, byte[][] args, int replies, Consumer<ByteBuf> then) {
-        if (!canAsk(shard)) {
+        if (!canRequest(shard)) {
             return false;
         }
-        MergedReply answer = answer(1, Replies::first, then);
-        ask(shard, args, replies, answer.part(0));
+        MergedReply response = respond(1, Replies::first, then);
+        request(shard, args, replies, response.part(0));
         return true;
     }
 
-    /** Nothing else is done until the first shard has answered. */
+    /** Nothing else runs until the first shard has replied. */
     private boolean forwardAlone(byte[][] args, int replies, Consumer<ByteBuf> then) {
         boolean can = forward(HOME, args, replies, reply -> {
             held = false;
@@ -290,22 +261,13 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
         return can;
     }
 
-    private void closeOthers() {
-        for (int i = HOME + 1; i < arms.size(); i++) {
-            ShardConnection arm = arms.set(i, null);
-            if (arm != null) {
-                arm.end();
-            }
-        }
-    }
-
     // Commands.
 
     /** Returns false if it cannot be done yet. */
     private boolean take(@Nullable Command command, byte[][] args) {
         if (command == null || !command.takes(args.length) || (mistakesNews() && !command.is(Flag.PUBSUB))) {
-            // It says what is wrong.
-            transaction.spoil();
+            // The shard reports the error.
+            transaction.corrupt();
             return forward(HOME, args);
         }
         if (redirects && redirect(command, args)) {
@@ -313,12 +275,12 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
         }
         return switch (command.name()) {
             case "quit" -> {
-                say("+OK");
+                send("+OK");
                 closing = true;
                 yield true;
             }
             case "auth", "hello", "reset" -> introduce(command.name(), args);
-            case "select" -> makeHabit("select", args);
+            case "select" -> setSessionState("select", args);
             case "client" -> client(args);
             case "multi" -> {
                 transaction.begin();
@@ -338,24 +300,24 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
     /** Returns false if the command is served here. An unauthenticated client is told to log in, and not where keys are. */
     private boolean redirect(Command command, byte[][] args) {
         OptionalInt slot = Route.slot(args, command.keys().find(args));
-        Optional<String> owner =
-                slot.isPresent() && !isUnauthenticated() ? spread.elsewhere(slot.getAsInt()) : Optional.empty();
-        owner.ifPresent(address -> {
-            transaction.spoil();
-            say("-MOVED " + slot.getAsInt() + " " + address);
+        Optional<String> primary =
+                slot.isPresent() && !isUnauthenticated() ? cacheCluster.elsewhere(slot.getAsInt()) : Optional.empty();
+        primary.ifPresent(address -> {
+            transaction.corrupt();
+            send("-MOVED " + slot.getAsInt() + " " + address);
         });
-        return owner.isPresent();
+        return primary.isPresent();
     }
 
     private boolean isUnauthenticated() {
-        return spread.around().rules().isUnauthenticated(caller, client.isLocal());
+        return cacheCluster.around().rules().isUnauthenticated(caller, client.isLocal());
     }
 
     private boolean route(Command command, byte[][] args) {
-        switch (Route.of(command, args, arms.size(), ++turn)) {
-            case Route.Refused(String why) -> say("-" + why);
+        switch (Route.of(command, args, shards.size(), ++turn)) {
+            case Route.Refused(String why) -> send("-" + why);
             case Route.One(int shard) -> {
-                if (!canAsk(shard)) {
+                if (!canRequest(shard)) {
                     return false;
                 }
                 if (caching != null) {
@@ -370,39 +332,39 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
                 });
             }
             case Route.Several(List<Route.Part> parts, Replies.Merge merge) -> {
-                if (!canAsk(parts.stream().mapToInt(Route.Part::shard))) {
+                if (!canRequest(parts.stream().mapToInt(Route.Part::shard))) {
                     return false;
                 }
-                MergedReply answer = answer(parts.size(), merge, _ -> {});
+                MergedReply response = respond(parts.size(), merge, _ -> {});
                 for (int i = 0; i < parts.size(); i++) {
-                    ask(parts.get(i).shard(), parts.get(i).array(), 1, answer.part(i));
+                    request(parts.get(i).shard(), parts.get(i).array(), 1, response.part(i));
                 }
             }
         }
         return true;
     }
 
-    // The client itself.
+    // Connection state.
 
-    /** Who it is counts in all sessions, and so does the version that it speaks. */
+    /** The login and the protocol version apply to all sessions. */
     private boolean introduce(String name, byte[][] args) {
         return forwardAlone(args, 1, reply -> {
             if (Replies.isError(reply)) {
                 return;
             }
-            closeOthers();
+            shards.closeFrom(HOME + 1);
             if (name.equals("reset")) {
-                habits.clear();
+                shards.sessionState().clear();
                 topics.clear();
                 transaction.end();
-                third = false;
-                redirects = spread.redirects();
+                resp3 = false;
+                redirects = cacheCluster.redirects();
             } else if (name.equals("hello") && args.length > 1) {
-                third = text(args[1]).equals("3");
-                habits.put(name, new byte[][] {args[0], args[1]});
+                resp3 = text(args[1]).equals("3");
+                shards.sessionState().put(name, new byte[][] {args[0], args[1]});
             }
             held = true;
-            ask(HOME, Args.of("acl", "whoami", "caller"), 1, (who, _) -> {
+            request(HOME, Args.of("acl", "whoami", "caller"), 1, (who, _) -> {
                 if (!Replies.isError(who)) {
                     String line = who.toString(StandardCharsets.UTF_8);
                     caller = CallerText.parse(
@@ -419,14 +381,12 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
         return new String(word, StandardCharsets.ISO_8859_1);
     }
 
-    /** The same in all sessions, and in those that come. */
-    private boolean makeHabit(String about, byte[][] args) {
+    /** Applies to all current and future sessions. */
+    private boolean setSessionState(String about, byte[][] args) {
         return forwardAlone(args, 1, reply -> {
             if (!Replies.isError(reply)) {
-                habits.put(about, args);
-                IntStream.range(HOME + 1, arms.size())
-                        .filter(shard -> arms.get(shard) != null)
-                        .forEach(shard -> ignore(shard, args));
+                shards.sessionState().put(about, args);
+                IntStream.range(HOME + 1, shards.size()).filter(shards::isOpen).forEach(shard -> ignore(shard, args));
             }
         });
     }
@@ -439,45 +399,46 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
         return switch (about) {
             case "caching" -> {
                 caching = args;
-                say("+OK");
+                send("+OK");
                 yield true;
             }
             case "no-redirect" -> {
-                redirects = spread.redirects() && options.contains("off");
-                say("+OK");
+                redirects = cacheCluster.redirects() && options.contains("off");
+                send("+OK");
                 yield true;
             }
             case "tracking" -> track(args, options);
             case "setname", "setinfo", "no-evict", "no-touch" ->
-                makeHabit(about + (about.equals("setinfo") && args.length > 2 ? options.get(2) : ""), args);
+                setSessionState(about + (about.equals("setinfo") && args.length > 2 ? options.get(2) : ""), args);
             default -> forward(HOME, args);
         };
     }
 
     private boolean track(byte[][] args, List<String> options) {
         if (options.contains("redirect")) {
-            say("-ERR keys are in several shards: speak the third version of the protocol instead of using REDIRECT");
+            send("-ERR keys are in several shards: speak the third version of the protocol instead of using REDIRECT");
             return true;
         }
-        // Who wants to hear of all keys has to be everywhere.
-        return (!options.contains("bcast") || canAsk(IntStream.range(0, arms.size()))) && makeHabit("tracking", args);
+        // Broadcast tracking needs a session on every shard.
+        return (!options.contains("bcast") || canRequest(IntStream.range(0, shards.size())))
+                && setSessionState("tracking", args);
     }
 
-    // Messages.
+    // Pub/sub.
 
     private boolean subscribe(String name, byte[][] args) {
-        List<String> named = topics.meant(
-                name, Arrays.stream(args).skip(1).map(Router::text).toList());
+        List<String> named =
+                topics.meant(name, Arrays.stream(args).skip(1).map(Router::text).toList());
         List<String> keyEvents =
                 named.stream().filter(each -> each.startsWith(KEY_EVENTS)).toList();
-        if (!keyEvents.isEmpty() && !canAsk(IntStream.range(0, arms.size()))) {
+        if (!keyEvents.isEmpty() && !canRequest(IntStream.range(0, shards.size()))) {
             return false;
         }
         return forwardAlone(args, Math.max(1, named.size()), reply -> {
             if (!Replies.isError(reply)) {
                 topics.apply(name, named);
-                for (int i = HOME + 1; i < arms.size() && !keyEvents.isEmpty(); i++) {
-                    ask(
+                for (int i = HOME + 1; i < shards.size() && !keyEvents.isEmpty(); i++) {
+                    request(
                             i,
                             Stream.concat(Stream.of(name), keyEvents.stream())
                                     .map(each -> each.getBytes(StandardCharsets.ISO_8859_1))
@@ -491,7 +452,7 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
 
     @Override
     public boolean mistakesNews() {
-        return !third && !topics.isEmpty();
+        return !resp3 && !topics.isEmpty();
     }
 
     @Override
@@ -503,23 +464,22 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
         }
     }
 
-    // The end.
+    // Closing.
 
-    /** A session that holds nothing for the client is opened again when it is needed. */
+    /** A session without client state is reopened on demand. */
     @Override
-    public void lost(ShardConnection arm) {
-        int shard = arms.indexOf(arm);
-        if (shard < 0) {
+    public void lost(ShardConnection connection) {
+        if (!shards.remove(connection)) {
             return;
         }
-        boolean free = arm.isIdle()
+        boolean free = connection.isIdle()
                 && !closing
                 && !isUnauthenticated()
-                && !habits.containsKey("tracking")
+                && !shards.sessionState().containsKey("tracking")
                 && !transaction.holdsSession()
                 && topics.isEmpty();
-        arms.set(shard, null);
-        arm.end();
+
+        connection.end();
         if (!free) {
             client.close();
         }
@@ -529,14 +489,9 @@ final class Router implements ClientHandler, ShardConnection.Owner, RoutedTransa
     public void end() {
         if (!ended) {
             ended = true;
-            for (int i = 0; i < arms.size(); i++) {
-                ShardConnection arm = arms.set(i, null);
-                if (arm != null) {
-                    arm.end();
-                }
-            }
-            answers.forEach(MergedReply::release);
-            answers.clear();
+            shards.closeFrom(0);
+            responses.forEach(MergedReply::release);
+            responses.clear();
             account.close();
             transaction.end();
             topics.clear();

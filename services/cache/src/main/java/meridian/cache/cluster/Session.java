@@ -11,16 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a client asks and is answered, whichever way it comes. Runs what has arrived, and sends the replies together. A client who
- * does not read its replies is not heard any more until it does.
+ * A client's session, local or forwarded. Runs the received commands, and sends their replies in batches. A client that
+ * does not read its replies is not read from until it does.
  */
 public final class Session implements ClientHandler, Client.Outlet {
-    /** Replies of so many bytes are written before they are sent. */
+    /** Replies are batched up to this many bytes. */
     private static final int TOGETHER_MAX = 256 << 10;
 
     private static final int ROOM = 2 << 10;
 
-    /** What a session takes that holds nothing. */
+    /** The memory of an empty session. */
     private static final int BASE_BYTES = ROOM + (1 << 10);
 
     private static final Logger LOG = LoggerFactory.getLogger(Session.class);
@@ -36,17 +36,17 @@ public final class Session implements ClientHandler, Client.Outlet {
     private boolean running;
     private boolean ended;
 
-    /** What is between a session and its client. */
+    /** The transport between a session and its client. */
     public interface Line {
         void send(ByteBuf replies);
 
-        /** Does the client read what is sent? When it does again, {@link Session#run} has to be called. */
+        /** Whether the client is writable. When it is again, {@link Session#run} must be called. */
         boolean isReady();
 
-        /** Is anything to come in now? */
+        /** Pauses or resumes reading. */
         void listen(boolean on);
 
-        /** After what was sent. */
+        /** After pending output. */
         void close();
 
         String address();
@@ -58,7 +58,7 @@ public final class Session implements ClientHandler, Client.Outlet {
             return "";
         }
 
-        /** Does something on the cache's thread, as soon as that has ended what it does. */
+        /** Schedules a task on the cache's thread. */
         Future<?> later(long millis, Runnable task);
     }
 
@@ -86,12 +86,12 @@ public final class Session implements ClientHandler, Client.Outlet {
         }
     }
 
-    /** How much has come that was not run yet. */
+    /** Received bytes that have not been run yet. */
     int waitingBytes() {
         return incoming.bytes().readableBytes();
     }
 
-    /** All commands that are there, until one has to wait or the client does not read. */
+    /** Runs all received commands, until one blocks or the client is not writable. */
     @Override
     public void run() {
         if (running || ended) {
@@ -119,8 +119,8 @@ public final class Session implements ClientHandler, Client.Outlet {
             client.close();
             flush();
         } catch (RuntimeException | OutOfMemoryError e) {
-            // Such as replies that need too much memory. The others go on.
-            LOG.warn("{} was disconnected, because of what it asked", line.address(), e);
+            // Such as replies that need too much memory. Other clients continue.
+            LOG.warn("Disconnected {} because its command failed", line.address(), e);
             line.close();
         } finally {
             running = false;
@@ -144,7 +144,7 @@ public final class Session implements ClientHandler, Client.Outlet {
         }
     }
 
-    // What the cache sees of it.
+    // The cache's view of the session.
 
     @Override
     public ByteBuf buffer() {
@@ -157,7 +157,7 @@ public final class Session implements ClientHandler, Client.Outlet {
             return;
         }
         if (client.reply().hasOverflowed()) {
-            // Messages that it has not asked for.
+            // Pushed messages.
             client.close();
         } else if (outgoing.isReadable()) {
             ByteBuf full = outgoing;

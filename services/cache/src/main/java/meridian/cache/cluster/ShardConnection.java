@@ -9,32 +9,32 @@ import java.util.Set;
 import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
-/** A client's session with one shard: tells replies from what nobody has asked for, and who waits for which. */
+/** A client's session with one shard. Separates replies from pushes, and matches replies to requests. */
 final class ShardConnection implements Session.Line {
     private static final Set<String> NEWS = Set.of("message", "pmessage", "smessage", "invalidate");
 
     private final Session.Line client;
-    private final Owner owner;
+    private final Listener primary;
     private final InputBuffer incoming = new InputBuffer();
     private final ReplyReader reader = new ReplyReader();
-    private final Deque<Question> questions = new ArrayDeque<>();
+    private final Deque<PendingRequest> questions = new ArrayDeque<>();
     private @Nullable ClientHandler there;
     private @Nullable ByteBuf requests;
-    private boolean hears = true;
+    private boolean receives = true;
     private boolean stopped;
 
-    /** Who has this arm. */
-    interface Owner {
-        /** What came without a question. */
+    /** The owner of this connection. */
+    interface Listener {
+        /** A pushed message. */
         void news(ByteBuf message);
 
-        /** Has it subscribed to something, in the version in which messages look like replies? */
+        /** Whether it has subscribed with RESP2, where messages look like replies. */
         boolean mistakesNews();
 
-        /** Some replies have come. */
+        /** Replies have arrived. */
         void run();
 
-        /** The session is over. */
+        /** The session has closed. */
         void lost(ShardConnection arm);
     }
 
@@ -43,23 +43,23 @@ final class ShardConnection implements Session.Line {
     interface Taker {
         Taker DISCARD = (reply, _) -> reply.release();
 
-        /** @param last does no other one follow? */
+        /** @param last whether it is the last reply */
         void take(ByteBuf reply, boolean last);
     }
 
-    private static final class Question {
+    private static final class PendingRequest {
         private final Taker taker;
         private int missing;
 
-        private Question(Taker taker, int missing) {
+        private PendingRequest(Taker taker, int missing) {
             this.taker = taker;
             this.missing = missing;
         }
     }
 
-    ShardConnection(Session.Line client, Owner owner) {
+    ShardConnection(Session.Line client, Listener primary) {
         this.client = client;
-        this.owner = owner;
+        this.primary = primary;
     }
 
     void begin(ClientHandler conversation) {
@@ -67,20 +67,20 @@ final class ShardConnection implements Session.Line {
     }
 
     /** @param replies how many there will be, unless the first one is an error */
-    void ask(byte[][] args, int replies, Taker taker) {
+    void request(byte[][] args, int replies, Taker taker) {
         if (requests == null) {
             requests = PooledByteBufAllocator.DEFAULT.buffer();
         }
         Replies.write(requests, args);
-        questions.add(new Question(taker, replies));
+        questions.add(new PendingRequest(taker, replies));
     }
 
     boolean isIdle() {
         return questions.isEmpty();
     }
 
-    boolean hears() {
-        return hears;
+    boolean receives() {
+        return receives;
     }
 
     /** Returns false if there is nothing to send. */
@@ -95,7 +95,10 @@ final class ShardConnection implements Session.Line {
         return true;
     }
 
-    /** Lets the session go on that stopped because the client did not read. Returns false if none did, or it still does not. */
+    /**
+     * Resumes a session that was paused by back-pressure. Returns false if none was, or the client is still not
+     * writable.
+     */
     boolean resume() {
         if (!stopped || there == null || !client.isReady()) {
             return false;
@@ -118,7 +121,7 @@ final class ShardConnection implements Session.Line {
         incoming.release();
     }
 
-    // What the session sees of it.
+    // The session's view of the connection.
 
     @Override
     public void send(ByteBuf replies) {
@@ -128,9 +131,9 @@ final class ShardConnection implements Session.Line {
         }
         incoming.add(replies);
         for (ByteBuf reply = reader.next(incoming.bytes()); reply != null; reply = reader.next(incoming.bytes())) {
-            Question question = questions.peek();
+            PendingRequest question = questions.peek();
             if (question == null || isNews(reply)) {
-                owner.news(reply);
+                primary.news(reply);
             } else {
                 question.missing = Replies.isError(reply) ? 0 : question.missing - 1;
                 if (question.missing == 0) {
@@ -140,12 +143,12 @@ final class ShardConnection implements Session.Line {
             }
         }
         incoming.trim();
-        owner.run();
+        primary.run();
     }
 
     private boolean isNews(ByteBuf reply) {
         byte kind = reply.getByte(reply.readerIndex());
-        if (kind != '>' && !(kind == '*' && owner.mistakesNews())) {
+        if (kind != '>' && !(kind == '*' && primary.mistakesNews())) {
             return false;
         }
         int name = reply.indexOf(reply.readerIndex(), reply.writerIndex(), (byte) '\n') + 1;
@@ -165,15 +168,15 @@ final class ShardConnection implements Session.Line {
 
     @Override
     public void listen(boolean on) {
-        if (hears != on) {
-            hears = on;
-            owner.run();
+        if (receives != on) {
+            receives = on;
+            primary.run();
         }
     }
 
     @Override
     public void close() {
-        owner.lost(this);
+        primary.lost(this);
     }
 
     @Override

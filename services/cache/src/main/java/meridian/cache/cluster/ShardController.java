@@ -29,21 +29,21 @@ import meridian.raft.Replicator;
 import meridian.store.Store;
 
 /**
- * Agrees on the {@link ShardMap}: the node that leads the store asks all others again and again what they have, decides, and
- * tells them. Its term makes the map's version, so what an earlier leader says is known as old. Where each region has a cache of its own, each has a map.
- * Used by the cache's thread.
+ * Maintains the {@link ShardMap}: the store's leader polls all nodes, decides, and distributes the map. Its term is
+ * part of the map's version, which fences earlier leaders. With a cache per region, each region has a map. Used by the
+ * cache's thread.
  */
 final class ShardController {
     private static final Service SERVICE = new Service(53, "cache-placement", Service.Lane.URGENT);
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /** Longer than a node goes on that has lost the others. */
+    /** Longer than an isolated node keeps serving. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(5);
 
-    /** So long an election may take without anybody noticing. */
+    /** An election this short goes unnoticed. */
     private static final Duration LEADERLESS_MAX = Duration.ofSeconds(1);
 
-    /** A new leader waits so long for those who may know more. */
+    /** How long a new leader waits for nodes that may have a newer map. */
     private static final Duration INTRODUCTION = Duration.ofSeconds(1);
 
     private static final Duration WARM_START_MAX = Duration.ofSeconds(15);
@@ -51,7 +51,7 @@ final class ShardController {
     /** Of a version, below the term. */
     private static final int COUNTER_BITS = 24;
 
-    /** Half a second; whatever changes is told at once. */
+    /** Half a second; changes are sent at once. */
     private static final int POLLS_BETWEEN = 5;
 
     /** A node that the leader has not polled for this long tells it that the cache is in use. */
@@ -64,20 +64,21 @@ final class ShardController {
     private final Ticker ticker;
     private final CacheCluster.Layout layout;
 
-    /** Whose map counts here; empty where all regions share one. */
+    /** The region whose map applies here; empty if all regions share one. */
     private final String region;
 
     private final String place;
     private final BooleanSupplier ready;
     private final List<LocalShard> shards;
-    private final Map<NodeId, Heard> heard = new HashMap<>();
-    private final Set<NodeId> asked = new HashSet<>();
+    private final Map<NodeId, LastReport> received = new HashMap<>();
+    private final Set<NodeId> requested = new HashSet<>();
     private final Map<String, ShardMap> maps = new TreeMap<>();
 
-    /** When no node of a region was heard last. */
+    /** When each region was last completely unreachable. */
     private final Map<String, Long> unreached = new HashMap<>();
 
-    private volatile CacheCluster.Health health = new CacheCluster.Health(ComponentStatus.State.STARTING, "no primary yet");
+    private volatile CacheCluster.Health health =
+            new CacheCluster.Health(ComponentStatus.State.STARTING, "no primary yet");
     private volatile Optional<ShardMap> applied = Optional.empty();
     private Set<NodeId> members = Set.of();
     private long term;
@@ -90,8 +91,8 @@ final class ShardController {
     private long lastContact;
     private int polls;
 
-    /** @param report nothing if the node does not take part */
-    private record Heard(long when, String region, Optional<Report> report) {}
+    /** @param report empty if the node does not take part */
+    private record LastReport(long when, String region, Optional<Report> report) {}
 
     ShardController(CacheCluster.Surroundings node, CacheCluster.Layout layout, List<LocalShard> shards) {
         this.store = node.store();
@@ -112,16 +113,16 @@ final class ShardController {
     /** @param inUse is called when another node shows that the cache is in use */
     void start(Runnable inUse) {
         links.serve(SERVICE, (_, message) -> {
-            CompletableFuture<byte[]> answer = new CompletableFuture<>();
+            CompletableFuture<byte[]> response = new CompletableFuture<>();
             loop.execute(() -> {
                 lastContact = ticker.nanos();
                 inUse.run();
                 ByteReader in = new ByteReader(message);
                 take("", ShardMap.read(in));
                 takeRegions(in);
-                answer.complete(describe());
+                response.complete(describe());
             });
-            return answer;
+            return response;
         });
     }
 
@@ -133,9 +134,9 @@ final class ShardController {
         return maps.computeIfAbsent(of, _ -> ShardMap.empty(shards.size()));
     }
 
-    /** Who owns a shard in each of the other regions. */
+    /** A shard's primary in each of the other regions. */
     Map<String, NodeId> ownersElsewhere(int shard) {
-        Map<String, NodeId> owners = new TreeMap<>();
+        Map<String, NodeId> primaries = new TreeMap<>();
         maps.forEach((name, map) -> {
             if (!name.equals(region)) {
                 map.shards()
@@ -143,10 +144,10 @@ final class ShardController {
                         .ownerIfAny()
                         .map(NodeId::new)
                         .filter(members::contains)
-                        .ifPresent(owner -> owners.put(name, owner));
+                        .ifPresent(primary -> primaries.put(name, primary));
             }
         });
-        return owners;
+        return primaries;
     }
 
     /** Each message begins with the map that all regions share, as versions without regions expect. */
@@ -156,7 +157,7 @@ final class ShardController {
         return out;
     }
 
-    /** At the end, where those versions do not look. */
+    /** At the end, which those versions do not read. */
     private byte[] withRegions(ByteWriter out) {
         if (!region.isEmpty()) {
             out.text(region).varint(maps.size());
@@ -170,22 +171,22 @@ final class ShardController {
         if (!in.hasMore()) {
             return "";
         }
-        String theirs = in.text();
+        String remote = in.text();
         for (int left = in.count(); left > 0; left--) {
             take(in.text(), ShardMap.read(in));
         }
-        return theirs;
+        return remote;
     }
 
-    private void take(String name, ShardMap theirs) {
-        if (isSameCache(name, theirs.shards().size())
-                && theirs.version() > map(name).version()) {
-            maps.put(name, theirs);
+    private void take(String name, ShardMap remote) {
+        if (isSameCache(name, remote.shards().size())
+                && remote.version() > map(name).version()) {
+            maps.put(name, remote);
             apply();
         }
     }
 
-    /** One that is split in another way is another one. */
+    /** A cache with another shard count is a different cache. */
     private boolean isSameCache(String theirRegion, int theirShards) {
         return theirShards == shards.size() && theirRegion.isEmpty() == region.isEmpty();
     }
@@ -197,7 +198,7 @@ final class ShardController {
         }
     }
 
-    /** A region that is cut off as a whole goes on: nobody outside can give its shards to another node. */
+    /** A region that is cut off as a whole continues: no outside node can reassign its shards. */
     private boolean isRegionWhole() {
         return !region.isEmpty()
                 && cluster.members().stream()
@@ -221,7 +222,7 @@ final class ShardController {
             term = 0;
             if (group.leader().isPresent() && ticker.since(lastContact).compareTo(UNPOLLED_MAX) >= 0) {
                 lastContact = ticker.nanos();
-                ask(group.leader().get());
+                request(group.leader().get());
             }
         }
         apply();
@@ -253,11 +254,11 @@ final class ShardController {
                 .toList();
         for (int i = 0; i < shards.size(); i++) {
             ShardMap.Shard shard = map().shards().get(i);
-            if (shard.successor().isEmpty() && (shards.get(i).owner().isEmpty() || down.contains(shard.owner()))) {
+            if (shard.successor().isEmpty() && (shards.get(i).primary().isEmpty() || down.contains(shard.owner()))) {
                 return new CacheCluster.Health(ComponentStatus.State.DEGRADED, "a shard has no primary");
             }
             if (!down.isEmpty()
-                    && shard.copies().stream()
+                    && shard.replicas().stream()
                                     .filter(node -> !down.contains(node))
                                     .count()
                             < replicas()) {
@@ -270,18 +271,18 @@ final class ShardController {
     }
 
     private int replicas() {
-        return shards.size() == 1 ? Integer.MAX_VALUE : layout.copies();
+        return shards.size() == 1 ? Integer.MAX_VALUE : layout.replicas();
     }
 
     private void lead(long newTerm) {
         if (newTerm != term) {
             term = newTerm;
             leadsSince = ticker.nanos();
-            heard.clear();
+            received.clear();
             polls = 0;
         }
         if (polls++ % POLLS_BETWEEN == 0) {
-            others().forEach(this::ask);
+            others().forEach(this::request);
         }
         decide();
     }
@@ -290,14 +291,14 @@ final class ShardController {
         return members.stream().filter(node -> !node.equals(links.self())).collect(Collectors.toSet());
     }
 
-    private void ask(NodeId node) {
-        if (asked.add(node)) {
+    private void request(NodeId node) {
+        if (requested.add(node)) {
 
             links.call(node, SERVICE, withRegions(writeShared()), TIMEOUT)
-                    .whenComplete((answer, failure) -> loop.execute(() -> {
-                        asked.remove(node);
+                    .whenComplete((response, failure) -> loop.execute(() -> {
+                        requested.remove(node);
                         if (failure == null && term > 0) {
-                            hear(node, new ByteReader(answer));
+                            receive(node, new ByteReader(response));
                             decide();
                         }
                     }));
@@ -306,7 +307,7 @@ final class ShardController {
 
     private void decide() {
         Set<String> regions = new TreeSet<>(maps.keySet());
-        heard.values().stream().filter(each -> each.report.isPresent()).forEach(each -> regions.add(each.region));
+        received.values().stream().filter(each -> each.report.isPresent()).forEach(each -> regions.add(each.region));
         regions.forEach(this::decide);
     }
 
@@ -316,12 +317,12 @@ final class ShardController {
         Map<String, Report> alive = new HashMap<>();
         Set<String> silent = new HashSet<>();
         for (NodeId node : others()) {
-            Heard last = heard.getOrDefault(node, new Heard(leadsSince, of, Optional.empty()));
+            LastReport last = received.getOrDefault(node, new LastReport(leadsSince, of, Optional.empty()));
             if (!last.region.equals(of)) {
                 continue;
             }
             Duration silence = ticker.since(last.when);
-            if (heard.containsKey(node) && silence.compareTo(TIMEOUT) < 0) {
+            if (received.containsKey(node) && silence.compareTo(TIMEOUT) < 0) {
                 last.report.ifPresent(report -> alive.put(node.name(), report));
             } else if (!ended.contains(node) && (silence.compareTo(SILENCE_MAX) < 0 || isReturning(of))) {
                 silent.add(node.name());
@@ -345,11 +346,11 @@ final class ShardController {
         if (!next.equals(map)) {
             maps.put(of, next);
             apply();
-            others().forEach(this::ask);
+            others().forEach(this::request);
         }
     }
 
-    /** The nodes of a region that was cut off come back one by one, and its owners have gone on. */
+    /** The nodes of a region that was cut off return one by one, and its primaries have kept serving. */
     private boolean isReturning(String of) {
         Long since = unreached.get(of);
         return since != null && ticker.since(since).compareTo(SILENCE_MAX) < 0;
@@ -360,13 +361,13 @@ final class ShardController {
         return layout.warmStart().isPositive()
                 && ticker.since(leadsSince).compareTo(WARM_START_MAX) < 0
                 && !(ready.getAsBoolean()
-                        && heard.values().stream()
+                        && received.values().stream()
                                         .filter(each -> each.report.isPresent())
                                         .count()
                                 >= others().size());
     }
 
-    // What nodes tell the leader.
+    // This node's report to the leader.
 
     private Report report() {
         return new Report(place, shards.stream().map(LocalShard::holding).toList());
@@ -382,7 +383,7 @@ final class ShardController {
         return withRegions(out);
     }
 
-    private void hear(NodeId node, ByteReader in) {
+    private void receive(NodeId node, ByteReader in) {
         take("", ShardMap.read(in));
         boolean takesPart = in.bool();
         String theirPlace = in.text();
@@ -391,9 +392,9 @@ final class ShardController {
             holdings.add(new Holding(in.bool(), in.varint(), in.varint(), in.bool()));
         }
         String theirRegion = takeRegions(in);
-        heard.put(
+        received.put(
                 node,
-                new Heard(
+                new LastReport(
                         ticker.nanos(),
                         theirRegion,
                         Optional.of(new Report(theirPlace, holdings))

@@ -19,27 +19,26 @@ import meridian.cluster.Placement;
 import meridian.cluster.Site;
 
 /**
- * Which node owns which shard, and which ones have copies. The node that leads the store decides it; a newer one replaces an older
- * one wherever it comes.
+ * The primary and replicas of each shard. The store's leader decides it; a newer version always replaces an older one.
  *
- * @param places where clients reach the nodes, by their names
+ * @param places the nodes' client addresses, by name
  */
 record ShardMap(long version, NavigableMap<String, String> places, List<Shard> shards) {
     /**
-     * @param owner empty for nobody
-     * @param term greater for each owner
-     * @param successor who takes it over as soon as it has everything; empty for nobody
-     * @param copies the other nodes that are to have it
+     * @param owner the primary; empty for none
+     * @param term increases with each primary
+     * @param successor takes over once it is in sync; empty for none
+     * @param replicas the assigned replicas
      */
-    record Shard(String owner, long term, String successor, List<String> copies) {
+    record Shard(String owner, long term, String successor, List<String> replicas) {
         static final Shard NOBODYS = new Shard("", 0, "", List.of());
 
         private Shard ownedBy(String node, long newTerm) {
-            return new Shard(node, newTerm, "", without(copies, node));
+            return new Shard(node, newTerm, "", without(replicas, node));
         }
 
         private Shard movingTo(String node) {
-            return new Shard(owner, term, node, copies);
+            return new Shard(owner, term, node, replicas);
         }
 
         private Shard copiedTo(List<String> nodes) {
@@ -51,23 +50,23 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
         }
 
         boolean isOn(String node) {
-            return owner.equals(node) || copies.contains(node);
+            return owner.equals(node) || replicas.contains(node);
         }
     }
 
     /**
-     * What a node tells of itself.
+     * A node's report.
      *
-     * @param place where clients reach it
+     * @param place its client address
      * @param holdings of all shards, in order
      */
     record Report(String place, List<Holding> holdings) {}
 
     /**
-     * What a node has of a shard.
+     * A node's state of a shard.
      *
-     * @param whole all, as its owner of that term had it
-     * @param released has it given the shard up for its successor, who has everything?
+     * @param whole whether it is complete for that term's primary
+     * @param released whether it has handed the shard over to its in-sync successor
      */
     record Holding(boolean whole, long term, long number, boolean released) {}
 
@@ -83,15 +82,15 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
     }
 
     /**
-     * What has to become of it; itself if all is well.
+     * The next map; the same if nothing must change.
      *
-     * @param alive what nodes have said that are there
-     * @param silent nodes that say nothing, but may still serve
-     * @param copies how many nodes are to have each shard besides its owner
-     * @param next the version of what comes
+     * @param alive the reports of live nodes
+     * @param silent nodes that do not respond, but may still serve
+     * @param replicas replicas per shard
+     * @param next the new map's version
      */
-    ShardMap next(Map<String, Report> alive, Set<String> silent, List<ClusterMember> members, int copies, long next) {
-        Plan plan = new Plan(alive, silent, members, copies, next);
+    ShardMap next(Map<String, Report> alive, Set<String> silent, List<ClusterMember> members, int replicas, long next) {
+        Plan plan = new Plan(alive, silent, members, replicas, next);
         plan.give();
         plan.copy();
         plan.balance();
@@ -108,15 +107,15 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
         private final Map<String, Report> alive;
         private final Set<String> silent;
         private final List<ClusterMember> members;
-        private final int copies;
+        private final int replicas;
         private final long term;
         private final List<Shard> after = new ArrayList<>(shards);
 
-        Plan(Map<String, Report> alive, Set<String> silent, List<ClusterMember> members, int copies, long term) {
+        Plan(Map<String, Report> alive, Set<String> silent, List<ClusterMember> members, int replicas, long term) {
             this.members = members;
             this.alive = alive;
             this.silent = silent;
-            this.copies = copies;
+            this.replicas = replicas;
             this.term = term;
         }
 
@@ -145,7 +144,7 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
             return after.stream().filter(shard -> shard.isOn(node)).count();
         }
 
-        /** Every shard to somebody who serves it: whoever knows most of it. */
+        /** Gives every shard a primary: the most up-to-date node. */
         void give() {
             for (int i = 0; i < after.size(); i++) {
                 int shard = i;
@@ -159,9 +158,9 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
                     alive.keySet().stream()
                             .sorted()
                             .max(knowledge.thenComparingLong(node -> -owned(node)))
-                            // Rather a moment later than empty.
+                            // Better a moment later than empty.
                             .filter(best -> holding(best, shard).orElseThrow().whole()
-                                    || now.copies().stream().noneMatch(silent::contains))
+                                    || now.replicas().stream().noneMatch(silent::contains))
                             .ifPresent(best -> after.set(shard, now.ownedBy(best, term)));
                 } else if (!now.successor().isEmpty()) {
                     if (!alive.containsKey(now.successor())) {
@@ -173,15 +172,15 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
             }
         }
 
-        /** Adds replicas. A new one comes before an old one goes. */
+        /** Adds replicas. A new one is added before an old one is removed. */
         void copy() {
-            after.replaceAll(shard ->
-                    shard.copiedTo(Stream.concat(shard.copies().stream().filter(this::mayServe), wanted(shard).stream())
+            after.replaceAll(shard -> shard.copiedTo(
+                    Stream.concat(shard.replicas().stream().filter(this::mayServe), wanted(shard).stream())
                             .distinct()
                             .toList()));
         }
 
-        /** Drops surplus replicas once all have everything, but not while a shard moves: it may be the next target. */
+        /** Drops surplus replicas once all are in sync, but not while a shard moves: one may be the next target. */
         void trim() {
             if (after.stream().anyMatch(shard -> !shard.successor().isEmpty())) {
                 return;
@@ -189,10 +188,10 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
             for (int i = 0; i < after.size(); i++) {
                 int index = i;
                 Shard now = after.get(i);
-                if (now.copies().stream().allMatch(node -> isWhole(node, index))) {
+                if (now.replicas().stream().allMatch(node -> isWhole(node, index))) {
                     after.set(
                             i,
-                            now.copiedTo(now.copies().stream()
+                            now.copiedTo(now.replicas().stream()
                                     .filter(wanted(now)::contains)
                                     .toList()));
                 }
@@ -204,7 +203,7 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
             List<Site> primary = shard.ownerIfAny().filter(this::stays).map(this::site).stream()
                     .toList();
             List<Site> candidates = Stream.concat(
-                            shard.copies().reversed().stream().filter(this::mayServe),
+                            shard.replicas().reversed().stream().filter(this::mayServe),
                             alive.keySet().stream()
                                     .sorted(Comparator.comparingLong(this::held)
                                             .thenComparing(Comparator.naturalOrder())))
@@ -212,7 +211,7 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
                     .filter(node -> stays(node) && !node.equals(shard.owner()))
                     .map(this::site)
                     .toList();
-            return Placement.spread(primary, candidates, Math.min(copies, candidates.size()) + 1).stream()
+            return Placement.spread(primary, candidates, Math.min(replicas, candidates.size()) + 1).stream()
                     .skip(primary.size())
                     .map(site -> site.node().name())
                     .toList();
@@ -238,7 +237,7 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
                 int index = i;
                 Shard now = after.get(i);
                 if (!stays(now.owner())) {
-                    now.copies().stream()
+                    now.replicas().stream()
                             .filter(node -> stays(node) && isWhole(node, index))
                             .min(Comparator.comparingLong(this::owned))
                             .ifPresent(node -> after.set(index, now.movingTo(node)));
@@ -247,7 +246,7 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
             return after.stream().anyMatch(shard -> !stays(shard.owner()));
         }
 
-        /** One shard at a time from who owns most to who owns least. */
+        /** Moves one shard at a time from the node with most primaries to the one with fewest. */
         void balance() {
             if (alive.isEmpty()
                     || after.stream()
@@ -275,17 +274,17 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
             if (ready.isPresent()) {
                 after.set(ready.get(), after.get(ready.get()).movingTo(least));
             } else if (movable.stream()
-                    .noneMatch(shard -> after.get(shard).copies().contains(least))) {
+                    .noneMatch(shard -> after.get(shard).replicas().contains(least))) {
                 Shard first = after.get(movable.getFirst());
                 after.set(
                         movable.getFirst(),
-                        first.copiedTo(Stream.concat(first.copies().stream(), Stream.of(least))
+                        first.copiedTo(Stream.concat(first.replicas().stream(), Stream.of(least))
                                 .toList()));
             }
         }
     }
 
-    /** On how many nodes' memory a node's limit has to be shared out: the most shards that one has. */
+    /** The most shards on any one node, among which its memory limit is divided. */
     int mostOnOneNode() {
         return (int) places.keySet().stream()
                 .mapToLong(node ->
@@ -294,7 +293,7 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
                 .orElse(1);
     }
 
-    // How it goes over the links.
+    // The wire format.
 
     void write(ByteWriter out) {
         out.varint(version).varint(places.size());
@@ -302,7 +301,7 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
         out.varint(shards.size());
         for (Shard shard : shards) {
             out.text(shard.owner()).varint(shard.term()).text(shard.successor());
-            texts(out, shard.copies());
+            texts(out, shard.replicas());
         }
     }
 

@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A shard on the disk, from an orderly stop to the next start: blocks with their lengths and checksums. The first says when it was
- * written, the last is empty. It is read once, so that no later crash brings old values back.
+ * Snapshot of a shard, from a clean stop to the next start: blocks with lengths and checksums. The first has the
+ * timestamp, the last is empty. It is read only once, so that no later crash restores stale values.
  */
 record SnapshotFile(Disk disk, Path file) {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFile.class);
@@ -28,7 +28,7 @@ record SnapshotFile(Disk disk, Path file) {
 
     void save(Cache cache) {
         try {
-            disk.makeFolders(Objects.requireNonNull(file.getParent()));
+            disk.createFolders(Objects.requireNonNull(file.getParent()));
             try (Disk.Appender out = disk.create(file)) {
                 disk.hide(file);
                 write(new ByteWriter(Long.BYTES).u64(cache.now()), out);
@@ -73,7 +73,7 @@ record SnapshotFile(Disk disk, Path file) {
         return (int) sum.getValue();
     }
 
-    /** Returns when it was written, in milliseconds since 1970; nothing, and an empty cache, if it is missing, damaged or too old. */
+    /** Returns its timestamp in Unix milliseconds; empty, with an empty cache, if it is missing, corrupt or too old. */
     OptionalLong load(Cache cache, Duration ageMax) {
         if (!disk.exists(file)) {
             return OptionalLong.empty();
@@ -101,7 +101,7 @@ record SnapshotFile(Disk disk, Path file) {
     private static void load(ByteReader block, Cache cache) {
         Database database = cache.database(block.number());
         // There may be less memory than there was.
-        while (block.hasMore() && cache.makeRoom()) {
+        while (block.hasMore() && cache.freeCapacity()) {
             database.unpack(block.byteArray(), block.byteArray(), block.varint());
         }
     }
@@ -110,7 +110,7 @@ record SnapshotFile(Disk disk, Path file) {
         ByteBuffer header = ByteBuffer.wrap(disk.read(file, offset, HEADER));
         int length = header.remaining() < HEADER ? -1 : header.getInt();
         if (length < 0 || offset + HEADER + length > disk.size(file)) {
-            throw new ByteReader.Malformed("it is cut short");
+            throw new ByteReader.Malformed("it is truncated");
         }
         byte[] block = disk.read(file, offset + HEADER, length);
         if (checksum(block) != header.getInt()) {

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** What a routed client has subscribed to. That tells how many replies a command gets, and whether messages may come. */
+/** A routed client's subscriptions. They determine how many replies a command gets, and whether messages may arrive. */
 final class Subscriptions {
     private static final int OVERHEAD = 80;
 
@@ -22,7 +22,7 @@ final class Subscriptions {
         return command.contains("un");
     }
 
-    /** The channels or patterns that the command is about: who unsubscribes and names none means all. */
+    /** The command's channels or patterns; an unsubscribe without arguments means all. */
     List<String> meant(String command, List<String> named) {
         return ends(command) && named.isEmpty() ? List.copyOf(of(command)) : named;
     }

@@ -1,4 +1,4 @@
-/** The cache on several nodes: one owns it, the others pass their clients on to it and keep copies. */
+/** The cache on several nodes: a primary serves each shard; other nodes forward clients to it and keep replicas. */
 @NullMarked
 package meridian.cache.cluster;
 

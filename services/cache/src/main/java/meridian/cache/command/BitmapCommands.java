@@ -11,7 +11,7 @@ import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Event;
 import org.jspecify.annotations.Nullable;
 
-/** Strings as rows of bits, the highest bit of the first byte being the first. */
+/** Bitmap commands. Bit 0 is the highest bit of the first byte. */
 final class BitmapCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.BITMAP);
     private static final long BIT_MAX = (1L << 32) - 1;
@@ -25,10 +25,15 @@ final class BitmapCommands {
             }),
             OF.write("setbit", 4, "Sets a bit.", BitmapCommands::set),
             OF.read("bitcount", -2, "Counts the bits that are set.", BitmapCommands::count),
-            OF.read("bitpos", -3, "Finds the first bit that is set, or is not.", BitmapCommands::position),
-            OF.write("bitop", -4, Keys.from(2, -1, 1), "Combines bits of several strings.", BitmapCommands::combine),
-            OF.write("bitfield", -2, "Reads and changes numbers of any number of bits.", call -> fields(call, true)),
-            OF.read("bitfield_ro", -2, "Reads numbers of any number of bits.", call -> fields(call, false)));
+            OF.read("bitpos", -3, "Finds the first set or clear bit.", BitmapCommands::position),
+            OF.write(
+                    "bitop",
+                    -4,
+                    Keys.from(2, -1, 1),
+                    "Performs a bitwise operation on several strings.",
+                    BitmapCommands::combine),
+            OF.write("bitfield", -2, "Reads and changes integer bit fields.", call -> fields(call, true)),
+            OF.read("bitfield_ro", -2, "Reads integer bit fields.", call -> fields(call, false)));
 
     private BitmapCommands() {}
 
@@ -45,7 +50,7 @@ final class BitmapCommands {
         return at >= text.length() ? 0 : text.array()[text.offset() + (int) at] >>> (7 - (bit & 7)) & 1;
     }
 
-    /** The string at the key, made so long that the bit is in it. What is written there stays. */
+    /** The string at the key, grown to contain the bit. It may be modified in place. */
     private static Keyspace.Text reserve(Call call, byte[] key, long lastBit) {
         Keyspace.Text text = call.string(key);
         long length = (lastBit >>> 3) + 1;
@@ -54,13 +59,13 @@ final class BitmapCommands {
             call.db().keys().saveText(key, (int) Math.max(0, length - Long.BYTES - 1), (int) length);
             return text;
         }
-        call.requireRoom(length);
+        call.requireCapacity(length);
         byte[] longer = new byte[(int) length];
         if (text != null) {
             System.arraycopy(text.array(), text.offset(), longer, 0, text.length());
         }
         call.db().replace(key, longer);
-        return call.db().textAt(call.db().poll(key));
+        return call.db().textAt(call.db().peek(key));
     }
 
     private static void put(Keyspace.Text text, long bit, long value) {
@@ -82,9 +87,9 @@ final class BitmapCommands {
         call.changed(key, Event.STRING, "setbit");
     }
 
-    /** From one bit up to before another one. */
+    /** A bit range with an exclusive end. */
     private record Stretch(long from, long to) {
-        /** @param place of the first border, counted in bytes unless the word behind them says bits */
+        /** @param place the index of the start argument; offsets are bytes unless BIT follows */
         static Stretch read(Call call, int place, int length, boolean counting) {
             long total = length;
             long unit = Byte.SIZE;
@@ -161,7 +166,7 @@ final class BitmapCommands {
                 bit++;
             }
         }
-        // Behind the end of a string there are only zeros, for who did not say where to end.
+        // Without an explicit end, the string counts as padded with zeros.
         boolean open = wanted == 0 && call.count() < 5 && stretch.to > stretch.from;
         call.reply().number(open ? all : -1);
     }
@@ -205,14 +210,14 @@ final class BitmapCommands {
         call.reply().number(length);
     }
 
-    /** What to do when a number does not fit. */
+    /** The overflow behaviour. */
     private enum Overflow {
         WRAP,
         SAT,
         FAIL
     }
 
-    /** A number in a string: its first bit, how many there are, and whether one of them is a sign. */
+    /** A bit field: its offset, width and signedness. */
     private record Field(long offset, int bits, boolean signed) {
         private static final int BITS_MAX = 64;
 
@@ -222,7 +227,7 @@ final class BitmapCommands {
             try {
                 bits = Integer.valueOf(type.substring(1));
             } catch (NumberFormatException | StringIndexOutOfBoundsException _) {
-                // Told below.
+                // Reported below.
             }
             boolean signed = type.startsWith("i");
             if (bits == null || (!signed && !type.startsWith("u")) || bits < 1 || bits > (signed ? BITS_MAX : 63)) {
@@ -261,13 +266,13 @@ final class BitmapCommands {
             }
         }
 
-        /** As it is read from so many bits. */
+        /** Truncated to the field's width. */
         private long shorten(long value) {
             int unused = BITS_MAX - bits;
             return signed ? value << unused >> unused : value << unused >>> unused;
         }
 
-        /** What becomes of a sum; nothing if it must not be. */
+        /** The sum after overflow handling; null if it fails. */
         @Nullable
         Long fit(long one, long other, Overflow overflow) {
             long sum = one + other;

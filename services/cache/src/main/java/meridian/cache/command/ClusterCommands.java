@@ -18,15 +18,15 @@ import meridian.cache.engine.Topology;
 import meridian.cache.engine.Topology.Part;
 import meridian.cache.engine.Topology.Place;
 
-/** Tells clients that know clusters where they find which keys. */
+/** The CLUSTER commands, which describe the topology to cluster-aware clients. */
 final class ClusterCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.CLUSTER);
 
-    /** Where others find the links between Redis' nodes; there are none of these. */
+    /** The offset of Redis' cluster bus port; there is no such bus here. */
     private static final int BUS_PORT_AFTER = 10_000;
 
     static final List<Command> ALL =
-            List.of(OF.other("cluster", -2, "Tells which nodes have which keys.", ClusterCommands::run));
+            List.of(OF.other("cluster", -2, "Returns the cluster topology.", ClusterCommands::run));
 
     private ClusterCommands() {}
 
@@ -58,10 +58,10 @@ final class ClusterCommands {
     private static void slots(Reply reply, Topology topology) {
         reply.array(topology.parts().size());
         for (Part part : topology.parts()) {
-            reply.array(3 + part.copies().size());
+            reply.array(3 + part.replicas().size());
             reply.number(part.first());
             reply.number(part.last());
-            Stream.concat(Stream.of(part.owner()), part.copies().stream()).forEach(place -> {
+            Stream.concat(Stream.of(part.primary()), part.replicas().stream()).forEach(place -> {
                 reply.array(4);
                 reply.bulk(place.host());
                 reply.number(place.port());
@@ -80,9 +80,9 @@ final class ClusterCommands {
             reply.number(part.first());
             reply.number(part.last());
             reply.bulk("nodes");
-            reply.array(1 + part.copies().size());
-            node(reply, part.owner(), "master");
-            part.copies().forEach(place -> node(reply, place, "replica"));
+            reply.array(1 + part.replicas().size());
+            node(reply, part.primary(), "master");
+            part.replicas().forEach(place -> node(reply, place, "replica"));
         }
     }
 
@@ -104,13 +104,13 @@ final class ClusterCommands {
         reply.bulk("online");
     }
 
-    /** A line for each node. One that owns some keys is a master, whatever else it has copies of. */
+    /** One line per node. The primary of any shard is a master, even if it also has replicas. */
     private static String nodes(Topology topology, String self) {
         Map<Place, List<Part>> owned = new TreeMap<>(Comparator.comparing(Place::name));
         Map<Place, Place> copied = new TreeMap<>(Comparator.comparing(Place::name));
         for (Part part : topology.parts()) {
-            owned.computeIfAbsent(part.owner(), _ -> new ArrayList<>()).add(part);
-            part.copies().forEach(place -> copied.putIfAbsent(place, part.owner()));
+            owned.computeIfAbsent(part.primary(), _ -> new ArrayList<>()).add(part);
+            part.replicas().forEach(place -> copied.putIfAbsent(place, part.primary()));
         }
         owned.keySet().forEach(copied::remove);
         Stream<String> masters = owned.entrySet().stream()
@@ -124,9 +124,9 @@ final class ClusterCommands {
         return Stream.concat(masters, slaves).map(line -> line + "\n").collect(Collectors.joining());
     }
 
-    private static String line(String self, Place place, String role, String owner) {
+    private static String line(String self, Place place, String role, String primary) {
         return id(place.name()) + " " + place.host() + ":" + place.port() + "@" + (place.port() + BUS_PORT_AFTER) + " "
-                + (place.name().equals(self) ? "myself," : "") + role + " " + owner
+                + (place.name().equals(self) ? "myself," : "") + role + " " + primary
                 + " 0 0 1 connected";
     }
 
@@ -135,13 +135,13 @@ final class ClusterCommands {
                 .mapToInt(part -> part.last() - part.first() + 1)
                 .sum();
         long nodes = topology.parts().stream()
-                .flatMap(part -> Stream.concat(Stream.of(part.owner()), part.copies().stream()))
+                .flatMap(part -> Stream.concat(Stream.of(part.primary()), part.replicas().stream()))
                 .distinct()
                 .count();
-        long owners = topology.parts().stream().map(Part::owner).distinct().count();
+        long primaries = topology.parts().stream().map(Part::primary).distinct().count();
         return "cluster_enabled:1\r\ncluster_state:" + (known == Slot.COUNT ? "ok" : "fail")
                 + "\r\ncluster_slots_assigned:" + known + "\r\ncluster_slots_ok:" + known
                 + "\r\ncluster_slots_pfail:0\r\ncluster_slots_fail:0\r\ncluster_known_nodes:" + nodes
-                + "\r\ncluster_size:" + owners + "\r\ncluster_current_epoch:1\r\ncluster_my_epoch:1\r\n";
+                + "\r\ncluster_size:" + primaries + "\r\ncluster_current_epoch:1\r\ncluster_my_epoch:1\r\n";
     }
 }

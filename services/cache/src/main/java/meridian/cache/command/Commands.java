@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 import meridian.cache.engine.CommandTable;
 import meridian.cache.script.ScriptCommands;
 
-/** All commands there are. */
+/** The list of all commands. */
 public final class Commands {
     private Commands() {}
 

@@ -12,19 +12,20 @@ import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Reply;
 import org.jspecify.annotations.Nullable;
 
-/** The connection itself: who is there, and how they speak. */
+/** Connection commands: authentication, protocol and client management. */
 final class ConnectionCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.CONNECTION);
 
-    /** Who gives no name, or this one, says it by a token. */
+    /** With no user name, or this one, the password is a token. */
     private static final String DEFAULT = "default";
 
     private static final int NAME_MAX = 1024;
 
     static final List<Command> ALL = List.of(
             OF.other("ping", -1, "Answers.", ConnectionCommands::ping, Flag.PUBSUB),
-            OF.other("echo", 2, "Returns the word.", call -> call.reply().bulk(call.word(1))),
-            OF.other("select", 2, "Chooses a database.", call -> {
+            OF.other(
+                    "echo", 2, "Returns the given string.", call -> call.reply().bulk(call.word(1))),
+            OF.other("select", 2, "Selects a database.", call -> {
                 long number = call.number(1, "ERR invalid DB index");
                 if (number < 0 || number >= Cache.DATABASES) {
                     throw new CommandError("ERR DB index is out of range");
@@ -47,7 +48,7 @@ final class ConnectionCommands {
             OF.other(
                     "reset",
                     1,
-                    "Makes the connection as new.",
+                    "Resets the connection.",
                     call -> {
                         call.reset();
                         call.client().reply().simple("RESET");
@@ -56,20 +57,21 @@ final class ConnectionCommands {
                     Flag.NO_AUTH,
                     Flag.IMMEDIATE,
                     Flag.NOSCRIPT),
-            OF.other("auth", -2, "Says who one is.", ConnectionCommands::authenticate, Flag.NO_AUTH, Flag.NOSCRIPT),
             OF.other(
-                    "hello",
-                    -1,
-                    "Chooses the version of the protocol, and says who one is.",
-                    ConnectionCommands::hello,
+                    "auth",
+                    -2,
+                    "Authenticates the connection.",
+                    ConnectionCommands::authenticate,
                     Flag.NO_AUTH,
                     Flag.NOSCRIPT),
             OF.other(
-                    "client",
-                    -2,
-                    "Tells about connections, and manages them.",
-                    ConnectionCommands::client,
-                    Flag.NOSCRIPT));
+                    "hello",
+                    -1,
+                    "Selects the protocol version, and authenticates.",
+                    ConnectionCommands::hello,
+                    Flag.NO_AUTH,
+                    Flag.NOSCRIPT),
+            OF.other("client", -2, "Inspects and manages connections.", ConnectionCommands::client, Flag.NOSCRIPT));
 
     private ConnectionCommands() {}
 
@@ -173,8 +175,7 @@ final class ConnectionCommands {
         switch (call.option(1)) {
             case "id" -> reply.number(client.id());
             case "getname" ->
-                reply.bulkOrNull(
-                        client.name().isEmpty() ? null : client.name().getBytes(StandardCharsets.UTF_8));
+                reply.bulkOrNull(client.name().isEmpty() ? null : client.name().getBytes(StandardCharsets.UTF_8));
             case "setname" -> {
                 client.setName(requireName(call.text(2)));
                 reply.ok();
@@ -202,7 +203,7 @@ final class ConnectionCommands {
                 Client other = call.cache().client(call.number(2));
                 boolean error = call.count() > 3 && call.option(3).equals("error");
                 reply.truth(other != null
-                        && call.cache().giveUp(other, error ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null));
+                        && call.cache().abort(other, error ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null));
             }
             case "tracking" -> track(call);
             case "trackinginfo" -> {

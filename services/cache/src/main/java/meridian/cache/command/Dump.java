@@ -8,7 +8,7 @@ import meridian.cache.data.ValueCodec;
 import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Database;
 
-/** Values as clients can carry them from one cache to another: with a mark of the form, and a checksum. */
+/** The DUMP and RESTORE format: a value with a format marker and a checksum. */
 public final class Dump {
     private static final byte MARK = (byte) 0xE1;
     private static final int OVERHEAD = 5;

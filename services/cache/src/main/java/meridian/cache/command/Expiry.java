@@ -4,7 +4,7 @@ import meridian.cache.data.Keyspace;
 import meridian.cache.engine.Call;
 import meridian.cache.engine.CommandError;
 
-/** Ends of keys as commands give them: a time span or a time, in seconds or milliseconds. */
+/** Expiry arguments: relative or absolute, in seconds or milliseconds. */
 enum Expiry {
     EX(1000, true),
     PX(1, true),

@@ -16,14 +16,14 @@ import meridian.cache.engine.Event;
 import meridian.cache.engine.Reply;
 import org.jspecify.annotations.Nullable;
 
-/** Places on earth: a sorted set whose scores are places. */
+/** Geo commands, on a sorted set whose scores are geohashes. */
 final class GeoCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.GEO);
     private static final int DIGITS = 17;
 
     static final List<Command> ALL = List.of(
             OF.write("geoadd", -5, "Adds places.", GeoCommands::add),
-            OF.read("geopos", -2, "Returns where places are.", call -> {
+            OF.read("geopos", -2, "Returns the coordinates of members.", call -> {
                 SortedSet set = SortedSetCommands.set(call, call.word(1));
                 call.reply().array(call.count() - 2);
                 for (byte[] member : call.from(2)) {
@@ -35,7 +35,7 @@ final class GeoCommands {
                     }
                 }
             }),
-            OF.read("geohash", -2, "Returns the geohashes of places.", call -> {
+            OF.read("geohash", -2, "Returns the geohashes of members.", call -> {
                 SortedSet set = SortedSetCommands.set(call, call.word(1));
                 call.reply().array(call.count() - 2);
                 for (byte[] member : call.from(2)) {
@@ -47,41 +47,41 @@ final class GeoCommands {
                     }
                 }
             }),
-            OF.read("geodist", -4, "Returns how far two places are apart.", GeoCommands::distance),
+            OF.read("geodist", -4, "Returns the distance between two members.", GeoCommands::distance),
             OF.read(
                     "geosearch",
                     -7,
-                    "Finds places within a circle or a box.",
+                    "Finds members within a circle or a box.",
                     call -> Search.read(call, 2, false).reply()),
             OF.write(
                     "geosearchstore",
                     -8,
                     Keys.from(1, 2, 1),
-                    "Keeps places within a circle or a box.",
+                    "Stores the members within a circle or a box.",
                     call -> Search.read(call, 3, true).reply()),
             OF.write(
                             "georadius",
                             -6,
                             Keys.withStore(6),
-                            "Finds places around a point.",
+                            "Finds members within a radius of a point.",
                             call -> Search.readAround(call, false).reply())
                     .with(Flag.MOVABLEKEYS),
             OF.read(
                     "georadius_ro",
                     -6,
-                    "Finds places around a point.",
+                    "Finds members within a radius of a point.",
                     call -> Search.readAround(call, false).reply()),
             OF.write(
                             "georadiusbymember",
                             -5,
                             Keys.withStore(5),
-                            "Finds places around another one.",
+                            "Finds members within a radius of a member.",
                             call -> Search.readAround(call, true).reply())
                     .with(Flag.MOVABLEKEYS),
             OF.read(
                     "georadiusbymember_ro",
                     -5,
-                    "Finds places around another one.",
+                    "Finds members within a radius of a member.",
                     call -> Search.readAround(call, true).reply()));
 
     private GeoCommands() {}
@@ -178,7 +178,7 @@ final class GeoCommands {
         }
     }
 
-    /** What somebody looks for. */
+    /** The parameters of a search. */
     private static final class Search {
         private final Call call;
         private final @Nullable SortedSet set;

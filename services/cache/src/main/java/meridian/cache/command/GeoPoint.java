@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** A place on earth, in degrees. As a score it is a cell of half a meter: the bits of latitude and longitude in turn. */
+/** Coordinates in degrees. As a score it is a half-meter cell: the interleaved bits of latitude and longitude. */
 record GeoPoint(double longitude, double latitude) {
     private static final double LONGITUDE_MAX = 180;
     private static final double LATITUDE_MAX = 85.05112878;
@@ -30,7 +30,7 @@ record GeoPoint(double longitude, double latitude) {
     private long hash(double latitudeMax) {
         long row = part(latitude, latitudeMax);
         long column = part(longitude, LONGITUDE_MAX);
-        return spread(row) | spread(column) << 1;
+        return cacheCluster(row) | cacheCluster(column) << 1;
     }
 
     private static long part(double degrees, double max) {
@@ -38,15 +38,15 @@ record GeoPoint(double longitude, double latitude) {
     }
 
     /** Every second bit is then free. */
-    private static long spread(long value) {
-        long spread = 0;
+    private static long cacheCluster(long value) {
+        long cacheCluster = 0;
         for (int i = 0; i < BITS; i++) {
-            spread |= (value >>> i & 1) << (2 * i);
+            cacheCluster |= (value >>> i & 1) << (2 * i);
         }
-        return spread;
+        return cacheCluster;
     }
 
-    /** As others write it, who divide the earth up to the poles. */
+    /** The standard geohash, whose latitudes reach the poles. */
     String geohash() {
         long hash = hash(90);
         StringBuilder text = new StringBuilder();
@@ -78,9 +78,9 @@ record GeoPoint(double longitude, double latitude) {
     }
 
     /**
-     * A part of the earth with the scores of all places in it.
+     * A geohash cell, with the score range of its points.
      *
-     * @param bits of each direction
+     * @param bits per dimension
      */
     record Cell(long hash, int bits) {
         private static final Cell EARTH = new Cell(0, 0);
@@ -93,10 +93,10 @@ record GeoPoint(double longitude, double latitude) {
             return ((hash + 1) << (2 * (BITS - bits))) - 1;
         }
 
-        private static long gather(long spread) {
+        private static long gather(long cacheCluster) {
             long value = 0;
             for (int i = 0; i < BITS; i++) {
-                value |= (spread >>> (2 * i) & 1) << i;
+                value |= (cacheCluster >>> (2 * i) & 1) << i;
             }
             return value;
         }
@@ -130,7 +130,7 @@ record GeoPoint(double longitude, double latitude) {
         }
     }
 
-    /** A few cells that together hold all places that are at most so far away in each direction, in meters. */
+    /** A few cells that cover all points within these distances in meters. */
     List<Cell> cellsAround(double wide, double high) {
         double up = Math.toDegrees(high / EARTH_RADIUS) * 1.01;
         double south = latitude - up;
@@ -142,7 +142,7 @@ record GeoPoint(double longitude, double latitude) {
             Cell whole = open.removeFirst();
             for (int quarter = 0; quarter < 4; quarter++) {
                 Cell cell = new Cell(whole.hash << 2 | quarter, whole.bits + 1);
-                // Around the globe the same places come again.
+                // Longitudes wrap around.
                 for (int turn = -360; turn <= 360; turn += 360) {
                     if (cell.meets(longitude - side + turn, longitude + side + turn, south, north)) {
                         open.addLast(cell);

@@ -16,7 +16,7 @@ import meridian.cache.engine.Event;
 import meridian.cache.engine.Reply;
 import org.jspecify.annotations.Nullable;
 
-/** What is about the groups of a stream, and about what their members have not done yet. */
+/** Stream commands for consumer groups and their pending entries. */
 final class GroupCommands {
     private static final String NO_STREAM =
             "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you"
@@ -74,7 +74,7 @@ final class GroupCommands {
         return call.text(place).equals("$") ? stream.last() : StreamCommands.id(call.text(place), 0);
     }
 
-    /** How many entries the group has read, if somebody says it. */
+    /** The ENTRIESREAD option, if given. */
     private static long read(Call call, Stream stream, StreamId place, int option) {
         if (option >= call.count()) {
             return place.equals(StreamId.MIN) ? 0 : stream.readUpTo(place);
@@ -87,9 +87,9 @@ final class GroupCommands {
 
     private static void create(Call call) {
         byte[] key = call.word(2);
-        boolean make = call.count() > 5 && call.option(5).equals("mkstream");
+        boolean create = call.count() > 5 && call.option(5).equals("mkstream");
         Stream found = StreamCommands.stream(call, key);
-        if (found == null && !make) {
+        if (found == null && !create) {
             throw new CommandError(NO_STREAM);
         }
         Stream stream = call.findOr(key, Stream.class, Stream::new);
@@ -97,7 +97,7 @@ final class GroupCommands {
             throw new CommandError("BUSYGROUP Consumer Group name already exists");
         }
         StreamId place = place(call, stream, 4);
-        stream.addGroup(call.text(3), new StreamGroup(place, read(call, stream, place, make ? 6 : 5)));
+        stream.addGroup(call.text(3), new StreamGroup(place, read(call, stream, place, create ? 6 : 5)));
         call.settle(key, stream, Event.STREAM, "xgroup-create");
         call.reply().ok();
     }
@@ -240,7 +240,7 @@ final class GroupCommands {
         }
     }
 
-    // What was handed out and not acknowledged.
+    // Pending entries.
 
     private static StreamGroup requireGroup(Call call, Stream stream) {
         StreamGroup group = stream.groups().get(call.text(2));

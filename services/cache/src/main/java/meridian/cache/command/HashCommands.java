@@ -10,7 +10,7 @@ import meridian.cache.engine.Event;
 import meridian.cache.engine.Numbers;
 import org.jspecify.annotations.Nullable;
 
-/** Hashes: fields with values, each of which may end at its own time. */
+/** Hash commands, with per-field expiry. */
 final class HashCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.HASH);
     private static final int SECOND = 1000;
@@ -21,7 +21,7 @@ final class HashCommands {
                 setAll(call);
                 call.reply().ok();
             }),
-            OF.write("hsetnx", 4, "Sets a field of a hash that is not there.", HashCommands::setIfNone),
+            OF.write("hsetnx", 4, "Sets a field of a hash if it does not exist.", HashCommands::setIfNone),
             OF.read("hget", 3, "Returns the value of a field.", call -> {
                 ByteHash hash = hash(call);
                 call.reply().bulkOrNull(hash == null ? null : hash.get(call.word(2)));
@@ -55,11 +55,11 @@ final class HashCommands {
                     hash.forEach((_, value) -> call.reply().bulk(value));
                 }
             }),
-            OF.read("hlen", 2, "Returns how many fields there are.", call -> {
+            OF.read("hlen", 2, "Returns the number of fields.", call -> {
                 ByteHash hash = hash(call);
                 call.reply().number(hash == null ? 0 : hash.size());
             }),
-            OF.read("hexists", 3, "Tells whether there is a field.", call -> {
+            OF.read("hexists", 3, "Returns whether a field exists.", call -> {
                 ByteHash hash = hash(call);
                 call.reply().truth(hash != null && hash.get(call.word(2)) != null);
             }),
@@ -69,19 +69,31 @@ final class HashCommands {
                 call.reply().number(value == null ? 0 : value.length);
             }),
             OF.shrink("hdel", -3, "Removes fields.", HashCommands::delete),
-            OF.write("hincrby", 4, "Adds to a number in a field.", HashCommands::add),
-            OF.write("hincrbyfloat", 4, "Adds to a number with a fraction in a field.", HashCommands::addReal),
-            OF.read("hrandfield", -2, "Returns any fields.", HashCommands::random),
-            OF.read("hscan", -3, "Goes on with a walk over all fields.", HashCommands::scan),
-            OF.write("hexpire", -6, "Lets fields end after some seconds.", call -> expire(call, Expiry.EX)),
-            OF.write("hpexpire", -6, "Lets fields end after some milliseconds.", call -> expire(call, Expiry.PX)),
-            OF.write("hexpireat", -6, "Lets fields end at a time in seconds.", call -> expire(call, Expiry.EXAT)),
-            OF.write("hpexpireat", -6, "Lets fields end at a time in milliseconds.", call -> expire(call, Expiry.PXAT)),
-            OF.write("hpersist", -5, "Lets fields stay that would end.", HashCommands::persist),
-            OF.read("httl", -5, "Tells in how many seconds fields end.", call -> left(call, SECOND, true)),
-            OF.read("hpttl", -5, "Tells in how many milliseconds fields end.", call -> left(call, 1, true)),
-            OF.read("hexpiretime", -5, "Tells when fields end, in seconds.", call -> left(call, SECOND, false)),
-            OF.read("hpexpiretime", -5, "Tells when fields end, in milliseconds.", call -> left(call, 1, false)));
+            OF.write("hincrby", 4, "Increments the integer in a field.", HashCommands::add),
+            OF.write("hincrbyfloat", 4, "Increments the float in a field.", HashCommands::addReal),
+            OF.read("hrandfield", -2, "Returns random fields.", HashCommands::random),
+            OF.read("hscan", -3, "Iterates over the fields.", HashCommands::scan),
+            OF.write("hexpire", -6, "Sets the TTL of fields in seconds.", call -> expire(call, Expiry.EX)),
+            OF.write("hpexpire", -6, "Sets the TTL of fields in milliseconds.", call -> expire(call, Expiry.PX)),
+            OF.write("hexpireat", -6, "Sets the expiry of fields as Unix seconds.", call -> expire(call, Expiry.EXAT)),
+            OF.write(
+                    "hpexpireat",
+                    -6,
+                    "Sets the expiry of fields as Unix milliseconds.",
+                    call -> expire(call, Expiry.PXAT)),
+            OF.write("hpersist", -5, "Removes the expiry of fields.", HashCommands::persist),
+            OF.read("httl", -5, "Returns the TTL of fields in seconds.", call -> left(call, SECOND, true)),
+            OF.read("hpttl", -5, "Returns the TTL of fields in milliseconds.", call -> left(call, 1, true)),
+            OF.read(
+                    "hexpiretime",
+                    -5,
+                    "Returns the expiry of fields as Unix seconds.",
+                    call -> left(call, SECOND, false)),
+            OF.read(
+                    "hpexpiretime",
+                    -5,
+                    "Returns the expiry of fields as Unix milliseconds.",
+                    call -> left(call, 1, false)));
 
     private HashCommands() {}
 
@@ -168,8 +180,7 @@ final class HashCommands {
         ByteHash hash = hash(call);
         if (call.count() == 2) {
             call.reply()
-                    .bulkOrNull(
-                            hash == null ? null : hash.random(call.cache().randomness()));
+                    .bulkOrNull(hash == null ? null : hash.random(call.cache().randomness()));
             return;
         }
         List<byte[]> fields = hash == null
@@ -209,7 +220,7 @@ final class HashCommands {
         walk.reply(call.reply(), next, found);
     }
 
-    // The ends of fields. -2: there is no such field; -1: it does not end.
+    // Field expiry. -2: no such field; -1: no expiry.
 
     /** {@code FIELDS n field…} from that place on. */
     private static List<byte[]> fields(Call call, int place) {

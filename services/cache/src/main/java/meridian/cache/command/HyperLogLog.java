@@ -8,8 +8,8 @@ import meridian.cache.engine.CommandError;
 import org.jspecify.annotations.Nullable;
 
 /**
- * For each of 16384 groups of things the longest run of zeros in their hashes, which tells how many there are (Flajolet et al.,
- * 2007; the estimate is Ertl's, 2017). The texts are those of Redis, but that few groups are written as a list of their own.
+ * HyperLogLog with 16384 registers (Flajolet et al., 2007; the estimator is Ertl's, 2017). The encodings are those of
+ * Redis, except that few registers are written in a list format of our own.
  */
 final class HyperLogLog {
     private static final int GROUP_BITS = 14;
@@ -61,7 +61,7 @@ final class HyperLogLog {
         }
     }
 
-    /** Runs of equal groups, as Redis writes them. */
+    /** Redis' run-length sparse encoding. */
     private void readSparse(byte[] text) {
         int group = 0;
         for (int i = HEADER; i < text.length && group < GROUPS; i++) {
@@ -87,7 +87,7 @@ final class HyperLogLog {
         byte[] text = new byte[HEADER + (listed ? used * LISTED_BYTES : GROUPS * RUN_BITS / Byte.SIZE)];
         System.arraycopy(MARK, 0, text, 0, MARK.length);
         text[MARK.length] = listed ? LISTED : DENSE;
-        // The count is not kept.
+        // The cardinality is not cached.
         text[HEADER - 1] = (byte) 0x80;
         int at = HEADER;
         for (int i = 0; i < GROUPS; i++) {

@@ -8,18 +8,18 @@ import meridian.cache.engine.Command.Keys;
 import meridian.cache.engine.Event;
 import org.jspecify.annotations.Nullable;
 
-/** Counts of different things, roughly, in little memory. */
+/** HyperLogLog commands: approximate distinct counts. */
 final class HyperLogLogCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.HYPERLOGLOG);
 
     static final List<Command> ALL = List.of(
-            OF.write("pfadd", -2, "Counts things that were not seen before.", HyperLogLogCommands::add),
-            OF.read("pfcount", -2, Keys.from(1, -1, 1), "Tells about how many different things were seen.", call -> {
+            OF.write("pfadd", -2, "Adds elements to a HyperLogLog.", HyperLogLogCommands::add),
+            OF.read("pfcount", -2, Keys.from(1, -1, 1), "Returns the approximate cardinality.", call -> {
                 HyperLogLog all = new HyperLogLog();
                 call.from(1).forEach(key -> all.merge(find(call, key)));
                 call.reply().number(all.count());
             }),
-            OF.write("pfmerge", -2, Keys.from(1, -1, 1), "Puts several counts together.", call -> {
+            OF.write("pfmerge", -2, Keys.from(1, -1, 1), "Merges several HyperLogLogs.", call -> {
                 HyperLogLog all = new HyperLogLog();
                 call.from(1).forEach(key -> all.merge(find(call, key)));
                 put(call, call.word(1), all);

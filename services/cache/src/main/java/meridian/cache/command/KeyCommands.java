@@ -22,7 +22,7 @@ import meridian.cache.engine.Event;
 import meridian.cache.engine.Numbers;
 import meridian.cache.engine.Pattern;
 
-/** Keys, whatever is at them. */
+/** Generic key commands. */
 final class KeyCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.GENERIC);
     private static final int SECOND = 1000;
@@ -30,26 +30,34 @@ final class KeyCommands {
     static final List<Command> ALL = List.of(
             OF.shrink("del", -2, Keys.from(1, -1, 1), "Removes keys.", KeyCommands::delete),
             OF.shrink("unlink", -2, Keys.from(1, -1, 1), "Removes keys.", KeyCommands::delete),
-            OF.read("exists", -2, Keys.from(1, -1, 1), "Counts the keys that are there.", KeyCommands::countThere),
-            OF.read("touch", -2, Keys.from(1, -1, 1), "Counts as using the keys.", KeyCommands::countThere),
-            OF.read("type", 2, "Tells what is at a key.", call -> {
-                long address = call.db().poll(call.word(1));
+            OF.read("exists", -2, Keys.from(1, -1, 1), "Counts the keys that exist.", KeyCommands::countThere),
+            OF.read("touch", -2, Keys.from(1, -1, 1), "Updates the access time of keys.", KeyCommands::countThere),
+            OF.read("type", 2, "Returns the type of a key.", call -> {
+                long address = call.db().peek(call.word(1));
                 call.reply()
                         .simple(
                                 address == Keyspace.NONE
                                         ? "none"
                                         : type(call.db(), address).word());
             }),
-            OF.read("ttl", 2, "Tells in how many seconds a key ends.", call -> left(call, SECOND, true)),
-            OF.read("pttl", 2, "Tells in how many milliseconds a key ends.", call -> left(call, 1, true)),
-            OF.read("expiretime", 2, "Tells when a key ends, in seconds.", call -> left(call, SECOND, false)),
-            OF.read("pexpiretime", 2, "Tells when a key ends, in milliseconds.", call -> left(call, 1, false)),
-            OF.shrink("expire", -3, "Lets a key end after some seconds.", call -> expire(call, Expiry.EX)),
-            OF.shrink("pexpire", -3, "Lets a key end after some milliseconds.", call -> expire(call, Expiry.PX)),
-            OF.shrink("expireat", -3, "Lets a key end at a time in seconds.", call -> expire(call, Expiry.EXAT)),
-            OF.shrink("pexpireat", -3, "Lets a key end at a time in milliseconds.", call -> expire(call, Expiry.PXAT)),
-            OF.shrink("persist", 2, "Lets a key stay that would end.", KeyCommands::persist),
-            OF.write("rename", 3, Keys.from(1, 2, 1), "Gives a key another name.", call -> {
+            OF.read("ttl", 2, "Returns the TTL of a key in seconds.", call -> left(call, SECOND, true)),
+            OF.read("pttl", 2, "Returns the TTL of a key in milliseconds.", call -> left(call, 1, true)),
+            OF.read("expiretime", 2, "Returns the expiry of a key as Unix seconds.", call -> left(call, SECOND, false)),
+            OF.read(
+                    "pexpiretime",
+                    2,
+                    "Returns the expiry of a key as Unix milliseconds.",
+                    call -> left(call, 1, false)),
+            OF.shrink("expire", -3, "Sets the TTL of a key in seconds.", call -> expire(call, Expiry.EX)),
+            OF.shrink("pexpire", -3, "Sets the TTL of a key in milliseconds.", call -> expire(call, Expiry.PX)),
+            OF.shrink("expireat", -3, "Sets the expiry of a key as Unix seconds.", call -> expire(call, Expiry.EXAT)),
+            OF.shrink(
+                    "pexpireat",
+                    -3,
+                    "Sets the expiry of a key as Unix milliseconds.",
+                    call -> expire(call, Expiry.PXAT)),
+            OF.shrink("persist", 2, "Removes the expiry of a key.", KeyCommands::persist),
+            OF.write("rename", 3, Keys.from(1, 2, 1), "Renames a key.", call -> {
                 rename(call, false);
                 call.reply().ok();
             }),
@@ -57,15 +65,15 @@ final class KeyCommands {
                     "renamenx",
                     3,
                     Keys.from(1, 2, 1),
-                    "Gives a key a name that is free.",
+                    "Renames a key if the new name does not exist.",
                     call -> call.reply().truth(rename(call, true))),
-            OF.write("copy", -3, Keys.from(1, 2, 1), "Copies what is at a key to another one.", KeyCommands::copy),
+            OF.write("copy", -3, Keys.from(1, 2, 1), "Copies a key.", KeyCommands::copy),
             OF.write("move", 3, "Moves a key to another database.", KeyCommands::move),
-            OF.other("randomkey", 1, "Returns any key.", KeyCommands::random, Flag.READONLY),
+            OF.other("randomkey", 1, "Returns a random key.", KeyCommands::random, Flag.READONLY),
             OF.other("keys", 2, "Returns all keys that match a pattern.", KeyCommands::keys, Flag.READONLY),
-            OF.other("scan", -2, "Goes on with a walk over all keys.", KeyCommands::scan, Flag.READONLY),
-            OF.read("object", -2, Keys.from(2, 2, 1), "Tells how a value is kept.", KeyCommands::object),
-            OF.read("dump", 2, "Returns what is at a key as one text.", call -> {
+            OF.other("scan", -2, "Iterates over the keys.", KeyCommands::scan, Flag.READONLY),
+            OF.read("object", -2, Keys.from(2, 2, 1), "Returns the internals of a value.", KeyCommands::object),
+            OF.read("dump", 2, "Returns the serialized value of a key.", call -> {
                 long address = call.db().find(call.word(1));
                 if (address == Keyspace.NONE) {
                     call.reply().nothing();
@@ -73,10 +81,10 @@ final class KeyCommands {
                     call.reply().bulk(Dump.write(call.db().keys(), address));
                 }
             }),
-            OF.write("restore", -4, "Makes a key from such a text.", KeyCommands::restore),
-            OF.write("sort", -2, Keys.withStore(2), "Returns the elements of a collection in order.", SortCommand::run)
+            OF.write("restore", -4, "Creates a key from a serialized value.", KeyCommands::restore),
+            OF.write("sort", -2, Keys.withStore(2), "Sorts the elements of a collection.", SortCommand::run)
                     .with(Flag.MOVABLEKEYS),
-            OF.read("sort_ro", -2, "Returns the elements of a collection in order.", SortCommand::run)
+            OF.read("sort_ro", -2, "Sorts the elements of a collection.", SortCommand::run)
                     .with(Flag.MOVABLEKEYS));
 
     private KeyCommands() {}
@@ -98,7 +106,7 @@ final class KeyCommands {
     }
 
     private static void left(Call call, int unit, boolean relative) {
-        long address = call.db().poll(call.word(1));
+        long address = call.db().peek(call.word(1));
         long end = address == Keyspace.NONE ? Keyspace.NEVER : call.db().keys().end(address);
         if (end == Keyspace.NEVER) {
             call.reply().number(address == Keyspace.NONE ? -2 : -1);
@@ -184,7 +192,7 @@ final class KeyCommands {
         return true;
     }
 
-    /** With its end. */
+    /** Including its expiry. */
     private static void transfer(Database source, byte[] from, Database target, byte[] to) {
         long address = source.find(from);
         long end = source.keys().end(address);
@@ -255,7 +263,7 @@ final class KeyCommands {
                 return;
             }
             byte[] key = call.db().keys().key(address);
-            if (call.db().poll(key) != Keyspace.NONE) {
+            if (call.db().peek(key) != Keyspace.NONE) {
                 call.reply().bulk(key);
                 return;
             }
@@ -271,7 +279,7 @@ final class KeyCommands {
                 found.add(key);
             }
         });
-        found.removeIf(key -> call.db().poll(key) == Keyspace.NONE);
+        found.removeIf(key -> call.db().peek(key) == Keyspace.NONE);
         call.reply().bulks(found);
     }
 
@@ -284,7 +292,7 @@ final class KeyCommands {
                 found.add(key);
             }
         });
-        found.removeIf(key -> call.db().poll(key) == Keyspace.NONE);
+        found.removeIf(key -> call.db().peek(key) == Keyspace.NONE);
         walk.reply(call.reply(), next, found);
     }
 
@@ -302,7 +310,7 @@ final class KeyCommands {
             throw new CommandError("ERR wrong number of arguments for 'object|" + what + "' command");
         }
         byte[] key = call.word(2);
-        long address = call.db().poll(key);
+        long address = call.db().peek(key);
         if (address == Keyspace.NONE) {
             call.reply().nothing();
             return;
@@ -315,7 +323,7 @@ final class KeyCommands {
         }
     }
 
-    /** What Redis would call it, as some clients decide by that. */
+    /** Redis' name for the encoding, which some clients rely on. */
     private static String encoding(Database database, long address) {
         Collection collection = database.keys().collection(address);
         return switch (collection) {

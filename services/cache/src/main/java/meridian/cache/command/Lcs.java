@@ -6,9 +6,9 @@ import java.util.List;
 import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Reply;
 
-/** The longest sequence of bytes that two strings have in common, and where it is in each. */
+/** The longest common subsequence of two strings, and its positions. */
 final class Lcs {
-    /** What has to be compared takes memory and time in proportion. */
+    /** Memory and time are proportional to the table size. */
     private static final long CELLS_MAX = 8 << 20;
 
     private final List<Part> parts = new ArrayList<>();

@@ -13,23 +13,15 @@ import meridian.cache.engine.Event;
 import meridian.cache.engine.Reply;
 import org.jspecify.annotations.Nullable;
 
-/** Lists, and waiting for something to be in them. */
+/** List commands, including the blocking ones. */
 final class ListCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.LIST);
 
     static final List<Command> ALL = List.of(
             OF.write("lpush", -3, "Adds elements at the head of a list.", call -> push(call, true, true)),
             OF.write("rpush", -3, "Adds elements at the tail of a list.", call -> push(call, false, true)),
-            OF.write(
-                    "lpushx",
-                    -3,
-                    "Adds elements at the head of a list if there is one.",
-                    call -> push(call, true, false)),
-            OF.write(
-                    "rpushx",
-                    -3,
-                    "Adds elements at the tail of a list if there is one.",
-                    call -> push(call, false, false)),
+            OF.write("lpushx", -3, "Adds elements at the head of an existing list.", call -> push(call, true, false)),
+            OF.write("rpushx", -3, "Adds elements at the tail of an existing list.", call -> push(call, false, false)),
             OF.shrink("lpop", -2, "Removes the first elements of a list.", call -> pop(call, true)),
             OF.shrink("rpop", -2, "Removes the last elements of a list.", call -> pop(call, false)),
             OF.read("llen", 2, "Returns the length of a list.", call -> {
@@ -37,12 +29,12 @@ final class ListCommands {
                 call.reply().number(list == null ? 0 : list.size());
             }),
             OF.read("lrange", 4, "Returns elements of a list.", ListCommands::range),
-            OF.read("lindex", 3, "Returns an element of a list by its place.", ListCommands::index),
+            OF.read("lindex", 3, "Returns an element of a list by index.", ListCommands::index),
             OF.write("lset", 4, "Replaces an element of a list.", ListCommands::set),
-            OF.shrink("lrem", 4, "Removes elements that equal one.", ListCommands::remove),
-            OF.shrink("ltrim", 4, "Keeps only some elements of a list.", ListCommands::trim),
-            OF.write("linsert", 5, "Adds an element beside another one.", ListCommands::insert),
-            OF.read("lpos", -3, "Finds elements that equal one.", ListCommands::position),
+            OF.shrink("lrem", 4, "Removes elements by value.", ListCommands::remove),
+            OF.shrink("ltrim", 4, "Trims a list to a range.", ListCommands::trim),
+            OF.write("linsert", 5, "Inserts an element before or after another.", ListCommands::insert),
+            OF.read("lpos", -3, "Returns the indexes of matching elements.", ListCommands::position),
             OF.write(
                     "lmove",
                     5,
@@ -59,41 +51,41 @@ final class ListCommands {
                             "blmove",
                             6,
                             Keys.from(1, 2, 1),
-                            "Moves an element, and waits for one.",
+                            "Moves an element, or blocks until there is one.",
                             call -> move(call, isHead(call, 3), isHead(call, 4), seconds(call, 5)))
                     .with(Flag.BLOCKING),
             OF.write(
                             "brpoplpush",
                             4,
                             Keys.from(1, 2, 1),
-                            "Moves the last element to another list, and waits for one.",
+                            "Moves the last element to another list, or blocks.",
                             call -> move(call, false, true, seconds(call, 3)))
                     .with(Flag.BLOCKING),
             OF.shrink(
                             "blpop",
                             -3,
                             Keys.from(1, -2, 1),
-                            "Removes the first element of a list, and waits for one.",
+                            "Pops the first element of a list, or blocks.",
                             call -> awaitPop(call, true))
                     .with(Flag.BLOCKING),
             OF.shrink(
                             "brpop",
                             -3,
                             Keys.from(1, -2, 1),
-                            "Removes the last element of a list, and waits for one.",
+                            "Pops the last element of a list, or blocks.",
                             call -> awaitPop(call, false))
                     .with(Flag.BLOCKING),
             OF.shrink(
                     "lmpop",
                     -4,
                     Keys.counted(1),
-                    "Removes elements of the first list that has any.",
+                    "Pops elements from the first non-empty list.",
                     call -> popMany(call, 1, null)),
             OF.shrink(
                             "blmpop",
                             -5,
                             Keys.counted(2),
-                            "Removes elements of the first list that has any, and waits for one.",
+                            "Pops elements from the first non-empty list, or blocks.",
                             call -> popMany(call, 2, seconds(call, 1)))
                     .with(Flag.BLOCKING));
 
@@ -103,7 +95,7 @@ final class ListCommands {
         return call.find(key, ByteList.class);
     }
 
-    /** How long to wait. */
+    /** The timeout. */
     static double seconds(Call call, int place) {
         double seconds = call.real(place, "ERR timeout is not a float or out of range");
         if (seconds < 0) {
@@ -123,9 +115,9 @@ final class ListCommands {
         };
     }
 
-    private static void push(Call call, boolean head, boolean make) {
+    private static void push(Call call, boolean head, boolean create) {
         byte[] key = call.word(1);
-        ByteList list = make ? call.findOr(key, ByteList.class, ByteList::new) : list(call, key);
+        ByteList list = create ? call.findOr(key, ByteList.class, ByteList::new) : list(call, key);
         if (list == null) {
             call.reply().number(0);
             return;
@@ -187,7 +179,7 @@ final class ListCommands {
         call.settle(key, list, Event.LIST, head ? "lpop" : "rpop");
     }
 
-    /** A place that may be counted from the end. */
+    /** An index; negative ones count from the end. */
     static long place(long index, int size) {
         return index < 0 ? index + size : index;
     }
@@ -338,7 +330,7 @@ final class ListCommands {
         return found;
     }
 
-    /** @param seconds nothing for who does not wait */
+    /** @param seconds null for the non-blocking form */
     private static void move(Call call, boolean fromHead, boolean toHead, @Nullable Double seconds) {
         byte[] from = call.word(1);
         byte[] to = call.word(2);
@@ -384,7 +376,7 @@ final class ListCommands {
         call.await(keys, seconds, Reply::noArray);
     }
 
-    /** How many keys a command names, which follow that number. */
+    /** The keys after a numkeys argument. */
     static List<byte[]> countedKeys(Call call, int place) {
         long count = call.number(place, "ERR numkeys should be greater than 0");
         if (count <= 0) {

@@ -6,34 +6,34 @@ import meridian.cache.engine.Command;
 import meridian.cache.engine.Command.Flag;
 import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Pattern;
-import meridian.cache.engine.Reply;
 import meridian.cache.engine.PubSub;
 import meridian.cache.engine.PubSub.Kind;
 import meridian.cache.engine.PubSub.Topic;
+import meridian.cache.engine.Reply;
 import org.jspecify.annotations.Nullable;
 
-/** Messages for whoever listens at the moment. */
+/** Pub/sub commands. */
 final class PubSubCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.PUBSUB);
 
     static final List<Command> ALL = List.of(
-            subscribe("subscribe", "Listens to channels.", Kind.CHANNEL),
-            subscribe("psubscribe", "Listens to channels that match patterns.", Kind.PATTERN),
-            subscribe("ssubscribe", "Listens to shard channels.", Kind.SHARD),
-            unsubscribe("unsubscribe", "Listens to channels no more.", Kind.CHANNEL),
-            unsubscribe("punsubscribe", "Listens to patterns no more.", Kind.PATTERN),
-            unsubscribe("sunsubscribe", "Listens to shard channels no more.", Kind.SHARD),
+            subscribe("subscribe", "Subscribes to channels.", Kind.CHANNEL),
+            subscribe("psubscribe", "Subscribes to patterns.", Kind.PATTERN),
+            subscribe("ssubscribe", "Subscribes to shard channels.", Kind.SHARD),
+            unsubscribe("unsubscribe", "Unsubscribes from channels.", Kind.CHANNEL),
+            unsubscribe("punsubscribe", "Unsubscribes from patterns.", Kind.PATTERN),
+            unsubscribe("sunsubscribe", "Unsubscribes from shard channels.", Kind.SHARD),
             OF.other(
                     "publish",
                     3,
-                    "Sends a message to a channel.",
+                    "Publishes a message to a channel.",
                     call -> call.reply().number(call.cache().publishEverywhere(call.word(1), call.word(2)))),
             OF.other(
                     "spublish",
                     3,
-                    "Sends a message to a shard channel.",
+                    "Publishes a message to a shard channel.",
                     call -> call.reply().number(call.cache().publish(Kind.SHARD, call.word(1), call.word(2)))),
-            OF.other("pubsub", -2, "Tells who listens.", PubSubCommands::info));
+            OF.other("pubsub", -2, "Inspects channels and subscribers.", PubSubCommands::info));
 
     private PubSubCommands() {}
 

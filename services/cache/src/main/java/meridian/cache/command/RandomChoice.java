@@ -11,15 +11,15 @@ import meridian.base.Randomness;
 import meridian.cache.engine.CommandError;
 
 /**
- * Some elements of a collection, as commands ask for them.
+ * Random sampling from a collection.
  *
- * @param any returns any element
- * @param all hands over all of them
+ * @param any returns a random element
+ * @param all visits all elements
  */
 record RandomChoice(int size, Supplier<byte[]> any, Consumer<Consumer<byte[]>> all) {
     private static final long REPEATED_MAX = 10_000_000;
 
-    /** @param count so many different ones; if negative, as many as its amount, some maybe more than once */
+    /** @param count that many distinct elements; if negative, its absolute value, with possible repeats */
     List<byte[]> choose(long count, Randomness randomness) {
         List<byte[]> chosen = new ArrayList<>();
         if (size == 0) {

@@ -7,11 +7,11 @@ import meridian.cache.data.SortedSet.Item;
 import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Numbers;
 
-/** Where a range of a sorted set begins or ends: by the score, or by the member where all scores are the same. */
+/** A bound of a sorted set range: by score, or lexicographical. */
 final class RangeBound {
     private RangeBound() {}
 
-    /** Two places, the second one behind the last element; the first is not before it if the range is empty. */
+    /** Two ranks, the second exclusive; the range is empty unless the first is lower. */
     record Places(int from, int to) {
         static final Places NONE = new Places(0, 0);
 
@@ -28,7 +28,7 @@ final class RangeBound {
         return places(set, isBehindMember(min, true), isBehindMember(max, false));
     }
 
-    /** From one place to another, both of which may be counted from the end. */
+    /** Negative ranks count from the end. */
     static Places byRank(SortedSet set, long from, long to) {
         int size = set.size();
         long first = Math.max(0, ListCommands.place(from, size));
@@ -40,7 +40,7 @@ final class RangeBound {
         return new Places(set.countBefore(min), set.countBefore(max));
     }
 
-    /** @param begin is it the beginning of a range? Then the border itself is behind it */
+    /** @param begin whether it is the start of a range, which includes the bound itself */
     private static Predicate<Item> isBehindScore(byte[] text, boolean begin) {
         boolean open = text.length > 0 && text[0] == '(';
         Double border = Numbers.parseReal(open ? Arrays.copyOfRange(text, 1, text.length) : text);

@@ -40,7 +40,7 @@ public record RequiredPermission(String kind, Action action, KeyRange names) {
         return Set.of(list.split("\\s+", -1));
     }
 
-    /** Can a user run it who has no permission on any key or channel? */
+    /** Whether a user without any key or channel permission can run it. */
     public static boolean isForEveryUser(Command command) {
         return command.group() == Command.Group.CONNECTION
                 || command.name().equals("acl")

@@ -9,7 +9,7 @@ import meridian.cache.engine.Pattern;
 import meridian.cache.engine.Reply;
 import org.jspecify.annotations.Nullable;
 
-/** What a client asks for who walks over many things in steps. */
+/** The options of the SCAN commands. */
 final class ScanOptions {
     private static final int COUNT = 10;
 

@@ -11,21 +11,21 @@ import java.util.Set;
 import java.util.TreeMap;
 import meridian.cache.data.Keyspace;
 import meridian.cache.engine.Cache;
+import meridian.cache.engine.CacheStats;
 import meridian.cache.engine.Call;
 import meridian.cache.engine.CallerText;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Command.Flag;
 import meridian.cache.engine.CommandError;
-import meridian.cache.engine.CacheStats;
 import meridian.cache.engine.Database;
 import meridian.cache.engine.Eviction;
 import meridian.cache.engine.Pattern;
 import meridian.cache.engine.Reply;
 import meridian.cache.engine.Settings;
 
-/** The cache as a whole. */
+/** Server commands. */
 final class ServerCommands {
-    /** Clients decide by it what they may send. */
+    /** Clients use it for feature detection. */
     static final String VERSION = "7.4.0";
 
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.SERVER);
@@ -37,7 +37,7 @@ final class ServerCommands {
             OF.other(
                     "dbsize",
                     1,
-                    "Returns how many keys there are.",
+                    "Returns the number of keys.",
                     call -> call.reply().number(call.db().keys().size()),
                     Flag.READONLY),
             OF.other("time", 1, "Returns the time.", call -> {
@@ -67,16 +67,22 @@ final class ServerCommands {
             OF.other(
                     "swapdb",
                     3,
-                    "Lets two databases change places.",
+                    "Swaps two databases.",
                     call -> {
                         call.cache().swap(database(call, 1), database(call, 2));
                         call.reply().ok();
                     },
                     Flag.WRITE),
-            OF.other("info", -1, "Tells how the cache is.", ServerCommands::info),
-            OF.other("config", -2, "Tells and changes settings.", ServerCommands::config, Flag.ADMIN, Flag.NOSCRIPT),
-            OF.other("command", -1, "Tells which commands there are.", ServerCommands::command),
-            OF.other("role", 1, "Tells who has copies.", call -> {
+            OF.other("info", -1, "Returns server information and statistics.", ServerCommands::info),
+            OF.other(
+                    "config",
+                    -2,
+                    "Gets and sets configuration parameters.",
+                    ServerCommands::config,
+                    Flag.ADMIN,
+                    Flag.NOSCRIPT),
+            OF.other("command", -1, "Describes the commands.", ServerCommands::command),
+            OF.other("role", 1, "Returns the replication role.", call -> {
                 call.reply().array(3);
                 call.reply().bulk("master");
                 call.reply().number(call.cache().changes());
@@ -85,14 +91,14 @@ final class ServerCommands {
             OF.other(
                     "wait",
                     3,
-                    "Tells how many copies have what was written.",
+                    "Waits for replicas to acknowledge earlier writes.",
                     call -> {
-                        long copies = call.number(1);
+                        long replicas = call.number(1);
                         long millis = call.number(2, "ERR timeout is not an integer or out of range");
-                        if (copies < 0 || millis < 0) {
+                        if (replicas < 0 || millis < 0) {
                             throw new CommandError("ERR timeout is negative");
                         }
-                        call.awaitCopies((int) Math.min(copies, Integer.MAX_VALUE), millis);
+                        call.awaitReplicas((int) Math.min(replicas, Integer.MAX_VALUE), millis);
                     },
                     Flag.NOSCRIPT),
             new Command(
@@ -101,12 +107,12 @@ final class ServerCommands {
                     -2,
                     args -> args.length == 2 ? new int[0] : new int[] {2},
                     Set.of(Flag.READONLY),
-                    "Tells what things take in memory.",
+                    "Reports memory usage.",
                     ServerCommands::memory),
             OF.other(
                     "slowlog",
                     -2,
-                    "Tells which commands took long: none is kept.",
+                    "Returns the slow log, which is always empty.",
                     call -> {
                         switch (call.option(1)) {
                             case "len" -> call.reply().number(0);
@@ -121,7 +127,7 @@ final class ServerCommands {
             OF.other(
                     "module",
                     -2,
-                    "Tells which modules there are: none.",
+                    "Lists modules: there are none.",
                     call -> {
                         if (!call.option(1).equals("list")) {
                             throw new CommandError("ERR there are no modules here");
@@ -129,16 +135,16 @@ final class ServerCommands {
                         call.reply().array(0);
                     },
                     Flag.ADMIN),
-            OF.other("acl", -2, "Tells who one is.", ServerCommands::access),
+            OF.other("acl", -2, "Returns the current user.", ServerCommands::access),
             OF.other(
                     "readonly",
                     1,
-                    "Allows to read from copies.",
+                    "Enables reads from replicas.",
                     call -> call.reply().ok()),
             OF.other(
                     "readwrite",
                     1,
-                    "Reads from the owner only.",
+                    "Reads from the primary only.",
                     call -> call.reply().ok()));
 
     private ServerCommands() {}
@@ -180,7 +186,7 @@ final class ServerCommands {
         stats.put("acl_access_denied_cmd", counts.refused());
         Map<String, Object> replication = section(sections, "Replication");
         replication.put("role", "master");
-        replication.put("connected_slaves", cache.copies());
+        replication.put("connected_slaves", cache.replicas());
         section(sections, "Cluster")
                 .put("cluster_enabled", call.cache().topology().parts().isEmpty() ? 0 : 1);
         Map<String, Object> keyspace = section(sections, "Keyspace");
@@ -342,7 +348,7 @@ final class ServerCommands {
     }
 
     private static void describe(Reply reply, Command command) {
-        // Where its keys are, seen from a long command.
+        // Key positions, derived from a long sample command.
         byte[][] args = new byte[9][];
         Arrays.fill(args, "1".getBytes(StandardCharsets.US_ASCII));
         int[] keys = command.keys().find(args);
@@ -362,7 +368,7 @@ final class ServerCommands {
     private static void memory(Call call) {
         switch (call.option(1)) {
             case "usage" -> {
-                long address = call.db().poll(call.word(2));
+                long address = call.db().peek(call.word(2));
                 if (address == Keyspace.NONE) {
                     call.reply().nothing();
                 } else {

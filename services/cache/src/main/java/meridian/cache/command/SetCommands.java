@@ -11,7 +11,7 @@ import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Event;
 import org.jspecify.annotations.Nullable;
 
-/** Sets. */
+/** Set commands. */
 final class SetCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.SET);
 
@@ -21,60 +21,65 @@ final class SetCommands {
             OF.write("sadd", -3, "Adds members to a set.", SetCommands::add),
             OF.shrink("srem", -3, "Removes members from a set.", SetCommands::remove),
             OF.read("smembers", 2, "Returns all members.", call -> reply(call, members(call, call.word(1)))),
-            OF.read("sismember", 3, "Tells whether something is a member.", call -> {
+            OF.read("sismember", 3, "Returns whether a value is a member.", call -> {
                 ByteSet set = set(call, call.word(1));
                 call.reply().truth(set != null && set.contains(call.word(2)));
             }),
-            OF.read("smismember", -3, "Tells which things are members.", call -> {
+            OF.read("smismember", -3, "Returns whether each value is a member.", call -> {
                 ByteSet set = set(call, call.word(1));
                 call.reply().array(call.count() - 2);
                 call.from(2).forEach(each -> call.reply().truth(set != null && set.contains(each)));
             }),
-            OF.read("scard", 2, "Returns how many members there are.", call -> {
+            OF.read("scard", 2, "Returns the number of members.", call -> {
                 ByteSet set = set(call, call.word(1));
                 call.reply().number(set == null ? 0 : set.size());
             }),
-            OF.shrink("spop", -2, "Removes any members.", SetCommands::pop),
-            OF.read("srandmember", -2, "Returns any members.", SetCommands::random),
+            OF.shrink("spop", -2, "Removes random members.", SetCommands::pop),
+            OF.read("srandmember", -2, "Returns random members.", SetCommands::random),
             OF.write("smove", 4, Keys.from(1, 2, 1), "Moves a member to another set.", SetCommands::move),
             OF.read(
                     "sinter",
                     -2,
                     Keys.from(1, -1, 1),
-                    "Returns who is in all sets.",
+                    "Returns the intersection of sets.",
                     call -> reply(call, inAll(call, call.from(1)))),
             OF.read(
                     "sunion",
                     -2,
                     Keys.from(1, -1, 1),
-                    "Returns who is in any set.",
+                    "Returns the union of sets.",
                     call -> reply(call, inAny(call, call.from(1)).all())),
             OF.read(
                     "sdiff",
                     -2,
                     Keys.from(1, -1, 1),
-                    "Returns who is in the first set only.",
+                    "Returns the difference of sets.",
                     call -> reply(call, inFirst(call, call.from(1)))),
             OF.write(
                     "sinterstore",
                     -3,
                     Keys.from(1, -1, 1),
-                    "Keeps who is in all sets.",
+                    "Stores the intersection of sets.",
                     call -> store(call, inAll(call, call.from(2)))),
             OF.write(
                     "sunionstore",
                     -3,
                     Keys.from(1, -1, 1),
-                    "Keeps who is in any set.",
+                    "Stores the union of sets.",
                     call -> store(call, inAny(call, call.from(2)).all())),
             OF.write(
                     "sdiffstore",
                     -3,
                     Keys.from(1, -1, 1),
-                    "Keeps who is in the first set only.",
+                    "Stores the difference of sets.",
                     call -> store(call, inFirst(call, call.from(2)))),
-            OF.read("sintercard", -3, Keys.counted(1), "Counts who is in all sets.", SetCommands::countInAll),
-            OF.read("sscan", -3, "Goes on with a walk over all members.", SetCommands::scan));
+            OF.read(
+                    "sintercard",
+                    -3,
+                    Keys.counted(1),
+                    "Returns the size of the intersection.",
+                    SetCommands::countInAll),
+            OF.read("sscan", -3, "Iterates over the members.", SetCommands::scan));
 
     private SetCommands() {}
 

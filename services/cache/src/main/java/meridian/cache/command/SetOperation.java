@@ -12,7 +12,7 @@ import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Event;
 import org.jspecify.annotations.Nullable;
 
-/** Several sets, sorted or not, that a command makes one of. */
+/** Union, intersection and difference of sets and sorted sets. */
 final class SetOperation {
     private final Call call;
     private final List<SortedSet> sets = new ArrayList<>();
@@ -21,7 +21,7 @@ final class SetOperation {
     private boolean withScores;
     private long limit;
 
-    /** How. */
+    /** The operation. */
     enum Kind {
         UNION,
         INTERSECTION,
@@ -37,7 +37,7 @@ final class SetOperation {
             return switch (this) {
                 case SUM -> {
                     double sum = one + other;
-                    // Opposite infinities make nothing of each other.
+                    // Opposite infinities add up to zero.
                     yield Double.isNaN(sum) ? 0 : sum;
                 }
                 case MIN -> Math.min(one, other);

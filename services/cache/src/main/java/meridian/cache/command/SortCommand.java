@@ -13,18 +13,18 @@ import meridian.cache.data.ByteSet;
 import meridian.cache.data.Collection;
 import meridian.cache.data.Keyspace;
 import meridian.cache.data.SortedSet;
+import meridian.cache.engine.Args;
 import meridian.cache.engine.Call;
 import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Event;
 import meridian.cache.engine.Numbers;
-import meridian.cache.engine.Args;
 import org.jspecify.annotations.Nullable;
 
-/** {@code SORT}: the elements of a collection in order, or what other keys say of them. */
+/** {@code SORT}, with its BY and GET patterns. */
 final class SortCommand {
     private static final byte[] ELEMENT = "#".getBytes(StandardCharsets.US_ASCII);
 
-    /** A few words can name the same long value a million times. */
+    /** A short command can fetch the same long value a million times. */
     private static final long FETCHED_MAX = 64 << 20;
 
     private final Call call;
@@ -164,7 +164,7 @@ final class SortCommand {
         return found;
     }
 
-    /** What is at the key, or in the field of a hash, that the pattern names with the element for its star. */
+    /** The value of the key or hash field that the pattern names, with the element substituted for its asterisk. */
     private byte @Nullable [] poll(byte[] pattern, byte[] element) {
         if (Arrays.equals(pattern, ELEMENT)) {
             return element;

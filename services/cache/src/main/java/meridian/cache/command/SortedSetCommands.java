@@ -24,7 +24,7 @@ final class SortedSetCommands {
 
     static final List<Command> ALL = List.of(
             OF.write("zadd", -4, "Adds members, or changes their scores.", SortedSetCommands::add),
-            OF.write("zincrby", 4, "Adds to a score.", call -> {
+            OF.write("zincrby", 4, "Increments a score.", call -> {
                 SortedSet set = call.findOr(call.word(1), SortedSet.class, SortedSet::new);
                 Double old = set.score(call.word(3));
                 double score = call.real(2) + (old == null ? 0 : old);
@@ -43,7 +43,7 @@ final class SortedSetCommands {
                 }
                 call.reply().number(removed);
             }),
-            OF.read("zcard", 2, "Returns how many members there are.", call -> {
+            OF.read("zcard", 2, "Returns the number of members.", call -> {
                 SortedSet set = set(call, call.word(1));
                 call.reply().number(set == null ? 0 : set.size());
             }),
@@ -56,14 +56,14 @@ final class SortedSetCommands {
                 call.reply().array(call.count() - 2);
                 call.from(2).forEach(each -> score(call.reply(), set == null ? null : set.score(each)));
             }),
-            OF.read("zrank", -3, "Returns a member's place from the lowest score.", call -> rank(call, false)),
-            OF.read("zrevrank", -3, "Returns a member's place from the highest score.", call -> rank(call, true)),
-            OF.read("zcount", 4, "Counts members by their scores.", call -> {
+            OF.read("zrank", -3, "Returns a member's rank, by ascending score.", call -> rank(call, false)),
+            OF.read("zrevrank", -3, "Returns a member's rank, by descending score.", call -> rank(call, true)),
+            OF.read("zcount", 4, "Counts the members in a score range.", call -> {
                 SortedSet set = set(call, call.word(1));
                 Places places = RangeBound.byScore(set == null ? new SortedSet() : set, call.word(2), call.word(3));
                 call.reply().number(places.size());
             }),
-            OF.read("zlexcount", 4, "Counts members by their names.", call -> {
+            OF.read("zlexcount", 4, "Counts the members in a lexicographical range.", call -> {
                 SortedSet set = set(call, call.word(1));
                 Places places = RangeBound.byMember(set == null ? new SortedSet() : set, call.word(2), call.word(3));
                 call.reply().number(places.size());
@@ -71,34 +71,34 @@ final class SortedSetCommands {
             OF.read(
                     "zrange",
                     -4,
-                    "Returns members in order.",
+                    "Returns a range of members.",
                     call -> Range.read(call, 1, "").reply()),
             OF.read(
                     "zrevrange",
                     -4,
-                    "Returns members from the highest score on.",
+                    "Returns a range of members in reverse order.",
                     call -> Range.read(call, 1, "rev").reply()),
             OF.read(
                     "zrangebyscore",
                     -4,
-                    "Returns members by their scores.",
+                    "Returns the members in a score range.",
                     call -> Range.read(call, 1, "byscore").reply()),
             OF.read(
                     "zrevrangebyscore",
                     -4,
-                    "Returns members by their scores, backwards.",
+                    "Returns the members in a score range, reversed.",
                     call -> Range.read(call, 1, "byscore rev").reply()),
             OF.read(
                     "zrangebylex",
                     -4,
-                    "Returns members by their names.",
+                    "Returns the members in a lexicographical range.",
                     call -> Range.read(call, 1, "bylex").reply()),
             OF.read(
                     "zrevrangebylex",
                     -4,
-                    "Returns members by their names, backwards.",
+                    "Returns a lexicographical range, reversed.",
                     call -> Range.read(call, 1, "bylex rev").reply()),
-            OF.write("zrangestore", -5, Keys.from(1, 2, 1), "Keeps members of another sorted set.", call -> {
+            OF.write("zrangestore", -5, Keys.from(1, 2, 1), "Stores a range of another sorted set.", call -> {
                 SortedSet kept = new SortedSet();
                 Range.read(call, 2, "store").items().forEach(item -> kept.put(item.bytes(), item.score()));
                 call.store(call.word(1), kept, Event.SORTED_SET, "zrangestore");
@@ -107,17 +107,17 @@ final class SortedSetCommands {
             OF.shrink(
                     "zremrangebyrank",
                     4,
-                    "Removes members by their places.",
+                    "Removes the members in a rank range.",
                     call -> removeRange(call, set -> RangeBound.byRank(set, call.number(2), call.number(3)))),
             OF.shrink(
                     "zremrangebyscore",
                     4,
-                    "Removes members by their scores.",
+                    "Removes the members in a score range.",
                     call -> removeRange(call, set -> RangeBound.byScore(set, call.word(2), call.word(3)))),
             OF.shrink(
                     "zremrangebylex",
                     4,
-                    "Removes members by their names.",
+                    "Removes the members in a lexicographical range.",
                     call -> removeRange(call, set -> RangeBound.byMember(set, call.word(2), call.word(3)))),
             OF.shrink("zpopmin", -2, "Removes the members with the lowest scores.", call -> pop(call, true)),
             OF.shrink("zpopmax", -2, "Removes the members with the highest scores.", call -> pop(call, false)),
@@ -125,72 +125,72 @@ final class SortedSetCommands {
                             "bzpopmin",
                             -3,
                             Keys.from(1, -2, 1),
-                            "Removes the lowest member, and waits for one.",
+                            "Pops the lowest member, or blocks.",
                             call -> awaitPop(call, true))
                     .with(Flag.BLOCKING),
             OF.shrink(
                             "bzpopmax",
                             -3,
                             Keys.from(1, -2, 1),
-                            "Removes the highest member, and waits for one.",
+                            "Pops the highest member, or blocks.",
                             call -> awaitPop(call, false))
                     .with(Flag.BLOCKING),
             OF.shrink(
                     "zmpop",
                     -4,
                     Keys.counted(1),
-                    "Removes members of the first set that has any.",
+                    "Pops members from the first non-empty set.",
                     call -> popMany(call, 1, null)),
             OF.shrink(
                             "bzmpop",
                             -5,
                             Keys.counted(2),
-                            "Removes members of the first set that has any, and waits for one.",
+                            "Pops members from the first non-empty set, or blocks.",
                             call -> popMany(call, 2, ListCommands.seconds(call, 1)))
                     .with(Flag.BLOCKING),
-            OF.read("zrandmember", -2, "Returns any members.", SortedSetCommands::random),
-            OF.read("zscan", -3, "Goes on with a walk over all members.", SortedSetCommands::scan),
+            OF.read("zrandmember", -2, "Returns random members.", SortedSetCommands::random),
+            OF.read("zscan", -3, "Iterates over the members.", SortedSetCommands::scan),
             OF.read(
                     "zunion",
                     -3,
                     Keys.counted(1),
-                    "Returns who is in any set.",
+                    "Returns the union of sorted sets.",
                     call -> SetOperation.read(call, 1).reply(SetOperation.Kind.UNION)),
             OF.read(
                     "zinter",
                     -3,
                     Keys.counted(1),
-                    "Returns who is in all sets.",
+                    "Returns the intersection of sorted sets.",
                     call -> SetOperation.read(call, 1).reply(SetOperation.Kind.INTERSECTION)),
             OF.read(
                     "zdiff",
                     -3,
                     Keys.counted(1),
-                    "Returns who is in the first set only.",
+                    "Returns the difference of sorted sets.",
                     call -> SetOperation.read(call, 1).reply(SetOperation.Kind.DIFFERENCE)),
             OF.write(
                     "zunionstore",
                     -4,
                     Keys.counted(2, 1),
-                    "Keeps who is in any set.",
+                    "Stores the union of sorted sets.",
                     call -> SetOperation.read(call, 2).store(SetOperation.Kind.UNION)),
             OF.write(
                     "zinterstore",
                     -4,
                     Keys.counted(2, 1),
-                    "Keeps who is in all sets.",
+                    "Stores the intersection of sorted sets.",
                     call -> SetOperation.read(call, 2).store(SetOperation.Kind.INTERSECTION)),
             OF.write(
                     "zdiffstore",
                     -4,
                     Keys.counted(2, 1),
-                    "Keeps who is in the first set only.",
+                    "Stores the difference of sorted sets.",
                     call -> SetOperation.read(call, 2).store(SetOperation.Kind.DIFFERENCE)),
             OF.read(
                     "zintercard",
                     -3,
                     Keys.counted(1),
-                    "Counts who is in all sets.",
+                    "Returns the size of the intersection.",
                     call -> SetOperation.read(call, 1).count()));
 
     private SortedSetCommands() {}
@@ -320,7 +320,7 @@ final class SortedSetCommands {
         }
     }
 
-    /** Members with their scores, one after the other or, for newer clients, in pairs. */
+    /** Members with their scores: flat, or in pairs for RESP3. */
     static void reply(Reply reply, List<Item> items, boolean withScores) {
         boolean pairs = withScores && reply.isResp3();
         reply.array(withScores && !pairs ? items.size() * 2 : items.size());
@@ -335,7 +335,7 @@ final class SortedSetCommands {
         }
     }
 
-    /** What a command asks for of one sorted set. */
+    /** A range query on one sorted set. */
     private static final class Range {
         private final Call call;
         private final int place;
@@ -353,8 +353,8 @@ final class SortedSetCommands {
         }
 
         /**
-         * @param place of the key; the borders and options follow it
-         * @param fixed what the command's name says of it
+         * @param place of the key; the bounds and options follow it
+         * @param fixed the options implied by the command's name
          */
         static Range read(Call call, int place, String fixed) {
             Range range = new Range(call, place);

@@ -20,19 +20,18 @@ import meridian.cache.engine.Event;
 import meridian.cache.engine.Reply;
 import org.jspecify.annotations.Nullable;
 
-/** Streams, and groups that share their entries. */
+/** Stream commands. */
 final class StreamCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.STREAM);
     static final String BAD_ID = "ERR Invalid stream ID specified as stream command argument";
     private static final double MILLIS = 1000;
 
-    /** The keys of those that read: the first half of what follows {@code STREAMS}. */
+    /** The keys of the read commands: the first half of the arguments after {@code STREAMS}. */
     private static final Keys STREAMS = args -> {
         for (int i = 1; i < args.length; i++) {
             if (new String(args[i], StandardCharsets.ISO_8859_1).equalsIgnoreCase("streams")) {
                 int first = i + 1;
-                return IntStream.range(first, first + (args.length - first) / 2)
-                        .toArray();
+                return IntStream.range(first, first + (args.length - first) / 2).toArray();
             }
         }
         return new int[0];
@@ -40,12 +39,12 @@ final class StreamCommands {
 
     static final List<Command> ALL = List.of(
             OF.write("xadd", -5, "Adds an entry to a stream.", StreamCommands::add),
-            OF.read("xlen", 2, "Returns how many entries there are.", call -> {
+            OF.read("xlen", 2, "Returns the number of entries.", call -> {
                 Stream stream = stream(call, call.word(1));
                 call.reply().number(stream == null ? 0 : stream.size());
             }),
-            OF.read("xrange", -4, "Returns entries of a stretch.", call -> range(call, false)),
-            OF.read("xrevrange", -4, "Returns entries of a stretch, backwards.", call -> range(call, true)),
+            OF.read("xrange", -4, "Returns a range of entries.", call -> range(call, false)),
+            OF.read("xrevrange", -4, "Returns a range of entries in reverse order.", call -> range(call, true)),
             OF.shrink("xdel", -3, "Removes entries.", StreamCommands::delete),
             OF.shrink("xtrim", -4, "Removes the oldest entries.", call -> {
                 Stream stream = stream(call, call.word(1));
@@ -59,22 +58,17 @@ final class StreamCommands {
                 }
                 call.reply().number(removed);
             }),
-            OF.read(
-                            "xread",
-                            -4,
-                            STREAMS,
-                            "Returns entries behind some places, and waits for them.",
-                            StreamCommands::read)
+            OF.read("xread", -4, STREAMS, "Returns the entries after given IDs, or blocks.", StreamCommands::read)
                     .with(Flag.BLOCKING),
             OF.write(
                             "xreadgroup",
                             -7,
                             STREAMS,
-                            "Hands entries to a member of a group, and waits for them.",
+                            "Delivers entries to a group's consumer, or blocks.",
                             StreamCommands::readGroup)
                     .with(Flag.BLOCKING),
-            OF.write("xsetid", -3, "Sets the place of the latest entry.", StreamCommands::setId),
-            OF.shrink("xack", -4, "Takes entries as done.", call -> {
+            OF.write("xsetid", -3, "Sets the last ID of a stream.", StreamCommands::setId),
+            OF.shrink("xack", -4, "Acknowledges entries.", call -> {
                 Stream stream = stream(call, call.word(1));
                 StreamGroup group = stream == null ? null : stream.groups().get(call.text(2));
                 List<StreamId> ids = ids(call, 3);
@@ -86,11 +80,11 @@ final class StreamCommands {
                                                 .filter(group::acknowledge)
                                                 .count());
             }),
-            OF.write("xgroup", -2, Keys.from(2, 2, 1), "Manages groups of a stream.", GroupCommands::run),
-            OF.read("xinfo", -2, Keys.from(2, 2, 1), "Tells about a stream and its groups.", GroupCommands::info),
-            OF.read("xpending", -3, "Tells what a group was handed and has not done.", GroupCommands::pending),
-            OF.write("xclaim", -6, "Takes over entries from another member.", GroupCommands::claim),
-            OF.write("xautoclaim", -6, "Takes over entries that were not done in time.", GroupCommands::claimOld));
+            OF.write("xgroup", -2, Keys.from(2, 2, 1), "Manages the consumer groups of a stream.", GroupCommands::run),
+            OF.read("xinfo", -2, Keys.from(2, 2, 1), "Describes a stream and its groups.", GroupCommands::info),
+            OF.read("xpending", -3, "Returns a group's pending entries.", GroupCommands::pending),
+            OF.write("xclaim", -6, "Claims entries from another consumer.", GroupCommands::claim),
+            OF.write("xautoclaim", -6, "Claims entries that have been pending too long.", GroupCommands::claimOld));
 
     private StreamCommands() {}
 
@@ -98,7 +92,7 @@ final class StreamCommands {
         return call.find(key, Stream.class);
     }
 
-    /** @param missing stands for the number if there is none */
+    /** @param missing the default sequence number */
     static StreamId id(String text, long missing) {
         int dash = text.indexOf('-');
         try {
@@ -118,7 +112,7 @@ final class StreamCommands {
         return ids;
     }
 
-    /** Which entries go when others come. */
+    /** The trimming options. */
     private static final class Trimming {
         static final Trimming NONE = new Trimming(0, 0);
         private static final long ROUGH = 100;
@@ -134,7 +128,7 @@ final class StreamCommands {
             this.most = most;
         }
 
-        /** Where the command goes on. */
+        /** The index of the next argument. */
         int next() {
             return next;
         }
@@ -170,7 +164,7 @@ final class StreamCommands {
 
         int apply(Stream stream) {
             int removed = 0;
-            // Who says about does not want to pay for every single one.
+            // Approximate trimming works in batches.
             long spared = rough ? ROUGH : 0;
             if (rough && excess(stream) < spared) {
                 return 0;
@@ -197,13 +191,13 @@ final class StreamCommands {
 
     private static void add(Call call) {
         byte[] key = call.word(1);
-        boolean make = true;
+        boolean create = true;
         Trimming trimming = Trimming.NONE;
         int next = 2;
         for (boolean option = true; option; ) {
             switch (call.option(next)) {
                 case "nomkstream" -> {
-                    make = false;
+                    create = false;
                     next++;
                 }
                 case "maxlen", "minid" -> {
@@ -219,7 +213,7 @@ final class StreamCommands {
             throw new CommandError("ERR wrong number of arguments for 'xadd' command");
         }
         Stream found = stream(call, key);
-        if (found == null && !make) {
+        if (found == null && !create) {
             call.reply().nothing();
             return;
         }
@@ -271,9 +265,9 @@ final class StreamCommands {
     }
 
     /**
-     * A border of a stretch.
+     * A range bound.
      *
-     * @param begin is it the lower one?
+     * @param begin whether it is the lower one
      */
     static StreamId border(String text, boolean begin) {
         if (text.equals("-")) {
@@ -313,7 +307,7 @@ final class StreamCommands {
         entries(call.reply(), first(backwards ? found.descendingMap() : found, count), Long.MAX_VALUE);
     }
 
-    /** To count all of a long stretch would take longer than to return its beginning. */
+    /** Counting a long range would take longer than returning its first entries. */
     private static Map<StreamId, List<byte[]>> first(Map<StreamId, List<byte[]>> entries, long count) {
         Map<StreamId, List<byte[]>> first = new LinkedHashMap<>();
         for (Map.Entry<StreamId, List<byte[]>> each : entries.entrySet()) {
@@ -358,7 +352,7 @@ final class StreamCommands {
         call.reply().ok();
     }
 
-    /** What the options before {@code STREAMS} say, and the keys and places behind it. */
+    /** The options before {@code STREAMS}, and the keys and IDs after it. */
     private static final class Reading {
         private final List<byte[]> keys = new ArrayList<>();
         private int places;
@@ -403,7 +397,7 @@ final class StreamCommands {
             Stream stream = stream(call, key);
             String text = call.text(place);
             if (text.equals("$")) {
-                // From now on, also when it is tried again.
+                // Fixed now, so that retries use the same ID.
                 StreamId last = stream == null ? StreamId.MIN : stream.last();
                 call.args()[place] = last.toString().getBytes(StandardCharsets.US_ASCII);
             }
@@ -421,7 +415,7 @@ final class StreamCommands {
         reply(call, reading, replies);
     }
 
-    /** Of each stream that has something, or else later. */
+    /** Replies with each non-empty stream, or blocks. */
     private static void reply(Call call, Reading reading, List<Runnable> streams) {
         if (streams.isEmpty()) {
             await(call, reading);
@@ -516,7 +510,7 @@ final class StreamCommands {
         }
     }
 
-    /** What a consumer has had already; of entries that are gone only the places. */
+    /** A consumer's pending entries; only the IDs of deleted ones. */
     private static void history(Call call, Stream stream, NavigableMap<StreamId, Delivery> own, long most) {
         List<Map.Entry<StreamId, Delivery>> shown =
                 own.entrySet().stream().limit(most).toList();
@@ -534,7 +528,7 @@ final class StreamCommands {
         }
     }
 
-    /** For commands that need the key to be there. */
+    /** For commands that need the key to exist. */
     static Stream require(Call call, byte[] key, String problem) {
         Stream stream = stream(call, key);
         if (stream == null) {

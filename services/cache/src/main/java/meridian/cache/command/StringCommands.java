@@ -13,27 +13,23 @@ import meridian.cache.engine.Event;
 import meridian.cache.engine.Numbers;
 import org.jspecify.annotations.Nullable;
 
-/** Strings. */
+/** String commands. */
 final class StringCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.STRING);
 
     static final List<Command> ALL = List.of(
             OF.read("get", 2, "Returns the string at a key.", StringCommands::get),
             OF.write("set", -3, "Sets the string at a key.", StringCommands::set),
-            OF.write("setnx", 3, "Sets the string at a key that is not there.", call -> {
+            OF.write("setnx", 3, "Sets a string if the key does not exist.", call -> {
                 boolean free = call.db().find(call.word(1)) == Keyspace.NONE;
                 if (free) {
                     put(call, call.word(1), call.word(2), Keyspace.NEVER);
                 }
                 call.reply().truth(free);
             }),
-            OF.write("setex", 4, "Sets a string that ends after some seconds.", call -> setEnding(call, Expiry.EX)),
-            OF.write(
-                    "psetex",
-                    4,
-                    "Sets a string that ends after some milliseconds.",
-                    call -> setEnding(call, Expiry.PX)),
-            OF.write("getset", 3, "Sets a string and returns the one before it.", call -> {
+            OF.write("setex", 4, "Sets a string with a TTL in seconds.", call -> setExpiring(call, Expiry.EX)),
+            OF.write("psetex", 4, "Sets a string with a TTL in milliseconds.", call -> setExpiring(call, Expiry.PX)),
+            OF.write("getset", 3, "Sets a string and returns the previous one.", call -> {
                 call.reply().bulkOrNull(copy(call.string(call.word(1))));
                 put(call, call.word(1), call.word(2), Keyspace.NEVER);
             }),
@@ -42,13 +38,13 @@ final class StringCommands {
                 call.reply().bulkOrNull(found);
                 call.delete(call.word(1));
             }),
-            OF.write("getex", -2, "Returns a string and changes when its key ends.", StringCommands::getEx),
+            OF.write("getex", -2, "Returns a string and changes its expiry.", StringCommands::getEx),
             OF.read("mget", -2, Keys.from(1, -1, 1), "Returns the strings at several keys.", StringCommands::getMany),
             OF.write("mset", -3, Keys.from(1, -1, 2), "Sets several strings at once.", call -> {
                 setMany(call);
                 call.reply().ok();
             }),
-            OF.write("msetnx", -3, Keys.from(1, -1, 2), "Sets several strings if none is there.", call -> {
+            OF.write("msetnx", -3, Keys.from(1, -1, 2), "Sets several strings if none of the keys exists.", call -> {
                 requirePairs(call);
                 boolean free = true;
                 for (int i = 1; i < call.count(); i += 2) {
@@ -59,26 +55,26 @@ final class StringCommands {
                 }
                 call.reply().truth(free);
             }),
-            OF.write("append", 3, "Adds to the end of a string.", StringCommands::append),
+            OF.write("append", 3, "Appends to a string.", StringCommands::append),
             OF.read("strlen", 2, "Returns the length of a string.", call -> {
                 Keyspace.Text text = call.string(call.word(1));
                 call.reply().number(text == null ? 0 : text.length());
             }),
-            OF.read("getrange", 4, "Returns a part of a string.", StringCommands::range),
-            OF.read("substr", 4, "Returns a part of a string.", StringCommands::range),
-            OF.write("setrange", 4, "Writes over a part of a string.", StringCommands::setRange),
-            OF.write("incr", 2, "Adds one to a number.", call -> add(call, 1)),
-            OF.write("decr", 2, "Takes one from a number.", call -> add(call, -1)),
-            OF.write("incrby", 3, "Adds to a number.", call -> add(call, call.number(2))),
-            OF.write("decrby", 3, "Takes from a number.", call -> {
+            OF.read("getrange", 4, "Returns a substring.", StringCommands::range),
+            OF.read("substr", 4, "Returns a substring.", StringCommands::range),
+            OF.write("setrange", 4, "Overwrites a part of a string.", StringCommands::setRange),
+            OF.write("incr", 2, "Increments an integer by one.", call -> add(call, 1)),
+            OF.write("decr", 2, "Decrements an integer by one.", call -> add(call, -1)),
+            OF.write("incrby", 3, "Increments an integer.", call -> add(call, call.number(2))),
+            OF.write("decrby", 3, "Decrements an integer.", call -> {
                 long by = call.number(2);
                 if (by == Long.MIN_VALUE) {
                     throw new CommandError("ERR decrement would overflow");
                 }
                 add(call, -by);
             }),
-            OF.write("incrbyfloat", 3, "Adds to a number with a fraction.", StringCommands::addReal),
-            OF.read("lcs", -3, Keys.from(1, 2, 1), "Finds what two strings have in common.", StringCommands::common));
+            OF.write("incrbyfloat", 3, "Increments a float.", StringCommands::addReal),
+            OF.read("lcs", -3, Keys.from(1, 2, 1), "Finds the longest common subsequence.", StringCommands::common));
 
     private StringCommands() {}
 
@@ -103,7 +99,7 @@ final class StringCommands {
         }
     }
 
-    private static void setEnding(Call call, Expiry unit) {
+    private static void setExpiring(Call call, Expiry unit) {
         put(call, call.word(1), call.word(3), unit.future(call, call.number(2)));
         call.reply().ok();
     }
@@ -217,7 +213,7 @@ final class StringCommands {
         byte[] more = call.word(2);
         byte[] all = more;
         if (text != null) {
-            call.requireRoom((long) text.length() + more.length);
+            call.requireCapacity((long) text.length() + more.length);
             all = Arrays.copyOfRange(text.array(), text.offset(), text.offset() + text.length() + more.length);
             System.arraycopy(more, 0, all, text.length(), more.length);
         }
@@ -254,7 +250,7 @@ final class StringCommands {
             call.reply().number(length);
             return;
         }
-        call.requireRoom(offset + part.length);
+        call.requireCapacity(offset + part.length);
         byte[] next = new byte[Math.max(length, (int) offset + part.length)];
         if (text != null) {
             System.arraycopy(text.array(), text.offset(), next, 0, length);
@@ -283,7 +279,7 @@ final class StringCommands {
         call.reply().number(sum);
     }
 
-    /** Exact, as far as digits go. Used for fields of hashes, too. */
+    /** Exact decimal addition. Also used for hash fields. */
     static byte[] sum(byte @Nullable [] before, byte[] by, String noNumber) {
         Double old = before == null ? Double.valueOf(0) : Numbers.parseReal(before);
         Double more = Numbers.parseReal(by);

@@ -6,7 +6,7 @@ import meridian.cache.engine.Call;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Command.Flag;
 
-/** Several commands as one. */
+/** Transaction commands. */
 final class TransactionCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.TRANSACTIONS);
 
@@ -14,18 +14,18 @@ final class TransactionCommands {
             OF.other(
                     "multi",
                     1,
-                    "Keeps what follows for the end of a transaction.",
+                    "Starts a transaction.",
                     call -> {
                         call.begin();
                         call.reply().ok();
                     },
                     Flag.IMMEDIATE,
                     Flag.NOSCRIPT),
-            OF.other("exec", 1, "Runs what was kept.", Call::execute, Flag.IMMEDIATE, Flag.NOSCRIPT),
+            OF.other("exec", 1, "Runs the queued commands.", Call::execute, Flag.IMMEDIATE, Flag.NOSCRIPT),
             OF.other(
                     "discard",
                     1,
-                    "Forgets what was kept.",
+                    "Discards the queued commands.",
                     call -> {
                         call.discard();
                         call.reply().ok();
@@ -38,7 +38,7 @@ final class TransactionCommands {
                     -2,
                     Command.Keys.from(1, -1, 1),
                     Set.of(Flag.IMMEDIATE, Flag.NOSCRIPT, Flag.READONLY),
-                    "Lets the next transaction fail if somebody changes the keys before.",
+                    "Makes the next transaction fail if the keys change before it.",
                     call -> {
                         call.watch();
                         call.reply().ok();
@@ -46,7 +46,7 @@ final class TransactionCommands {
             OF.other(
                     "unwatch",
                     1,
-                    "Watches no key any more.",
+                    "Unwatches all keys.",
                     call -> {
                         call.unwatch();
                         call.reply().ok();

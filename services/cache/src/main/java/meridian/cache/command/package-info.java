@@ -1,4 +1,4 @@
-/** The commands, by what they are about. */
+/** The commands, by group. */
 @NullMarked
 package meridian.cache.command;
 

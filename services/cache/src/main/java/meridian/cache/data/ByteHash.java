@@ -6,14 +6,14 @@ import java.util.function.BiConsumer;
 import meridian.base.Randomness;
 import org.jspecify.annotations.Nullable;
 
-/** Fields with values, of which each may have a time at which it ends. */
+/** A hash with per-field expiry. */
 public final class ByteHash extends Collection {
-    /** A time that never comes. */
+    /** No expiry. */
     public static final long NEVER = 0;
 
     private final ByteMap<byte[]> fields = new ByteMap<>();
 
-    /** Only of those that end. */
+    /** Only for fields with an expiry. */
     private final ByteMap<Long> ends = new ByteMap<>();
 
     private long nextEnd = Long.MAX_VALUE;
@@ -32,7 +32,7 @@ public final class ByteHash extends Collection {
         return fields.get(field);
     }
 
-    /** The field then ends no more. Returns whether it is new. */
+    /** Clears the field's expiry. Returns whether it is new. */
     public boolean put(byte[] field, byte[] value) {
         if (!ends.isEmpty()) {
             setEnd(field, NEVER);
@@ -40,7 +40,7 @@ public final class ByteHash extends Collection {
         return replace(field, value);
     }
 
-    /** Leaves the time at which the field ends. */
+    /** Keeps the field's expiry. */
     public boolean replace(byte[] field, byte[] value) {
         long before = fields.bytes();
         byte[] old = fields.put(field, value);
@@ -82,7 +82,7 @@ public final class ByteHash extends Collection {
         grew(ends.bytes() - before);
     }
 
-    /** Removes the fields that have ended. Returns them. */
+    /** Removes and returns the expired fields. */
     public List<byte[]> expire(long now) {
         if (now < nextEnd) {
             return List.of();

@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A list of byte strings, quick at both ends and at any place that is known by its number. */
+/** A list of byte strings, with fast access at both ends and by index. */
 public final class ByteList extends Collection {
     private static final int SLOTS_MIN = 4;
 
@@ -83,7 +83,7 @@ public final class ByteList extends Collection {
         }
     }
 
-    /** What is at that place and behind it moves. */
+    /** Shifts the elements from that index on. */
     public void add(int index, byte[] element) {
         addLast(element);
         saveAll();
@@ -93,7 +93,7 @@ public final class ByteList extends Collection {
         ring[slot(index)] = element;
     }
 
-    /** Removes up to so many equal elements, from the last one on if the count is negative; all if it is 0. */
+    /** Removes up to this many equal elements, from the tail if the count is negative; all if it is 0. */
     public int remove(byte[] element, int count) {
         int most = count == 0 ? size : Math.abs(count);
         boolean[] going = new boolean[size];

@@ -6,8 +6,8 @@ import meridian.base.Randomness;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A hash table from byte strings to values, which can be walked in steps while it changes. Its slots follow the order of the
- * hashes, whatever its size: so a place in a walk is a hash, and stays good when the table grows.
+ * A hash table from byte strings to values that can be scanned while it changes. Slots are in hash order at any size,
+ * so a cursor is a hash and survives a resize.
  */
 public final class ByteMap<V> {
     private static final int SLOTS_MIN = 4;
@@ -26,7 +26,7 @@ public final class ByteMap<V> {
         return size == 0;
     }
 
-    /** What it takes in memory, without the values. */
+    /** Its memory usage, without the values. */
     long bytes() {
         return bytes;
     }
@@ -68,7 +68,7 @@ public final class ByteMap<V> {
         return keys[find(key, Hashing.hash(key))] != null;
     }
 
-    /** Returns what was there before. */
+    /** Returns the previous value. */
     public @Nullable V put(byte[] key, V value) {
         int hash = Hashing.hash(key);
         int slot = find(key, hash);
@@ -109,7 +109,7 @@ public final class ByteMap<V> {
         }
     }
 
-    /** Returns what was there. */
+    /** Returns the removed value. */
     public @Nullable V remove(byte[] key) {
         int slot = find(key, Hashing.hash(key));
         byte[] there = keys[slot];
@@ -126,7 +126,7 @@ public final class ByteMap<V> {
         return removed;
     }
 
-    /** Moves those up that stand behind the gap because their own places were taken. */
+    /** Backward-shift deletion: moves displaced entries into the gap. */
     private void close(int gap) {
         int free = gap;
         for (int slot = next(gap); keys[slot] != null; slot = next(slot)) {
@@ -158,11 +158,11 @@ public final class ByteMap<V> {
     }
 
     /**
-     * Goes on with a walk that sees everything that is there from its beginning to its end, some of it maybe twice.
+     * One step of a scan that visits every entry that exists throughout, some possibly twice.
      *
-     * @param cursor where the last step ended; 0 to begin
-     * @param count after about so many the step ends
-     * @return where to go on, or 0 at the end
+     * @param cursor from the last step; 0 to start
+     * @param count the approximate entries per step
+     * @return the next cursor, or 0 at the end
      */
     public long scan(long cursor, int count, BiConsumer<? super byte[], ? super V> visitor) {
         int shift = Integer.SIZE - Integer.numberOfTrailingZeros(keys.length);
@@ -181,7 +181,7 @@ public final class ByteMap<V> {
         return 0;
     }
 
-    /** Any of them, each as likely as the next. It must not be empty. */
+    /** A uniformly random key. The map must not be empty. */
     public byte[] random(Randomness randomness) {
         while (true) {
             byte[] key = keys[randomness.nextInt(keys.length)];

@@ -1,6 +1,6 @@
 package meridian.cache.data;
 
-/** A value with elements. It counts what it takes in memory. */
+/** A value with elements, which tracks its memory usage. */
 public abstract sealed class Collection permits ByteList, ByteSet, ByteHash, SortedSet, Stream {
     private static final int OVERHEAD = 64;
 
@@ -23,14 +23,14 @@ public abstract sealed class Collection permits ByteList, ByteSet, ByteHash, Sor
         return bytes;
     }
 
-    /** By how much it has grown since somebody asked. */
+    /** Its growth since the last call. */
     final long report() {
         long growth = bytes - reported;
         reported = bytes;
         return growth;
     }
 
-    /** Nobody counts it any more. Returns how much was reported of it. */
+    /** Stops its accounting. Returns the bytes reported so far. */
     final long reset() {
         long all = reported;
         reported = 0;

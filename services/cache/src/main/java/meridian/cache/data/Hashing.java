@@ -5,7 +5,7 @@ import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
 import meridian.base.Machine;
 
-/** The hash of a byte string. It differs from process to process, so that nobody can choose keys that collide. */
+/** Hash function for byte strings, seeded per process against collision attacks. */
 final class Hashing {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final long SEED = Machine.randomness().nextLong();

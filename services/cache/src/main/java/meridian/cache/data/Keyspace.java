@@ -8,21 +8,22 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.LongConsumer;
 import meridian.base.Randomness;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All keys of a database with their values. Keys and short strings are packed into large arrays, so that the garbage collector
- * has little to look at, however many there are. An entry is known by its address until the next change.
+ * All keys and values of a database. Keys and short strings are packed into large slabs, to keep garbage collection
+ * cheap. An entry's address is valid until the next change.
  *
- * <p>Entries are only ever added behind the last one. When an eighth of the memory holds what is no longer wanted, the arrays
- * with the least in them are emptied, a few entries with each change. The index is in the order of hashes, as in {@link ByteMap}.
+ * <p>Entries are only appended. When an eighth of the memory is garbage, the emptiest slabs are compacted, a few
+ * entries per change. The index is in hash order, as in {@link ByteMap}.
  */
 public final class Keyspace {
-    /** The address of nothing. */
+    /** The null address. */
     public static final long NONE = -1;
 
-    /** For keys that do not end. */
+    /** For keys without an expiry. */
     public static final long NEVER = 0;
 
     public static final int KEY_BYTES_MAX = 0xFFFF;
@@ -31,12 +32,12 @@ public final class Keyspace {
     private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
     private static final VarHandle SHORT = MethodHandles.byteArrayViewVarHandle(short[].class, ByteOrder.LITTLE_ENDIAN);
 
-    /** Small enough not to be treated as a single huge object by the collector. */
+    /** Small enough not to be a humongous object for the collector. */
     private static final int SLAB_BITS = 20;
 
     private static final int SLAB_BYTES = (1 << SLAB_BITS) - 64;
 
-    // An entry: when it was touched, its end, what it is, the lengths of its key and its value, the key, the value.
+    // Entry layout: access time, expiry, kind, key and value lengths, key, value.
     private static final int TOUCHED = 0;
     private static final int END = 4;
     private static final int VALUE_LENGTH = 12;
@@ -44,21 +45,16 @@ public final class Keyspace {
     private static final int KIND = 18;
     private static final int HEADER = 20;
 
-    // Behind the last entry of a slab is 0.
+    // A 0 follows the last entry of a slab.
     private static final byte TEXT = 1;
     /** The value is the number of an object. */
     private static final byte OBJECT = 2;
-    /** Longer strings are objects: to move them would take long. */
+    /** Longer strings are objects, since moving them would be slow. */
     private static final int TEXT_BYTES_MAX = 32 << 10;
 
-    private static final int SEGMENT_BITS = 8;
-    private static final int SLOTS_MIN = 8;
     private static final int CLEANED_AT_ONCE = 8;
 
-    /** Of each part of the hashes, a table of {@code hash:32 | address/8:32}; 0 for a free slot. */
-    private final long[][] segments = new long[1 << SEGMENT_BITS][];
-
-    private final int[] counts = new int[1 << SEGMENT_BITS];
+    private final KeyIndex index = new KeyIndex(this::isKey);
     private final List<byte @Nullable []> slabs = new ArrayList<>();
     private final Deque<Integer> freeSlabs = new ArrayDeque<>();
     private final List<@Nullable Object> objects = new ArrayList<>();
@@ -71,7 +67,6 @@ public final class Keyspace {
     private int size;
     private int ending;
     private long liveBytes;
-    private long indexBytes;
     private long objectBytes;
     private int allocated;
 
@@ -79,57 +74,19 @@ public final class Keyspace {
         return size;
     }
 
-    /** How many keys have an end. */
+    /** The number of keys with an expiry. */
     public int ending() {
         return ending;
     }
 
-    /** What all of it takes in memory, whether anything is in it or not. */
+    /** Allocated memory, including garbage. */
     public long bytes() {
-        return (long) allocated * SLAB_BYTES + indexBytes + objectBytes;
+        return (long) allocated * SLAB_BYTES + index.bytes() + objectBytes;
     }
 
-    /** What it takes in memory once it is tidied up. */
+    /** Memory usage after compaction. */
     public long liveBytes() {
-        return liveBytes + indexBytes + objectBytes;
-    }
-
-    // The index.
-
-    private static int homeBits(long[] table) {
-        return Integer.numberOfTrailingZeros(table.length);
-    }
-
-    private static int home(int hash, long[] table) {
-        return hash << SEGMENT_BITS >>> (Integer.SIZE - homeBits(table));
-    }
-
-    private static int hashOf(long word) {
-        return (int) (word >>> Integer.SIZE);
-    }
-
-    private static long addressOf(long word) {
-        // One is added, so that no word is 0.
-        return ((word & 0xFFFF_FFFFL) - 1) << 3;
-    }
-
-    private static long word(int hash, long address) {
-        return (long) hash << Integer.SIZE | ((address >>> 3) + 1);
-    }
-
-    /** The slot of the key's entry in its segment, or -1. */
-    private int slot(byte[] key, int hash, long @Nullable [] table) {
-        if (table == null) {
-            return -1;
-        }
-        int slot = home(hash, table);
-        for (long word = table[slot]; word != 0; word = table[slot]) {
-            if (hashOf(word) == hash && isKey(addressOf(word), key)) {
-                return slot;
-            }
-            slot = (slot + 1) & (table.length - 1);
-        }
-        return -1;
+        return liveBytes + index.bytes() + objectBytes;
     }
 
     private boolean isKey(long address, byte[] key) {
@@ -137,57 +94,6 @@ public final class Keyspace {
         int at = offset(address);
         return keyLength(slab, at) == key.length
                 && Arrays.equals(slab, at + HEADER, at + HEADER + key.length, key, 0, key.length);
-    }
-
-    private void index(int hash, long address) {
-        int number = hash >>> (Integer.SIZE - SEGMENT_BITS);
-        long[] table = segments[number];
-        if (table == null) {
-            table = new long[SLOTS_MIN];
-            segments[number] = table;
-            indexBytes += (long) SLOTS_MIN * Long.BYTES;
-        } else if (counts[number] + 1 > table.length - table.length / 4) {
-            table = resize(number, table.length * 2);
-        }
-        enter(table, word(hash, address));
-        counts[number]++;
-    }
-
-    private static void enter(long[] table, long word) {
-        int slot = home(hashOf(word), table);
-        while (table[slot] != 0) {
-            slot = (slot + 1) & (table.length - 1);
-        }
-        table[slot] = word;
-    }
-
-    private long[] resize(int number, int slots) {
-        long[] old = segments[number];
-        long[] table = new long[slots];
-        for (long word : old) {
-            if (word != 0) {
-                enter(table, word);
-            }
-        }
-        indexBytes += (long) (slots - old.length) * Long.BYTES;
-        segments[number] = table;
-        return table;
-    }
-
-    private void free(int number, long[] table, int gap) {
-        int mask = table.length - 1;
-        int free = gap;
-        for (int slot = (gap + 1) & mask; table[slot] != 0; slot = (slot + 1) & mask) {
-            if (((slot - home(hashOf(table[slot]), table)) & mask) >= ((slot - free) & mask)) {
-                table[free] = table[slot];
-                free = slot;
-            }
-        }
-        table[free] = 0;
-        counts[number]--;
-        if (table.length > SLOTS_MIN && counts[number] < table.length / 8) {
-            resize(number, table.length / 2);
-        }
     }
 
     // The slabs.
@@ -218,7 +124,7 @@ public final class Keyspace {
         return padded(keyLength(slab, at), (int) INT.get(slab, at + VALUE_LENGTH));
     }
 
-    /** Makes room behind the last entry. */
+    /** Allocates after the last entry. */
     private long reserve(int bytes) {
         if (used + bytes > SLAB_BYTES) {
             Integer free = freeSlabs.poll();
@@ -247,7 +153,7 @@ public final class Keyspace {
         liveBytes -= bytes;
     }
 
-    /** Goes on emptying the slab that has the least in it. */
+    /** Continues compacting the emptiest slab. */
     private void clean() {
         if (victim < 0) {
             long dead = (long) allocated * SLAB_BYTES - liveBytes;
@@ -284,7 +190,7 @@ public final class Keyspace {
 
     private void retire(byte[] slab) {
         if (freeSlabs.isEmpty()) {
-            // What is behind the last entry has to look like nothing.
+            // The space after the last entry must be zero.
             Arrays.fill(slab, (byte) 0);
             freeSlabs.add(victim);
         } else {
@@ -298,24 +204,22 @@ public final class Keyspace {
     private void move(long address, byte[] slab, int bytes) {
         byte[] key = key(address);
         int hash = Hashing.hash(key);
-        long[] table = segments[hash >>> (Integer.SIZE - SEGMENT_BITS)];
-        int slot = slot(key, hash, table);
-        if (slot >= 0 && addressOf(table[slot]) == address) {
+        int slot = index.slot(key, hash);
+        if (slot >= 0 && index.address(hash, slot) == address) {
             long next = reserve(bytes);
             System.arraycopy(slab, offset(address), slab(next), offset(next), bytes);
             live[victim] -= bytes;
             liveBytes -= bytes;
-            table[slot] = word(hash, next);
+            index.setAddress(hash, slot, next);
         }
     }
 
-    // What others see.
+    // Public operations.
 
     public long find(byte[] key) {
         int hash = Hashing.hash(key);
-        long[] table = segments[hash >>> (Integer.SIZE - SEGMENT_BITS)];
-        int slot = slot(key, hash, table);
-        return slot < 0 ? NONE : addressOf(table[slot]);
+        int slot = index.slot(key, hash);
+        return slot < 0 ? NONE : index.address(hash, slot);
     }
 
     public byte[] key(long address) {
@@ -324,7 +228,7 @@ public final class Keyspace {
         return Arrays.copyOfRange(slab, at + HEADER, at + HEADER + keyLength(slab, at));
     }
 
-    /** The end of the entry in milliseconds since 1970, or {@link #NEVER}. */
+    /** The entry's expiry in Unix milliseconds, or {@link #NEVER}. */
     public long end(long address) {
         return (long) LONG.get(slab(address), offset(address) + END);
     }
@@ -337,7 +241,7 @@ public final class Keyspace {
         LONG.set(slab(address), offset(address) + END, unixMillis);
     }
 
-    /** What the key and its value take in memory. */
+    /** The memory usage of the key and its value. */
     public long entryBytesWithValue(long address) {
         long outside = 0;
         if (isObject(address)) {
@@ -348,7 +252,7 @@ public final class Keyspace {
         return entryBytes(address) + Long.BYTES + outside;
     }
 
-    /** When it was last used, by whatever count its owner has. */
+    /** Its last access time, in the caller's units. */
     public int touched(long address) {
         return (int) INT.get(slab(address), offset(address) + TOUCHED);
     }
@@ -361,7 +265,7 @@ public final class Keyspace {
         return slab(address)[offset(address) + KIND] == OBJECT;
     }
 
-    /** The value if it is no string. */
+    /** The value if it is not a string. */
     public @Nullable Collection collection(long address) {
         return isObject(address) && object(address) instanceof Collection collection ? collection : null;
     }
@@ -376,7 +280,7 @@ public final class Keyspace {
         return (int) INT.get(slab, at + HEADER + keyLength(slab, at));
     }
 
-    /** The value of a string, where it lies. It is to be read before the next change. */
+    /** A view of a string value, valid until the next change. */
     public Text text(long address) {
         if (isObject(address)) {
             byte[] text = (byte[]) object(address);
@@ -416,7 +320,7 @@ public final class Keyspace {
         }
     }
 
-    /** Replaces what was there. */
+    /** Replaces any existing value. */
     public long put(byte[] key, byte[] text, long end, int time) {
         save(key);
         if (text.length <= TEXT_BYTES_MAX) {
@@ -426,7 +330,7 @@ public final class Keyspace {
         return put(key, OBJECT, reference(text), end, time);
     }
 
-    /** Replaces what was there. */
+    /** Replaces any existing value. */
     public long put(byte[] key, Collection collection, long end, int time) {
         save(key);
         objectBytes += collection.report();
@@ -467,7 +371,7 @@ public final class Keyspace {
         }
     }
 
-    /** To be told when a collection has changed. */
+    /** Call it after a collection has changed. */
     public void changed(Collection collection) {
         objectBytes += collection.report();
     }
@@ -488,21 +392,20 @@ public final class Keyspace {
     private long put(byte[] key, byte kind, byte[] value, long end, int time) {
         clean();
         int hash = Hashing.hash(key);
-        int number = hash >>> (Integer.SIZE - SEGMENT_BITS);
-        int slot = slot(key, hash, segments[number]);
+        int slot = index.slot(key, hash);
         int bytes = padded(key.length, value.length);
         long address;
         if (slot < 0) {
             address = reserve(bytes);
-            index(hash, address);
+            index.insert(hash, address);
             size++;
         } else {
-            address = addressOf(segments[number][slot]);
+            address = index.address(hash, slot);
             forget(address);
             if (entryBytes(address) != bytes) {
                 release(address);
                 address = reserve(bytes);
-                segments[number][slot] = word(hash, address);
+                index.setAddress(hash, slot, address);
             }
         }
         byte[] slab = slab(address);
@@ -518,7 +421,7 @@ public final class Keyspace {
         return address;
     }
 
-    /** What belongs to an entry outside its slab. */
+    /** Releases an entry's data outside its slab. */
     private void forget(long address) {
         ending -= end(address) == NEVER ? 0 : 1;
         if (isObject(address)) {
@@ -532,67 +435,26 @@ public final class Keyspace {
     public boolean remove(byte[] key) {
         save(key);
         int hash = Hashing.hash(key);
-        int number = hash >>> (Integer.SIZE - SEGMENT_BITS);
-        long[] table = segments[number];
-        int slot = slot(key, hash, table);
+        int slot = index.slot(key, hash);
         if (slot < 0) {
             return false;
         }
-        long address = addressOf(table[slot]);
+        long address = index.address(hash, slot);
         forget(address);
         release(address);
-        free(number, table, slot);
+        index.remove(hash, slot);
         size--;
         clean();
         return true;
     }
 
-    /** Any entry, or {@link #NONE} if there is none. Those behind others are likelier than the rest. */
+    /** A random entry, not uniformly chosen, or {@link #NONE} if there is none. */
     public long random(Randomness randomness) {
-        if (size == 0) {
-            return NONE;
-        }
-        int number = randomness.nextInt(segments.length);
-        while (counts[number] == 0) {
-            number = (number + 1) & (segments.length - 1);
-        }
-        long[] table = segments[number];
-        int slot = randomness.nextInt(table.length);
-        while (table[slot] == 0) {
-            slot = (slot + 1) & (table.length - 1);
-        }
-        return addressOf(table[slot]);
+        return size == 0 ? NONE : index.random(randomness);
     }
 
-    /** Is told of the entries that a walk comes by. */
-    @FunctionalInterface
-    public interface Visitor {
-        void visit(long address);
-    }
-
-    /** See {@link ByteMap#scan}. The visitor must not change anything. */
-    public long scan(long cursor, int count, Visitor visitor) {
-        int seen = 0;
-        int number = (int) (cursor >>> (Integer.SIZE - SEGMENT_BITS));
-        long within = cursor & (1L << (Integer.SIZE - SEGMENT_BITS)) - 1;
-        for (; number < segments.length; number++) {
-            long[] table = segments[number];
-            if (table != null && counts[number] > 0) {
-                int shift = Integer.SIZE - SEGMENT_BITS - homeBits(table);
-                for (int home = (int) (within >>> shift); home < table.length; home++) {
-                    if (seen >= count) {
-                        return (long) number << (Integer.SIZE - SEGMENT_BITS) | (long) home << shift;
-                    }
-                    for (int slot = home; table[slot] != 0; slot = (slot + 1) & (table.length - 1)) {
-                        if (home(hashOf(table[slot]), table) == home) {
-                            visitor.visit(addressOf(table[slot]));
-                            seen++;
-                        }
-                    }
-                }
-            }
-            within = 0;
-        }
-        return 0;
+    /** See {@link ByteMap#scan}. The visitor gets addresses, and must not change anything. */
+    public long scan(long cursor, int count, LongConsumer visitor) {
+        return index.scan(cursor, count, visitor);
     }
 }

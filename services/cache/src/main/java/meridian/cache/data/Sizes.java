@@ -1,6 +1,6 @@
 package meridian.cache.data;
 
-/** What things take in memory, as the JVM lays them out with compact headers. */
+/** Memory sizes of objects, for a JVM with compact headers. */
 final class Sizes {
     static final int REFERENCE = 4;
     static final int OBJECT = 16;

@@ -9,8 +9,8 @@ import meridian.base.Randomness;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Members in the order of their scores, and of their bytes where scores are equal. The order is kept in pieces: so a place is
- * found by its number, by a score or by a member, and little has to move.
+ * Members ordered by score, then by bytes. The order is stored in chunks, so that lookups by rank, score or member are
+ * fast and inserts move little.
  */
 public final class SortedSet extends Collection {
     private static final int PIECE_MAX = 256;
@@ -59,7 +59,7 @@ public final class SortedSet extends Collection {
         }
     }
 
-    /** Some that follow each other. */
+    /** A chunk of consecutive items. */
     private static final class Piece {
         private final List<Item> items = new ArrayList<>();
     }
@@ -80,7 +80,7 @@ public final class SortedSet extends Collection {
 
     /** Returns whether it is new. */
     public boolean put(byte[] member, double score) {
-        // Zero has a sign, which must not count in the order.
+        // Negative zero must sort like zero.
         double plain = score + 0.0;
         long before = scores.bytes();
         Double old = scores.put(member, plain);
@@ -133,7 +133,7 @@ public final class SortedSet extends Collection {
         }
     }
 
-    /** The first piece whose last item is behind a border, or as many as there are. */
+    /** The first chunk whose last item is after a bound, or the number of chunks. */
     private int pieceOf(Predicate<Item> isBehind) {
         int low = 0;
         int high = pieces.size();
@@ -164,7 +164,7 @@ public final class SortedSet extends Collection {
     }
 
     /**
-     * How many are before a border.
+     * The number of items before a bound.
      *
      * @param isBehind false for those before it, true for all others
      */
@@ -177,13 +177,13 @@ public final class SortedSet extends Collection {
         return number == pieces.size() ? before : before + placeIn(pieces.get(number), isBehind);
     }
 
-    /** The place of a member that is there. */
+    /** The rank of an existing member. */
     public int rank(byte[] member, double score) {
         Item item = Item.of(member, score);
         return countBefore(each -> each.compareTo(item) >= 0);
     }
 
-    /** Those from one place up to before another one. */
+    /** The items in a rank range with an exclusive end. */
     public List<Item> range(int from, int to) {
         List<Item> found = new ArrayList<>(Math.max(0, to - from));
         int begin = 0;

@@ -6,7 +6,7 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Entries in the order in which they came, and groups of consumers who share them. */
+/** A stream: ordered entries, and their consumer groups. */
 public final class Stream extends Collection {
     private static final int ENTRY_OVERHEAD = 120;
 
@@ -91,7 +91,7 @@ public final class Stream extends Collection {
         return groups;
     }
 
-    /** The place of the latest entry there ever was. */
+    /** The ID of the last entry ever added. */
     public StreamId last() {
         return last;
     }
@@ -100,7 +100,7 @@ public final class Stream extends Collection {
         return maxDeleted;
     }
 
-    /** How many there have ever been. */
+    /** The number of entries ever added. */
     public long added() {
         return added;
     }
@@ -112,10 +112,7 @@ public final class Stream extends Collection {
         maxDeleted = newMaxDeleted == null ? maxDeleted : newMaxDeleted;
     }
 
-    /**
-     * How many entries a group that stands at this place has read, were it to have read all up to there; -1 if nobody can know,
-     * because some were deleted.
-     */
+    /** The entries-read count of a group at this ID; -1 if deletions make it unknown. */
     public long readUpTo(StreamId place) {
         if (added == 0) {
             return 0;

@@ -4,9 +4,9 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Consumers who share the entries of a stream: each entry goes to one of them, and stays theirs until it is acknowledged. */
+/** A consumer group: each entry is delivered to one consumer, and stays pending until it is acknowledged. */
 public final class StreamGroup {
-    /** Nobody can know how many it has read. */
+    /** The entries-read count is unknown. */
     public static final long UNKNOWN = -1;
 
     private final NavigableMap<StreamId, Delivery> pending = new TreeMap<>();
@@ -15,8 +15,8 @@ public final class StreamGroup {
     private long read;
 
     /**
-     * @param last the latest entry that was handed out
-     * @param read how many were, or {@link #UNKNOWN}
+     * @param last the last delivered ID
+     * @param read the entries-read count, or {@link #UNKNOWN}
      */
     public StreamGroup(StreamId last, long read) {
         this.last = last;
@@ -39,17 +39,17 @@ public final class StreamGroup {
             return name;
         }
 
-        /** What it has not acknowledged; for reading only. */
+        /** Its pending entries; read-only. */
         public NavigableMap<StreamId, Delivery> pending() {
             return pending;
         }
 
-        /** When it asked for anything. */
+        /** The time of its last interaction. */
         public long seen() {
             return seen;
         }
 
-        /** When it last got something, or -1. */
+        /** The time of its last delivery, or -1. */
         public long active() {
             return active;
         }
@@ -67,7 +67,7 @@ public final class StreamGroup {
         }
     }
 
-    /** An entry that a consumer has and has not acknowledged. */
+    /** A pending entry. */
     public static final class Delivery {
         private Consumer consumer;
         private long time;
@@ -104,7 +104,7 @@ public final class StreamGroup {
         }
     }
 
-    /** Makes the consumer if there is none of that name. */
+    /** Creates the consumer if it does not exist. */
     public Consumer consumer(String name, long now) {
         UndoLog.save(consumers, name);
         return consumers.computeIfAbsent(name, key -> new Consumer(key, now));
@@ -114,7 +114,7 @@ public final class StreamGroup {
         return consumers;
     }
 
-    /** With all that it had. Returns how many entries that were. */
+    /** Also drops its pending entries, and returns their number. */
     public int removeConsumer(String name) {
         UndoLog.save(consumers, name);
         Consumer removed = consumers.remove(name);
@@ -126,12 +126,12 @@ public final class StreamGroup {
         return removed.pending.size();
     }
 
-    /** What was handed out and not acknowledged; for reading only. */
+    /** The pending entries list; read-only. */
     public NavigableMap<StreamId, Delivery> pending() {
         return pending;
     }
 
-    /** The entry is this consumer's from now on, whoever had it. */
+    /** Assigns the entry to this consumer, replacing any previous one. */
     public Delivery deliver(StreamId id, Consumer consumer, long now, long count) {
         acknowledge(id);
         Delivery delivery = new Delivery(consumer, now, count);

@@ -1,6 +1,6 @@
 package meridian.cache.data;
 
-/** The place of an entry in a stream: a time in milliseconds, and a number among those of that time. Both are unsigned. */
+/** A stream entry ID: a time in milliseconds and a sequence number, both unsigned. */
 public record StreamId(long millis, long number) implements Comparable<StreamId> {
     public static final StreamId MIN = new StreamId(0, 0);
     public static final StreamId MAX = new StreamId(-1, -1);
@@ -11,7 +11,7 @@ public record StreamId(long millis, long number) implements Comparable<StreamId>
         return byTime != 0 ? byTime : Long.compareUnsigned(number, other.number);
     }
 
-    /** The next one there could be. */
+    /** The next possible ID. */
     public StreamId next() {
         return number == -1 ? new StreamId(millis + 1, 0) : new StreamId(millis, number + 1);
     }

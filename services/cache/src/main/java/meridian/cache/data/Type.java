@@ -4,7 +4,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a value is. */
+/** The type of a value. */
 public enum Type {
     STRING(0),
     LIST(1),
@@ -19,7 +19,7 @@ public enum Type {
         this.number = number;
     }
 
-    /** By which it is known in what is sent and stored. */
+    /** Its code in serialized data. */
     int number() {
         return number;
     }
@@ -28,7 +28,7 @@ public enum Type {
         return Arrays.stream(values()).filter(type -> type.number == number).findFirst();
     }
 
-    /** As clients are told. */
+    /** Its name for clients. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }

@@ -5,7 +5,7 @@ import java.util.List;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 
-/** Values as texts that can be stored or sent, and made into values again. */
+/** Serializes and deserializes values. */
 public final class ValueCodec {
     private static final int ROOM = 64;
 
@@ -64,7 +64,11 @@ public final class ValueCodec {
         });
     }
 
-    /** Puts there what the text tells of. @throws ByteReader.Malformed if it is no such text */
+    /**
+     * Decodes a value into the target.
+     *
+     * @throws ByteReader.Malformed if it is invalid
+     */
     public static void read(byte[] packed, Target target) {
         ByteReader in = new ByteReader(packed);
         Type type = Type.of(in.u8()).orElseThrow(() -> new ByteReader.Malformed("there is no such type"));
@@ -80,7 +84,7 @@ public final class ValueCodec {
         target.collection(collection);
     }
 
-    /** Takes what was read. */
+    /** Receives the decoded value. */
     public interface Target {
         void text(byte[] text);
 

@@ -1,4 +1,4 @@
-/** What a cache holds: keys, and values of several types, in as little memory as they need. Used by one thread. */
+/** The cache's memory-efficient data structures. Used by one thread. */
 @NullMarked
 package meridian.cache.data;
 

@@ -17,20 +17,20 @@ import meridian.base.Bytes;
 import meridian.base.Clock;
 import meridian.base.Environment;
 import meridian.cache.engine.AccessRules;
+import meridian.cache.engine.Args;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Client;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.CommandTable;
 import meridian.cache.engine.ExternalKeys;
 import meridian.cache.engine.Slot;
-import meridian.cache.engine.Args;
 import meridian.cluster.SystemState;
 import meridian.store.Reply;
 
 /**
- * Runs commands about durable keys by optimistic concurrency control: reads their rows from the store, runs the command on these,
- * and writes the result if nobody has changed them meanwhile. So it does not matter which node does it, or whether two do. Used by
- * the cache's thread.
+ * Runs commands on durable keys with optimistic concurrency control: reads their rows from the store, runs the command,
+ * and writes the result if the rows are unchanged. So any node may do it, even concurrently. Used by the cache's
+ * thread.
  */
 public final class DurableKeys implements ExternalKeys {
     // Prefixes in the system state.
@@ -49,13 +49,13 @@ public final class DurableKeys implements ExternalKeys {
     private final Executor loop;
     private final Supplier<Optional<String>> diskRefusal;
 
-    /** By name, the last request of this node. They take turns, instead of spoiling each other's attempts. */
+    /** This node's last request for each key. Requests are serialized to avoid conflicts. */
     private final Map<Bytes, CompletableFuture<?>> last = new HashMap<>();
 
     private long waitingBytes;
     private CompletableFuture<?> sweep = NOBODY;
 
-    /** @param prefixes what durable keys begin with, or their hash tags */
+    /** @param prefixes of durable keys, or of their hash tags */
     public DurableKeys(
             List<String> prefixes,
             SystemState state,
@@ -120,7 +120,7 @@ public final class DurableKeys implements ExternalKeys {
         return true;
     }
 
-    /** Called now and then, on one node. */
+    /** Called periodically, on one node. */
     public void removeExpired() {
         if (sweep.isDone()) {
             CompletableFuture<Boolean> some = rows.removeExpired(clock.unixMillis());
@@ -143,7 +143,7 @@ public final class DurableKeys implements ExternalKeys {
         private final Map<Bytes, Long> watched;
         private final List<byte[]> keys;
         private final List<Bytes> names;
-        private final CompletableFuture<Consumer<meridian.cache.engine.Reply>> answer = new CompletableFuture<>();
+        private final CompletableFuture<Consumer<meridian.cache.engine.Reply>> response = new CompletableFuture<>();
         private int attempts;
 
         Request(Cache cache, Client client, List<byte[][]> commands, Map<Bytes, Long> watched) {
@@ -151,9 +151,8 @@ public final class DurableKeys implements ExternalKeys {
             this.client = client;
             this.commands = commands;
             this.watched = watched;
-            this.keys = commands.stream()
-                    .flatMap(args -> keys(command(args), args))
-                    .toList();
+            this.keys =
+                    commands.stream().flatMap(args -> keys(command(args), args)).toList();
             this.names = Stream.concat(
                             keys.stream().map(key -> Row.name(client.database().number(), key)),
                             watched.keySet().stream())
@@ -189,19 +188,19 @@ public final class DurableKeys implements ExternalKeys {
                             .sum();
             waitingBytes += bytes;
             var goOn = cache.pause(client);
-            answer.thenAccept(reply -> {
+            response.thenAccept(reply -> {
                 waitingBytes -= bytes;
-                names.forEach(name -> last.remove(name, answer));
+                names.forEach(name -> last.remove(name, response));
                 goOn.accept(reply);
             });
             CompletableFuture<?>[] earlier =
                     names.stream().map(name -> last.getOrDefault(name, NOBODY)).toArray(CompletableFuture<?>[]::new);
-            names.forEach(name -> last.put(name, answer));
+            names.forEach(name -> last.put(name, response));
             CompletableFuture.allOf(earlier).thenRunAsync(this::attempt, loop);
         }
 
         private void attempt() {
-            // Who is gone hears of nothing, and must not keep others waiting.
+            // A disconnected client needs no reply, and must not delay others.
             if (++attempts > ATTEMPTS_MAX || !cache.isWaiting(client)) {
                 fail("TRYAGAIN others change these keys all the time");
             } else {
@@ -211,7 +210,7 @@ public final class DurableKeys implements ExternalKeys {
 
         private void run(List<Row> before) {
             if (before.stream().anyMatch(row -> watched.getOrDefault(row.name(), row.revision()) != row.revision())) {
-                answer.complete(reply -> reply.noArray());
+                response.complete(reply -> reply.noArray());
                 return;
             }
             if (command(commands.getFirst()).name().equals("watch")) {
@@ -244,14 +243,15 @@ public final class DurableKeys implements ExternalKeys {
             outcome.messages()
                     .forEach(message -> cache.publishEverywhere(
                             message.channel().array(), message.text().array()));
-            answer.complete(reply -> {
+            response.complete(reply -> {
                 reply.copy(outcome.reply().array());
                 keys.forEach(key -> cache.forbidKeeping(client, key));
             });
         }
 
-        private <T> void then(CompletableFuture<Reply<T>> asked, Consumer<T> next) {
-            asked.thenAcceptAsync(
+        private <T> void then(CompletableFuture<Reply<T>> requested, Consumer<T> next) {
+            requested
+                    .thenAcceptAsync(
                             reply -> {
                                 switch (reply) {
                                     case Reply.Done<T> done -> next.accept(done.value());
@@ -273,7 +273,7 @@ public final class DurableKeys implements ExternalKeys {
         }
 
         private void fail(String error) {
-            answer.complete(reply -> reply.error(error));
+            response.complete(reply -> reply.error(error));
         }
     }
 }

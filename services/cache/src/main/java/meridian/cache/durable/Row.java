@@ -6,12 +6,12 @@ import meridian.base.Bytes;
 import meridian.cache.data.Keyspace;
 
 /**
- * A key of the cache as the store has it.
+ * A durable key as stored.
  *
- * @param name the number of its database in one byte, then the key
+ * @param name its database number in one byte, then the key
  * @param packed its value; empty if it has none
- * @param end when it expires, in milliseconds since 1970
- * @param revision at which it was read; 0 if it was not there
+ * @param end its expiry in Unix milliseconds
+ * @param revision at which it was read; 0 if it did not exist
  */
 record Row(Bytes name, Bytes packed, long end, long revision) {
     static Bytes name(int database, byte[] key) {

@@ -20,7 +20,10 @@ import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.Transaction;
 
-/** Reads and writes {@link Row}s. Each that expires has a second key in an index by time, which is there exactly as long as it has that end. */
+/**
+ * Reads and writes {@link Row}s. A row with an expiry has a second key in a time index, exactly as long as it has that
+ * expiry.
+ */
 record Rows(SystemState state) {
     /** Each takes up to three of the 128 steps that a transaction may have. */
     static final int AT_ONCE = 40;
@@ -43,7 +46,7 @@ record Rows(SystemState state) {
                 .array());
     }
 
-    /** All at one moment, and linearizable. */
+    /** Atomic and linearizable. */
     CompletableFuture<Reply<List<Row>>> read(List<Bytes> names) {
         List<Operation> reads = names.stream()
                 .<Operation>map(name -> new Operation.Read(RangeQuery.of(KeyRange.single(valueKey(name)))))
@@ -64,7 +67,7 @@ record Rows(SystemState state) {
         return new Row(name, in.bytes(), in.varint(), found.modRevision());
     }
 
-    /** Done with false if somebody has changed one of them since they were read. */
+    /** Completes with false if one of them has changed since it was read. */
     CompletableFuture<Reply<Boolean>> replace(List<Row> before, List<Row> after) {
         List<Comparison> unchanged = before.stream()
                 .map(row -> isAt(valueKey(row.name()), row.revision()))

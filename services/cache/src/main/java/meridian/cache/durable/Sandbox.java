@@ -17,11 +17,11 @@ import meridian.cache.engine.Client;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.CommandTable;
 import meridian.cache.engine.Database;
-import meridian.cache.engine.Eviction;
 import meridian.cache.engine.DiscardingOutlet;
+import meridian.cache.engine.Eviction;
 import meridian.cache.engine.Settings;
 
-/** A cache that holds only the rows of one request while that is run. So durable keys have the commands that all others have. */
+/** A temporary cache with only the rows of one request, so that durable keys support the same commands as others. */
 final class Sandbox implements AccessRules {
     private static final long MEMORY = 16 << 20;
     private static final Set<String> KEYLESS = Set.of("publish", "time", "ping", "echo");
@@ -58,13 +58,13 @@ final class Sandbox implements AccessRules {
             before.stream()
                     .filter(row -> !row.packed().isEmpty())
                     .forEach(row -> database.unpack(row.key(), row.packed().array(), row.end()));
-            // A set that is only read may be packed in another order than it came.
+            // A set that is only read may be serialized in a different order.
             List<Row> loaded = pack(before, database);
             for (byte[][] args : commands) {
                 client.renew();
                 cache.run(client, args);
             }
-            cache.giveUp(client, "ERR nobody can wait for a durable key: ask again");
+            cache.abort(client, "ERR nobody can wait for a durable key: ask again");
             List<Row> after = pack(before, database);
             return new Outcome(
                     after.equals(loaded) ? before : after,
@@ -81,7 +81,7 @@ final class Sandbox implements AccessRules {
     }
 
     private static Row pack(Row row, Database database) {
-        long address = database.poll(row.key());
+        long address = database.peek(row.key());
         if (address == Keyspace.NONE) {
             return new Row(row.name(), Bytes.EMPTY, Keyspace.NEVER, row.revision());
         }
@@ -114,7 +114,7 @@ final class Sandbox implements AccessRules {
     }
 
     @Override
-    public void login(Client client, String user, String secret, Consumer<Optional<Caller>> answer) {
-        answer.accept(Optional.empty());
+    public void login(Client client, String user, String secret, Consumer<Optional<Caller>> response) {
+        response.accept(Optional.empty());
     }
 }

@@ -4,14 +4,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** A command as its name and arguments. */
+/** Helpers for a command as an array of name and arguments. */
 public final class Args {
-    /** What a word takes in memory besides its bytes. */
+    /** Memory overhead per argument. */
     public static final int OVERHEAD = 32;
 
     private Args() {}
 
-    /** What they take in memory. */
+    /** Their memory usage. */
     public static long bytes(byte @Nullable [][] args) {
         long bytes = 0;
         for (int i = 0; args != null && i < args.length; i++) {
@@ -20,7 +20,7 @@ public final class Args {
         return bytes;
     }
 
-    /** @param parts bytes, or what is written as a text */
+    /** @param parts byte arrays, or objects that are converted to text */
     public static byte[][] of(Object... parts) {
         byte[][] args = new byte[parts.length][];
         Arrays.setAll(

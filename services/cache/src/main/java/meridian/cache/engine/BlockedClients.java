@@ -12,13 +12,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Clients who wait for something to be at a key, and who is served first: whoever waits longest. */
+/** Blocked clients, waiting for keys and served in FIFO order. */
 final class BlockedClients {
     private final Map<Watched, Set<Waiter>> byKey = new HashMap<>();
     private final Map<Client, Waiter> byClient = new HashMap<>();
     private final Deque<Watched> ready = new ArrayDeque<>();
 
-    /** A key of one database. It has an order, so that keys with the same hash do not slow a map down. */
+    /** A key of one database. Comparable, so that hash collisions do not slow a map down. */
     static final class Watched implements Comparable<Watched> {
         private final int database;
         private final byte[] key;
@@ -48,7 +48,7 @@ final class BlockedClients {
         }
     }
 
-    /** A command that is tried again. */
+    /** A blocked command. */
     static final class Waiter {
         private final Client client;
         private final Command command;
@@ -57,7 +57,7 @@ final class BlockedClients {
         private final Consumer<Reply> inVain;
         private final List<Runnable> atEnd = new ArrayList<>();
 
-        /** @param inVain says that nothing came */
+        /** @param inVain writes the timeout reply */
         Waiter(Client client, Command command, byte[][] args, List<Watched> keys, Consumer<Reply> inVain) {
             this.client = client;
             this.command = command;
@@ -85,7 +85,7 @@ final class BlockedClients {
                             .sum();
         }
 
-        void giveUp(Reply reply) {
+        void abort(Reply reply) {
             inVain.accept(reply);
         }
     }
@@ -97,7 +97,9 @@ final class BlockedClients {
                 key -> byKey.computeIfAbsent(key, _ -> new LinkedHashSet<>()).add(waiter));
     }
 
-    /** For timers and the like, which must not outlive the client's waiting. It is run at once if that is over. */
+    /**
+     * Registers a cleanup for when the client is unblocked, such as for a timer. Runs it at once if it is not blocked.
+     */
     void atEnd(Client client, Runnable cancel) {
         Waiter waiter = byClient.get(client);
         if (waiter == null) {
@@ -119,7 +121,7 @@ final class BlockedClients {
         return byClient.size();
     }
 
-    /** Nothing if the client does not wait. */
+    /** Returns nothing if the client is not blocked. */
     @Nullable
     Waiter remove(Client client) {
         Waiter waiter = byClient.remove(client);
@@ -139,7 +141,7 @@ final class BlockedClients {
         return waiter;
     }
 
-    /** There may be something at the key now. */
+    /** Signals that the key may be ready. */
     void signal(int database, byte[] key) {
         if (!byKey.isEmpty()) {
             Watched changed = new Watched(database, key);

@@ -4,8 +4,6 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,25 +11,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.base.Clock;
 import meridian.base.Randomness;
 import meridian.cache.data.UndoLog;
-import meridian.cache.engine.Command.Flag;
 import meridian.cache.engine.BlockedClients.Waiter;
 import meridian.cache.engine.BlockedClients.Watched;
+import meridian.cache.engine.Command.Flag;
 import org.jspecify.annotations.Nullable;
 
-/** All databases, and what runs commands on them, one after the other. Used by one thread. */
+/** All databases, and the sequential command executor. Used by one thread. */
 public final class Cache {
     public static final int DATABASES = 16;
 
     private static final byte[] REMOVE = "del".getBytes(StandardCharsets.US_ASCII);
     private static final int SECOND = 1000;
-
-    private static final int SHOWN_MAX = 128;
 
     private final CommandTable commands;
     private final Command remove;
@@ -42,10 +37,11 @@ public final class Cache {
     private final List<Database> databases;
     private final Map<Long, Client> clients = new LinkedHashMap<>();
     private final Outbox outbox = new Outbox();
-    private final Map<Watched, Set<Client>> watchers = new HashMap<>();
+    private final WatchedKeys watchedKeys = new WatchedKeys();
     private final BlockedClients waiting = new BlockedClients();
     private final PubSub topics = new PubSub(outbox);
     private final ClientTracking nearCaches;
+    private final KeyspaceNotifications notifications;
     private final Reclaimer reclaimer = new Reclaimer(this);
     private final CacheStats counts = new CacheStats();
 
@@ -67,6 +63,7 @@ public final class Cache {
         this.remove = commands.find("del").orElseThrow();
         this.nearCaches = new ClientTracking(this, outbox, commands);
         this.settings = settings;
+        this.notifications = new KeyspaceNotifications(settings, topics);
         this.rules = rules;
         this.clock = clock;
         this.randomness = randomness;
@@ -79,12 +76,12 @@ public final class Cache {
         this.repeater = new Client(0, new DiscardingOutlet(), databases.getFirst(), now);
     }
 
-    /** Tells this one of all changes from now on. */
+    /** Sets the receiver of all further changes. */
     public void write(ReplicationFeed next) {
         journal = next;
     }
 
-    /** Tells where other keys are. */
+    /** Sets the topology. */
     public void know(Topology next) {
         topology = next;
     }
@@ -102,7 +99,7 @@ public final class Cache {
         broadcast = next;
     }
 
-    /** One more for each of the clients'. They are counted and copied like these, and no client sees them. */
+    /** One for each client database. They are accounted and replicated alike, but invisible to clients. */
     public List<Database> addHiddenDatabases() {
         List<Database> more = IntStream.range(all.size(), all.size() + DATABASES)
                 .mapToObj(number -> new Database(number, this))
@@ -116,7 +113,7 @@ public final class Cache {
         return all;
     }
 
-    // What commands ask for.
+    // Accessors for commands.
 
     public Topology topology() {
         return topology;
@@ -150,12 +147,12 @@ public final class Cache {
         reclaimer.used(key);
     }
 
-    /** The time at which the commands that run now began, in milliseconds since 1970. */
+    /** The start time of the running commands, in Unix milliseconds. */
     public long now() {
         return now;
     }
 
-    /** For noting when something was used. */
+    /** The clock for access times. */
     int seconds() {
         return (int) ((now - begin) / SECOND);
     }
@@ -164,7 +161,7 @@ public final class Cache {
         return (now - begin) / SECOND;
     }
 
-    /** How long nobody has used an entry. */
+    /** An entry's idle time. */
     public long idleSeconds(Database database, long address) {
         return (long) seconds() - database.keys().touched(address);
     }
@@ -185,9 +182,9 @@ public final class Cache {
         return changes;
     }
 
-    /** How many other nodes have all of it. */
-    public int copies() {
-        return journal.copies();
+    /** The number of in-sync replicas. */
+    public int replicas() {
+        return journal.replicas();
     }
 
     ReplicationFeed journal() {
@@ -234,7 +231,7 @@ public final class Cache {
         outbox.flush();
     }
 
-    /** Has so much been written for subscribers that it is to be sent before the next command? */
+    /** Whether subscriber output must be flushed before the next command. */
     public boolean isFlushDue() {
         return outbox.isDue();
     }
@@ -243,14 +240,14 @@ public final class Cache {
         return rules.isUnauthenticated(client.caller(), client.outlet().isLocal());
     }
 
-    /** Does it wait for something, so that its next command is not to be run yet? */
+    /** Whether the client is blocked, so that its next command must wait. */
     public boolean isWaiting(Client client) {
         return waiting.isWaiting(client);
     }
 
     // Commands.
 
-    /** Before some commands are run. */
+    /** Called before a batch of commands. */
     public void tick() {
         now = clock.unixMillis();
     }
@@ -260,11 +257,15 @@ public final class Cache {
         counts.commands++;
         outbox.add(client);
         Command command = commands.find(args[0]);
-        Optional<String> problem = problem(client, command, args);
+        Optional<String> problem = CommandSyntax.error(client, command, args);
+        if (problem.isEmpty() && command != null) {
+            problem = rules.refusal(client, command, args);
+            counts.refused += problem.isPresent() ? 1 : 0;
+        }
         if (problem.isPresent()) {
             client.reply().error(problem.get());
             if (client.queued() != null) {
-                client.spoil();
+                client.corrupt();
             }
             return;
         }
@@ -278,7 +279,7 @@ public final class Cache {
                 client.reply().queued();
             } else {
                 client.reply().error("ERR the transaction is too long");
-                client.spoil();
+                client.corrupt();
             }
             return;
         }
@@ -292,35 +293,7 @@ public final class Cache {
         }
     }
 
-    private Optional<String> problem(Client client, @Nullable Command command, byte[][] args) {
-        if (command == null) {
-            String arguments = Arrays.stream(args)
-                    .skip(1)
-                    .map(word -> "'" + shown(word) + "' ")
-                    .limit(SHOWN_MAX)
-                    .collect(Collectors.joining());
-            return Optional.of("ERR unknown command '" + shown(args[0]) + "', with args beginning with: "
-                    + arguments.substring(0, Math.min(arguments.length(), SHOWN_MAX)));
-        }
-        if (!command.takes(args.length)) {
-            return Optional.of("ERR wrong number of arguments for '" + command.name() + "' command");
-        }
-        if (!client.isResp3() && client.isSubscribed() && !command.is(Flag.PUBSUB)) {
-            return Optional.of("ERR Can't execute '" + command.name()
-                    + "': only (P|S)SUBSCRIBE / (P|S)UNSUBSCRIBE / PING / QUIT / RESET are allowed in this context");
-        }
-        Optional<String> refusal = rules.refusal(client, command, args);
-        if (refusal.isPresent()) {
-            counts.refused++;
-        }
-        return refusal;
-    }
-
-    private static String shown(byte[] word) {
-        return new String(word, 0, Math.min(word.length, SHOWN_MAX), StandardCharsets.UTF_8);
-    }
-
-    /** @param frame within what it runs */
+    /** @param frame the execution context */
     void run(Client client, Command command, byte[][] args, Reply reply, Call.Frame frame) {
         int length = reply.length();
         Client before = acting;
@@ -336,7 +309,7 @@ public final class Cache {
             if (writes && frame.isClients()) {
                 listener.admit(command);
             }
-            if (command.is(Flag.DENYOOM) && frame.isClients() && !makeRoom()) {
+            if (command.is(Flag.DENYOOM) && frame.isClients() && !freeCapacity()) {
                 throw new CommandError("OOM command not allowed when used memory > 'maxmemory'.");
             }
             Call call = new Call(this, client, command, args, reply, frame);
@@ -357,7 +330,7 @@ public final class Cache {
             }
         } catch (CommandError e) {
             reply.cutBack(length);
-            // Who waits for a list does not care for a set.
+            // A client blocked on a list ignores a value of another type.
             if (frame != Call.Frame.AGAIN || !CommandError.WRONG_TYPE.equals(e.getMessage())) {
                 reply.error(String.valueOf(e.getMessage()));
             }
@@ -366,13 +339,13 @@ public final class Cache {
         }
     }
 
-    /** What the owner of the cache has done, which is the same here. */
+    /** Applies a command replicated from the primary. */
     public void repeat(Database database, long time, byte[][] args) {
         now = time;
         runUnasked(database, args, Call.Frame.REPEAT);
     }
 
-    /** A change that no client of this cache has asked for. Copies and clients hear of it as of any other. */
+    /** Applies an internal change. Replicas and clients are notified as of any other. */
     public void apply(Database database, Object... args) {
         runUnasked(database, Args.of(args), Call.Frame.APPLY);
     }
@@ -402,13 +375,12 @@ public final class Cache {
             reply.error("ERR This Redis command is not allowed from script");
         } else {
             refusalWithin(script.client(), command, args)
-                    .ifPresentOrElse(
-                            reply::error, () -> run(script.client(), command, args, reply, Call.Frame.SCRIPT));
+                    .ifPresentOrElse(reply::error, () -> run(script.client(), command, args, reply, Call.Frame.SCRIPT));
             reply.refuseOverflow(0);
         }
     }
 
-    /** Of what a command does to keys that it may not have named. */
+    /** Checks access to keys that a command may not have declared. */
     Optional<String> refusalWithin(Client client, Command command, byte[][] args) {
         boolean elsewhere = external.areNamed(command, args)
                 || (topology.shards() > 1
@@ -418,13 +390,13 @@ public final class Cache {
                 : rules.refusal(client, command, args);
     }
 
-    // Waiting.
+    // Blocking.
 
     BlockedClients waiting() {
         return waiting;
     }
 
-    /** Who waits may find now what was missing. */
+    /** Retries blocked commands whose keys may be ready. */
     public void serveWaiting() {
         for (Watched key = waiting.nextReady(); key != null; key = waiting.nextReady()) {
             for (Waiter waiter : waiting.waitingFor(key)) {
@@ -447,22 +419,22 @@ public final class Cache {
         }
     }
 
-    /** Its time is over; if it still waits for that. */
-    void giveUp(Waiter waiter) {
+    /** Times out a waiter, if it is still blocked. */
+    void abort(Waiter waiter) {
         if (waiting.is(waiter)) {
-            giveUp(waiter.client(), null);
+            abort(waiter.client(), null);
             flush();
         }
     }
 
-    /** Ends a client's waiting without what it waits for. Returns false if it does not wait. */
-    public boolean giveUp(Client client, @Nullable String error) {
+    /** Unblocks a client without a result. Returns false if it is not blocked. */
+    public boolean abort(Client client, @Nullable String error) {
         Waiter waiter = waiting.remove(client);
         if (waiter == null) {
             return false;
         }
         if (error == null) {
-            waiter.giveUp(client.reply());
+            waiter.abort(client.reply());
         } else {
             client.reply().error(error);
         }
@@ -471,14 +443,14 @@ public final class Cache {
         return true;
     }
 
-    /** The client is served on when somebody calls what is returned. */
+    /** Pauses the client until the returned callback is called. */
     public Consumer<Consumer<Reply>> pause(Client client) {
         Waiter waiter = new Waiter(client, PAUSED, new byte[0][], List.of(), _ -> {});
         waiting.add(waiter);
-        return answer -> {
+        return response -> {
             if (waiting.is(waiter)) {
                 waiting.remove(client);
-                answer.accept(client.reply());
+                response.accept(client.reply());
                 outbox.add(client);
                 client.outlet().resume();
                 flush();
@@ -491,39 +463,21 @@ public final class Cache {
 
     // Changes.
 
-    /** Tells everybody whom it concerns. */
+    /** Notifies all interested parties. */
     void changed(Database database, byte[] key, Event event, String name) {
         if (database.isHidden()) {
             return;
         }
         changes++;
         listener.changed(database, key, name);
-        if (!watchers.isEmpty()) {
-            Set<Client> broken = watchers.get(new Watched(database.number(), key));
-            if (broken != null) {
-                broken.forEach(client -> client.setWatchBroken(true));
-            }
-        }
+        watchedKeys.touch(database, key);
         nearCaches.changed(key, acting);
         waiting.signal(database.number(), key);
         notify(database, key, event, name);
     }
 
     void notify(Database database, byte[] key, Event event, String name) {
-        String letters = settings.notifications();
-        if (letters.isEmpty() || letters.indexOf(event.letter()) < 0 || database.isHidden()) {
-            return;
-        }
-        if (letters.indexOf('K') >= 0) {
-            byte[] prefix = ("__keyspace@" + database.number() + "__:").getBytes(StandardCharsets.US_ASCII);
-            byte[] channel = Arrays.copyOf(prefix, prefix.length + key.length);
-            System.arraycopy(key, 0, channel, prefix.length, key.length);
-            publish(PubSub.Kind.CHANNEL, channel, name.getBytes(StandardCharsets.US_ASCII));
-        }
-        if (letters.indexOf('E') >= 0) {
-            String channel = "__keyevent@" + database.number() + "__:" + name;
-            publish(PubSub.Kind.CHANNEL, channel.getBytes(StandardCharsets.US_ASCII), key);
-        }
+        notifications.publish(database, key, event, name);
     }
 
     public int publish(PubSub.Kind kind, byte[] channel, byte[] message) {
@@ -536,36 +490,17 @@ public final class Cache {
         return publish(PubSub.Kind.CHANNEL, channel, message);
     }
 
-    /** Tells a client with a near cache not to keep what it has just read. */
+    /** Tells a client with a near cache not to cache what it has just read. */
     public void forbidKeeping(Client client, byte[] key) {
-        nearCaches.tell(client, key, null);
+        nearCaches.report(client, key, null);
     }
 
     void watch(Client client, byte[] key) {
-        Client.requireFew(client.watched.size() + 1);
-        Watched watched = new Watched(client.database().number(), key);
-        // What has ended already must not end again while it is watched.
-        client.database().poll(key);
-        if (client.watched.add(watched)) {
-            client.hold(Client.entryBytes(key));
-        }
-        watchers.computeIfAbsent(watched, _ -> new HashSet<>()).add(client);
+        watchedKeys.watch(client, key);
     }
 
     public void unwatch(Client client) {
-        for (Watched watched : client.watched) {
-            client.hold(-Client.entryBytes(watched.key()));
-            Set<Client> others = watchers.get(watched);
-            if (others != null) {
-                others.remove(client);
-                if (others.isEmpty()) {
-                    watchers.remove(watched);
-                }
-            }
-        }
-        client.watched.clear();
-        client.watchedRevisions().clear();
-        client.setWatchBroken(false);
+        watchedKeys.unwatch(client);
     }
 
     public void clear(List<Database> which) {
@@ -583,9 +518,9 @@ public final class Cache {
         changedMuch();
     }
 
-    /** Tells everybody, since it may concern anybody. */
+    /** Notifies all clients, since any may be affected. */
     private void changedMuch() {
-        watchers.values().forEach(broken -> broken.forEach(client -> client.setWatchBroken(true)));
+        watchedKeys.touchAll();
         nearCaches.cleared();
     }
 
@@ -603,9 +538,9 @@ public final class Cache {
         return used;
     }
 
-    /** Returns false if there is none, and nothing may go for it. */
-    public boolean makeRoom() {
-        return reclaimer.makeRoom();
+    /** Returns false if memory is full and nothing can be evicted. */
+    public boolean freeCapacity() {
+        return reclaimer.freeCapacity();
     }
 
     void evict(Database from, byte[] key) {
@@ -616,7 +551,7 @@ public final class Cache {
         listener.evicted(from, key);
     }
 
-    /** What goes by itself does not go by itself elsewhere. */
+    /** Replicas do not evict or expire by themselves, so the removal is replicated. */
     void wroteRemoval(Database database, byte[] key) {
         replicate(database, remove, new byte[][] {REMOVE, key});
     }
@@ -625,7 +560,7 @@ public final class Cache {
         UndoLog.onCommit(() -> journal.changed(database, now, command, args));
     }
 
-    /** Removes some of what has ended and nobody has asked for since. Called several times a second. */
+    /** Active expiry: removes some expired keys. Called several times a second. */
     public void expireSome() {
         tick();
         reclaimer.expireSome();

@@ -1,6 +1,6 @@
 package meridian.cache.engine;
 
-/** What has happened since the start. Written by the cache's thread; who reads it elsewhere may be a moment behind. */
+/** Counters since the start. Written by the cache's thread; other threads may read slightly stale values. */
 public final class CacheStats {
     long commands;
     long connections;
@@ -10,7 +10,7 @@ public final class CacheStats {
     long evicted;
     long refused;
 
-    void looked(boolean found) {
+    void polled(boolean found) {
         if (found) {
             hits++;
         } else {
@@ -42,7 +42,7 @@ public final class CacheStats {
         return evicted;
     }
 
-    /** Of clients who may not. */
+    /** Commands denied by access control. */
     public long refused() {
         return refused;
     }

@@ -15,7 +15,7 @@ import meridian.cache.data.Keyspace;
 import meridian.cache.data.Type;
 import org.jspecify.annotations.Nullable;
 
-/** One command as it runs: what was asked, by whom, and all that it can do. */
+/** The execution context of one command: its arguments, client and operations. */
 public final class Call {
     private static final double MILLIS = 1000;
 
@@ -27,16 +27,16 @@ public final class Call {
     private final Frame frame;
     private @Nullable List<byte[]> instead;
 
-    /** Within what it runs. */
+    /** The context in which a command runs. */
     enum Frame {
         OWN,
         TRANSACTION,
         SCRIPT,
-        /** After it has waited. */
+        /** Retried after blocking. */
         AGAIN,
-        /** As another node has run it. */
+        /** Replicated from another node. */
         REPEAT,
-        /** As the cache itself wants it. */
+        /** Issued by the cache itself. */
         APPLY;
 
         boolean isClients() {
@@ -69,7 +69,7 @@ public final class Call {
         return client.database();
     }
 
-    /** For a command that does what this other one would. */
+    /** Checks the permissions of an equivalent command. */
     public void requireAllowed(byte[][] other) {
         if (frame.isClients()) {
             cache.refusalWithin(client, Objects.requireNonNull(cache.commands().find(other[0])), other)
@@ -79,14 +79,14 @@ public final class Call {
         }
     }
 
-    /** One value must not take most of the memory that there is for all. */
-    public void requireRoom(long bytes) {
+    /** One value must not take most of the cache's memory. */
+    public void requireCapacity(long bytes) {
         if (bytes > cache.settings().memory() / 2) {
             throw new CommandError("ERR string exceeds maximum allowed size (half of the cache's memory)");
         }
     }
 
-    /** Has the same effect wherever it is run, as the command has not that draws lots. */
+    /** Replicates these commands instead of a non-deterministic one, such as SREM for SPOP. */
     public void propagateAs(List<byte[]> others) {
         instead = others;
     }
@@ -101,27 +101,27 @@ public final class Call {
         }
     }
 
-    /** Answers with the number of nodes that have what was written until now, as soon as these are so many. */
-    public void awaitCopies(int copies, long millis) {
+    /** Replies with the number of replicas that have all earlier writes, once there are this many. */
+    public void awaitReplicas(int replicas, long millis) {
         if (frame != Frame.OWN) {
-            reply.number(cache.copies());
+            reply.number(cache.replicas());
             return;
         }
         Consumer<Consumer<Reply>> goOn = cache.pause(client);
-        Runnable cancel = cache.journal().await(copies, having -> goOn.accept(answer -> answer.number(having)));
+        Runnable cancel = cache.journal().await(replicas, having -> goOn.accept(response -> response.number(having)));
         cache.waiting().atEnd(client, cancel);
-        limitWaiting(millis, () -> goOn.accept(answer -> answer.number(cache.copies())));
+        limitWaiting(millis, () -> goOn.accept(response -> response.number(cache.replicas())));
     }
 
     /** @param millis 0 for no limit */
-    private void limitWaiting(long millis, Runnable giveUp) {
+    private void limitWaiting(long millis, Runnable abort) {
         if (millis > 0) {
-            Future<?> timer = client.outlet().later(millis, giveUp);
+            Future<?> timer = client.outlet().later(millis, abort);
             cache.waiting().atEnd(client, () -> timer.cancel(false));
         }
     }
 
-    // What was asked.
+    // Arguments.
 
     /** With the command's name. */
     public byte[][] args() {
@@ -143,7 +143,7 @@ public final class Call {
         return new String(word(place), StandardCharsets.UTF_8);
     }
 
-    /** In small letters, for words that are options. */
+    /** In lowercase, for option names. */
     public String option(int place) {
         return text(place).toLowerCase(Locale.ROOT);
     }
@@ -181,7 +181,7 @@ public final class Call {
         return value;
     }
 
-    // What it does.
+    // Data access.
 
     public Keyspace.@Nullable Text string(byte[] key) {
         return db().text(key);
@@ -196,7 +196,7 @@ public final class Call {
         return found;
     }
 
-    /** An empty one is put there if there is none. */
+    /** Creates an empty one if the key does not exist. */
     public <C extends Collection> C findOr(byte[] key, Class<C> type, Supplier<C> maker) {
         C found = find(key, type);
         if (found == null) {
@@ -206,7 +206,7 @@ public final class Call {
         return found;
     }
 
-    /** After a collection has changed: one that is empty goes. */
+    /** Call it after changing a collection; deletes it if it is empty. */
     public void settle(byte[] key, Collection collection, Event event, String name) {
         if (collection.isEmpty() && collection.type() != Type.STREAM) {
             cache.notify(db(), key, event, name);
@@ -218,7 +218,7 @@ public final class Call {
         }
     }
 
-    /** Tells of a change that was made. */
+    /** Reports a change. */
     public void changed(byte[] key, Event event, String name) {
         cache.changed(db(), key, event, name);
     }
@@ -227,7 +227,7 @@ public final class Call {
         cache.changed(database, key, event, name);
     }
 
-    /** Removes a key, whatever it is. */
+    /** Deletes a key of any type. */
     public boolean delete(byte[] key) {
         boolean removed = db().remove(key);
         if (removed) {
@@ -236,7 +236,7 @@ public final class Call {
         return removed;
     }
 
-    /** Stands in for the old value, if there is one; an empty one only removes it. */
+    /** Replaces any old value; an empty collection only deletes it. */
     public void store(byte[] key, Collection collection, Event event, String name) {
         if (collection.isEmpty()) {
             delete(key);
@@ -246,7 +246,7 @@ public final class Call {
         }
     }
 
-    // What clients have.
+    // Client state.
 
     public void begin() {
         if (client.queued() != null) {
@@ -297,7 +297,7 @@ public final class Call {
         cache.unwatch(client);
     }
 
-    /** @param tracking nothing to end it */
+    /** @param tracking null to turn it off */
     void track(Client.@Nullable Tracking tracking) {
         if (tracking == null) {
             cache.nearCaches().stop(client);
@@ -306,7 +306,7 @@ public final class Call {
         }
     }
 
-    /** Tells the client of changes of what it reads, or of all keys that begin so. */
+    /** Enables tracking of the keys that the client reads, or of key prefixes. */
     public void track(
             long redirect, boolean broadcast, List<byte[]> prefixes, boolean optIn, boolean optOut, boolean noLoop) {
         track(new Client.Tracking(redirect, broadcast, prefixes, optIn, optOut, noLoop));
@@ -320,7 +320,7 @@ public final class Call {
         return client.tracking() != null;
     }
 
-    /** As a new connection would be. */
+    /** Resets the connection state. */
     public void reset() {
         client.end();
         cache.unwatch(client);
@@ -332,7 +332,7 @@ public final class Call {
         client.speak(false);
     }
 
-    /** The client said who it is, which may have to be looked up. */
+    /** Authenticates the client, possibly asynchronously. */
     public void login(String user, String secret, Consumer<Reply> welcome) {
         Consumer<Consumer<Reply>> goOn = cache.pause(client);
         cache.rules()
@@ -340,21 +340,21 @@ public final class Call {
                         client,
                         user,
                         secret,
-                        known -> goOn.accept(answer -> {
+                        known -> goOn.accept(response -> {
                             if (known.isPresent()) {
                                 client.setCaller(known.get());
                                 welcome.accept(client.reply());
                             } else {
-                                answer.error("WRONGPASS invalid username-password pair or user is disabled.");
+                                response.error("WRONGPASS invalid username-password pair or user is disabled.");
                             }
                         }));
     }
 
     /**
-     * Nothing is there yet, so the command is tried again when one of the keys changes.
+     * Blocks the command, and retries it when one of the keys changes.
      *
-     * @param seconds how long at most; 0 for as long as it takes
-     * @param inVain says that nothing came
+     * @param seconds the timeout; 0 for none
+     * @param inVain writes the timeout reply
      */
     public void await(List<byte[]> keys, double seconds, Consumer<Reply> inVain) {
         if (frame == Frame.AGAIN) {
@@ -374,6 +374,6 @@ public final class Call {
                         .toList(),
                 inVain);
         cache.waiting().add(waiter);
-        limitWaiting((long) Math.ceil(seconds * MILLIS), () -> cache.giveUp(waiter));
+        limitWaiting((long) Math.ceil(seconds * MILLIS), () -> cache.abort(waiter));
     }
 }

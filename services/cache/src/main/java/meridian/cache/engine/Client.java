@@ -15,14 +15,14 @@ import meridian.access.Caller;
 import meridian.base.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/** Somebody who is connected, and all that commands have to remember of them. */
+/** A connected client and its state. */
 public final class Client {
     private static final long QUEUED_MAX = 32 << 20;
 
-    /** Of subscriptions, of watched keys, and of keys that it waits for. */
+    /** Limit on subscriptions, watched keys and blocking keys. */
     private static final int ENTRIES_MAX = 100_000;
 
-    /** What one of these takes in memory besides its name. */
+    /** Memory overhead per entry, besides its name. */
     private static final int ENTRY_OVERHEAD = 320;
 
     private final long id;
@@ -53,7 +53,7 @@ public final class Client {
     final Set<BlockedClients.Watched> watched = new HashSet<>();
     private final Map<PubSub.Kind, Set<PubSub.Topic>> topics = new EnumMap<>(PubSub.Kind.class);
 
-    /** What a client's connection does for it. */
+    /** The client's connection. */
     public interface Outlet {
         /** Where replies are written. */
         ByteBuf buffer();
@@ -61,13 +61,13 @@ public final class Client {
         /** Sends what has been written. */
         void flush();
 
-        /** Goes on with what the client has sent since it was made to wait. */
+        /** Resumes the commands received while the client was blocked. */
         void resume();
 
         /** Does something later on the cache's thread. */
         Future<?> later(long millis, Runnable task);
 
-        /** After what has been written. */
+        /** After pending output. */
         void close();
 
         String address();
@@ -81,16 +81,16 @@ public final class Client {
     }
 
     /**
-     * What the client wants to know about keys that it keeps copies of.
+     * Client-side caching options.
      *
-     * @param redirect the id of the client who is told, or 0
-     * @param broadcast about all keys with the prefixes, not only those that it has read
+     * @param redirect the id of the client that gets invalidations, or 0
+     * @param broadcast for all keys with the prefixes, not only those that it has read
      */
     record Tracking(
             long redirect, boolean broadcast, List<byte[]> prefixes, boolean optIn, boolean optOut, boolean noLoop) {
-        /** @param said what the client said of its next command */
-        boolean covers(@Nullable Boolean said) {
-            return optIn ? Boolean.TRUE.equals(said) : !optOut || !Boolean.FALSE.equals(said);
+        /** @param reported the CLIENT CACHING choice for its next command */
+        boolean covers(@Nullable Boolean reported) {
+            return optIn ? Boolean.TRUE.equals(reported) : !optOut || !Boolean.FALSE.equals(reported);
         }
     }
 
@@ -138,7 +138,7 @@ public final class Client {
         }
     }
 
-    /** The connection has another buffer, or the client speaks another version. */
+    /** Call it when the buffer or the protocol version has changed. */
     public void renew() {
         reply = new Reply(outlet.buffer(), third);
     }
@@ -186,22 +186,22 @@ public final class Client {
         caller = next;
     }
 
-    /** What the cache keeps in memory for it. */
+    /** Its memory usage. */
     public long heldBytes() {
         return heldBytes + queuedBytes;
     }
 
-    /** @param bytes negative when they are given back */
+    /** @param bytes negative to release */
     void hold(long bytes) {
         heldBytes += bytes;
     }
 
-    /** What it takes to remember that a client has subscribed to a name, watches it, or waits for it. */
+    /** The memory for one subscription, watched key or blocking key. */
     static long entryBytes(byte[] name) {
         return (long) name.length + ENTRY_OVERHEAD;
     }
 
-    /** Else one command could take more memory than all clients may, before that is noticed. */
+    /** Otherwise one command could exceed the client memory limit before that is noticed. */
     static void requireFew(int entries) {
         if (entries > ENTRIES_MAX) {
             throw new CommandError("ERR a client can have " + ENTRIES_MAX + " of these");
@@ -233,12 +233,12 @@ public final class Client {
         return !topics.isEmpty();
     }
 
-    /** What it has sent since it began a transaction; nothing if it has not. */
+    /** The commands queued since MULTI; null outside a transaction. */
     public @Nullable List<byte[][]> queued() {
         return queued;
     }
 
-    /** Returns false if that is too much. */
+    /** Returns false if the transaction is too large. */
     boolean queue(byte[][] args) {
         long bytes = Args.bytes(args);
         if (queued == null || queuedBytes + bytes > QUEUED_MAX) {
@@ -264,7 +264,7 @@ public final class Client {
         return spoiled;
     }
 
-    void spoil() {
+    void corrupt() {
         spoiled = true;
     }
 
@@ -300,7 +300,7 @@ public final class Client {
         return tracking == null ? 0 : Args.bytes(tracking.prefixes().toArray(byte[][]::new));
     }
 
-    /** Whether it keeps what its next command reads, if it has said so. */
+    /** Its CLIENT CACHING choice for the next command, if any. */
     @Nullable
     Boolean keeps() {
         return keeps;
@@ -315,7 +315,7 @@ public final class Client {
         lastActive = now;
     }
 
-    /** Is there anything that it has not been sent? */
+    /** Whether it has unsent output. */
     boolean isUnsent() {
         return unsent;
     }
@@ -333,7 +333,7 @@ public final class Client {
         closing = true;
     }
 
-    /** As one line for those who manage the cache. */
+    /** Its line in CLIENT LIST. */
     public String describe(long now) {
         return "id=" + id + " addr=" + outlet.address() + " laddr=" + " fd=" + id + " name=" + name + " age="
                 + (now - since) / 1000 + " idle=" + (now - lastActive) / 1000 + " flags=" + flags() + " db="

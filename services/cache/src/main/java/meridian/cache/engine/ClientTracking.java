@@ -10,16 +10,19 @@ import java.util.stream.Stream;
 import meridian.cache.engine.Client.Tracking;
 import org.jspecify.annotations.Nullable;
 
-/** Tells clients who keep copies of what they have read that it is no longer so. */
+/** Client-side caching: sends invalidations for keys that clients have read. */
 final class ClientTracking {
-    /** The table of who has read what may take a quarter as much as the keys, up to this. Then the oldest copies are invalidated. */
+    /**
+     * The tracking table may use a quarter as much memory as the keys, up to this. Then the oldest entries are
+     * invalidated.
+     */
     private static final long BYTES_MAX = 64 << 20;
 
     private static final int READER_BYTES = 64;
 
     private static final String CHANNEL = "__redis__:invalidate";
 
-    /** By their ids, so that it keeps nothing of clients that are gone. */
+    /** By client id, so that disconnected clients are not retained. */
     private final SequencedMap<BlockedClients.Watched, Set<Long>> readers = new LinkedHashMap<>();
 
     private final Set<Client> broadcast = new HashSet<>();
@@ -44,10 +47,10 @@ final class ClientTracking {
     void stop(Client client) {
         client.setTracking(null);
         broadcast.remove(client);
-        // Where it stands as a reader it is left out when its turn comes.
+        // Its stale entries are skipped later.
     }
 
-    /** A client has read a key, and may keep it. All databases count as one, as in Redis. */
+    /** Tracks a key that a client has read. All databases count as one, as in Redis. */
     void read(Client client, byte[] key) {
         Tracking tracking = client.tracking();
         if (tracking != null && !tracking.broadcast() && tracking.covers(client.keeps())) {
@@ -64,7 +67,7 @@ final class ClientTracking {
         Set<Long> ids = readers.remove(new BlockedClients.Watched(0, key));
         if (ids != null) {
             bytes -= Client.entryBytes(key) + (long) ids.size() * READER_BYTES;
-            connected(ids).forEach(client -> tell(client, key, by));
+            connected(ids).forEach(client -> report(client, key, by));
         }
     }
 
@@ -72,7 +75,7 @@ final class ClientTracking {
         return ids.stream().flatMap(id -> Stream.ofNullable(cache.client(id)));
     }
 
-    /** @param by who changed it, and need not be told if it does not want to */
+    /** @param by the writer, which is not notified if it has opted out */
     void changed(byte[] key, @Nullable Client by) {
         if (!readers.isEmpty()) {
             invalidate(key, by);
@@ -83,7 +86,7 @@ final class ClientTracking {
                     && (tracking.prefixes().isEmpty()
                             || tracking.prefixes().stream().anyMatch(prefix -> isPrefix(prefix, key)))
                     && cache.rules().allows(client, get, Args.of("get", key))) {
-                tell(client, key, by);
+                report(client, key, by);
             }
         }
     }
@@ -92,14 +95,14 @@ final class ClientTracking {
         return key.length >= prefix.length && Arrays.equals(prefix, 0, prefix.length, key, 0, prefix.length);
     }
 
-    void tell(Client client, byte[] key, @Nullable Client by) {
+    void report(Client client, byte[] key, @Nullable Client by) {
         Tracking tracking = client.tracking();
         if (tracking != null && !(tracking.noLoop() && client == by)) {
             push(client, tracking, key);
         }
     }
 
-    /** Everything is gone. */
+    /** Invalidates all keys. */
     void cleared() {
         Set<Client> all = new HashSet<>(broadcast);
         readers.values().forEach(ids -> connected(ids).forEach(all::add));
@@ -113,7 +116,7 @@ final class ClientTracking {
         }
     }
 
-    /** @param key nothing for all keys */
+    /** @param key null for all keys */
     private void push(Client client, Tracking tracking, byte @Nullable [] key) {
         Client to = tracking.redirect() == 0 ? client : cache.client(tracking.redirect());
         // A RESP2 client that has not subscribed would take the message for the reply to its next command.

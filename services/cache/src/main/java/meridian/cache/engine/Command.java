@@ -10,15 +10,15 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 /**
- * A command that clients can send.
+ * A command definition.
  *
- * @param arity so many words with its name; if negative, at least so many
- * @param keys which of the words are keys
- * @param summary what it does, for those who ask
+ * @param arity the argument count including the name; if negative, the minimum
+ * @param keys which arguments are keys
+ * @param summary its description
  */
 public record Command(
         String name, Group group, int arity, Keys keys, Set<Flag> flags, String summary, Consumer<Call> handler) {
-    /** What commands are about. */
+    /** The command group. */
     public enum Group {
         BITMAP,
         CONNECTION,
@@ -42,7 +42,7 @@ public record Command(
         }
     }
 
-    /** What matters about a command before it runs. */
+    /** Command flags, checked before it runs. */
     public enum Flag {
         WRITE,
         READONLY,
@@ -52,21 +52,21 @@ public record Command(
         PUBSUB,
         NOSCRIPT,
         BLOCKING,
-        /** For those, too, who have not said who they are. */
+        /** Also allowed for unauthenticated clients. */
         NO_AUTH,
-        /** Done at once in a transaction, not kept for its end. */
+        /** Runs immediately in a transaction instead of being queued. */
         IMMEDIATE,
         MOVABLEKEYS
     }
 
-    /** Where the keys are among the words. */
+    /** Finds the key positions among the arguments. */
     @FunctionalInterface
     public interface Keys {
         Keys NONE = _ -> new int[0];
 
         int[] find(byte[][] args);
 
-        /** @param last if negative, counted from the end: -1 is the last word */
+        /** @param last if negative, counted from the end: -1 is the last argument */
         static Keys from(int first, int last, int step) {
             return args -> {
                 int end = last < 0 ? args.length + last : Math.min(last, args.length - 1);
@@ -77,9 +77,9 @@ public record Command(
         }
 
         /**
-         * As many as the word at that place says follow it.
+         * Keys that follow a numkeys argument at that index.
          *
-         * @param before places of others
+         * @param before the indexes of other keys
          */
         static Keys counted(int place, int... before) {
             return args -> {

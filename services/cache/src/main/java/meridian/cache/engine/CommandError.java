@@ -1,6 +1,6 @@
 package meridian.cache.engine;
 
-/** Why a command was not done, in the words that clients know. It has no stack trace: a client can cause many. */
+/** A command error in Redis' wording. It has no stack trace, since a client can cause many. */
 public final class CommandError extends RuntimeException {
     public static final String SYNTAX = "ERR syntax error";
     public static final String NO_INTEGER = "ERR value is not an integer or out of range";

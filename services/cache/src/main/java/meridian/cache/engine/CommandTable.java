@@ -23,7 +23,7 @@ public final class CommandTable {
         commands.forEach(command -> byName.put(command.name(), command));
     }
 
-    /** In capitals or not. Clients often send the same one again. */
+    /** Case-insensitive. Clients often repeat the same command. */
     public @Nullable Command find(byte[] name) {
         if (!Arrays.equals(name, lastName)) {
             last = name.length > NAME_MAX ? null : byName.get(lower(name));

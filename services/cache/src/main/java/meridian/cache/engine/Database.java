@@ -2,11 +2,11 @@ package meridian.cache.engine;
 
 import meridian.cache.data.Collection;
 import meridian.cache.data.Keyspace;
-import meridian.cache.data.ValueCodec;
 import meridian.cache.data.UndoLog;
+import meridian.cache.data.ValueCodec;
 import org.jspecify.annotations.Nullable;
 
-/** One of the numbered databases. What has ended is not there for anybody. */
+/** One of the numbered databases. Expired keys are invisible. */
 public final class Database {
     private final int number;
     private final Cache cache;
@@ -25,14 +25,14 @@ public final class Database {
         return number >= Cache.DATABASES;
     }
 
-    /** For walks and counts. */
+    /** For scans and counts. */
     public Keyspace keys() {
         return keys;
     }
 
     /** The entry's address, or {@link Keyspace#NONE}. */
     public long find(byte[] key) {
-        long address = poll(key);
+        long address = peek(key);
         if (address != Keyspace.NONE) {
             keys.touch(address, cache.seconds());
             cache.used(key);
@@ -40,8 +40,8 @@ public final class Database {
         return address;
     }
 
-    /** As above, and nobody counts it as use. */
-    public long poll(byte[] key) {
+    /** As above, without counting as an access. */
+    public long peek(byte[] key) {
         long address = keys.find(key);
         if (address != Keyspace.NONE && isOver(address)) {
             expire(key);
@@ -67,10 +67,10 @@ public final class Database {
         cache.changed(this, key, Event.EXPIRED, "expired");
     }
 
-    /** The string at the key; nothing if there is none. */
+    /** The string at the key; null if there is none. */
     public Keyspace.@Nullable Text text(byte[] key) {
         long address = find(key);
-        cache.counts().looked(address != Keyspace.NONE);
+        cache.counts().polled(address != Keyspace.NONE);
         return address == Keyspace.NONE ? null : textAt(address);
     }
 
@@ -81,11 +81,11 @@ public final class Database {
         return keys.text(address);
     }
 
-    /** The collection at the key; nothing if there is none. */
+    /** The collection at the key; null if there is none. */
     public <C extends Collection> @Nullable C collection(byte[] key, Class<C> type) {
         long address = find(key);
         if (!isHidden()) {
-            cache.counts().looked(address != Keyspace.NONE);
+            cache.counts().polled(address != Keyspace.NONE);
         }
         if (address == Keyspace.NONE) {
             return null;
@@ -97,13 +97,13 @@ public final class Database {
         return type.cast(found);
     }
 
-    /** The key then has this end, or none. */
+    /** Sets the expiry too, or clears it. */
     public void put(byte[] key, byte[] text, long end) {
         requireShort(key);
         keys.put(key, text, end, cache.seconds());
     }
 
-    /** The key's end stays. */
+    /** Keeps the expiry. */
     public void replace(byte[] key, byte[] text) {
         long address = keys.find(key);
         put(key, text, address == Keyspace.NONE ? Keyspace.NEVER : keys.end(address));
@@ -135,9 +135,9 @@ public final class Database {
         }
     }
 
-    /** Tells nobody. */
+    /** Sends no notifications. */
     public boolean remove(byte[] key) {
-        return poll(key) != Keyspace.NONE && keys.remove(key);
+        return peek(key) != Keyspace.NONE && keys.remove(key);
     }
 
     public void clear() {

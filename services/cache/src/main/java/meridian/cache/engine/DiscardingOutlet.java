@@ -5,7 +5,7 @@ import io.netty.buffer.Unpooled;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
-/** Where replies go that nobody waits for. */
+/** An outlet that discards replies. */
 public final class DiscardingOutlet implements Client.Outlet {
     @Override
     public ByteBuf buffer() {
@@ -14,12 +14,12 @@ public final class DiscardingOutlet implements Client.Outlet {
 
     @Override
     public void flush() {
-        // Nobody reads it.
+        // Replies are discarded.
     }
 
     @Override
     public void resume() {
-        // There is nothing to go on with.
+        // There is nothing to resume.
     }
 
     @Override

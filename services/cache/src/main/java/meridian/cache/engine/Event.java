@@ -1,6 +1,6 @@
 package meridian.cache.engine;
 
-/** Kinds of changes that clients can ask to be told of, with the letters by which they do. */
+/** Keyspace notification classes, with their configuration letters. */
 public enum Event {
     GENERIC('g'),
     STRING('$'),

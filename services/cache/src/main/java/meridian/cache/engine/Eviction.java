@@ -4,30 +4,30 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Which keys go when memory is short. */
+/** Eviction policies. */
 public enum Eviction {
-    /** None: what would need more memory is refused. */
+    /** No eviction: commands that need more memory are refused. */
     NOEVICTION(false),
-    /** Those that were used least often lately. */
+    /** Least frequently used. */
     ALLKEYS_LFU(false),
-    /** Those that were not used for longest. */
+    /** Least recently used. */
     ALLKEYS_LRU(false),
     ALLKEYS_RANDOM(false),
     VOLATILE_LFU(true),
     VOLATILE_LRU(true),
     VOLATILE_RANDOM(true),
-    /** Those that end soonest. */
+    /** Shortest TTL. */
     VOLATILE_TTL(true);
 
-    private final boolean onlyEnding;
+    private final boolean volatileOnly;
 
-    Eviction(boolean onlyEnding) {
-        this.onlyEnding = onlyEnding;
+    Eviction(boolean volatileOnly) {
+        this.volatileOnly = volatileOnly;
     }
 
-    /** Does it spare keys without an end? */
-    boolean isOnlyEnding() {
-        return onlyEnding;
+    /** Whether it spares keys without an expiry. */
+    boolean isVolatileOnly() {
+        return volatileOnly;
     }
 
     public String word() {

@@ -1,6 +1,6 @@
 package meridian.cache.engine;
 
-/** Keys that are kept elsewhere, so that commands about them are run by somebody else. Called by the cache's thread. */
+/** Keys that are stored elsewhere, and whose commands run there. Called by the cache's thread. */
 public interface ExternalKeys {
     ExternalKeys NONE = new ExternalKeys() {
         @Override
@@ -14,9 +14,9 @@ public interface ExternalKeys {
         }
     };
 
-    /** Is the command about any of them? */
+    /** Whether the command names any of them. */
     boolean areNamed(Command command, byte[][] args);
 
-    /** Answers the client, now or later. Returns false if the command is none of its business. */
+    /** Replies to the client, now or later. Returns false if it does not handle the command. */
     boolean take(Cache cache, Client client, Command command, byte[][] args);
 }

@@ -3,8 +3,8 @@ package meridian.cache.engine;
 import java.util.Arrays;
 
 /**
- * How often keys were used lately, roughly: four small counters for each, shared with others, of which the lowest counts. They
- * are halved once in a while, so that what was popular once can go (TinyLFU).
+ * Count-min sketch of recent key frequencies, with four small counters per key. They are halved periodically, so that
+ * formerly popular keys can be evicted (TinyLFU).
  */
 final class FrequencySketch {
     private static final int SIZE_MIN = 1 << 12;
@@ -60,7 +60,7 @@ final class FrequencySketch {
         recorded /= 2;
     }
 
-    /** Forgets everything if there is too little room for so many keys. */
+    /** Grows and resets the sketch if it is too small for this many keys. */
     void fit(int keys) {
         if (keys > table.length) {
             table = new long[Integer.highestOneBit(keys) * 2];

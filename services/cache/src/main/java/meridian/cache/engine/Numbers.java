@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** Numbers as clients write and read them. */
+/** Parses and formats numbers as Redis does. */
 public final class Numbers {
     private static final int DECIMALS_MAX = 1000;
 
@@ -15,7 +15,7 @@ public final class Numbers {
 
     private Numbers() {}
 
-    /** Nothing but digits, behind a minus maybe, and no zero before others; or null. */
+    /** Only digits with an optional minus and no leading zeros; otherwise null. */
     public static @Nullable Long parse(byte[] text) {
         int length = text.length;
         if (length == 0 || length > DIGITS_MAX) {
@@ -32,7 +32,7 @@ public final class Numbers {
             if (digit < 0 || digit > 9 || value < (Long.MIN_VALUE + digit) / 10) {
                 return null;
             }
-            // Below zero there is room for one more.
+            // The negative range is larger by one.
             value = value * 10 - digit;
         }
         if (negative) {
@@ -41,7 +41,7 @@ public final class Numbers {
         return value == Long.MIN_VALUE ? null : -value;
     }
 
-    /** Or null; what is no number is none. */
+    /** Null if it is invalid or NaN. */
     public static @Nullable Double parseReal(byte[] text) {
         String word = new String(text, StandardCharsets.ISO_8859_1);
         return switch (word.toLowerCase(Locale.ROOT)) {
@@ -54,7 +54,7 @@ public final class Numbers {
     private static @Nullable Double parseFinite(String word) {
         for (int i = 0; i < word.length(); i++) {
             char c = word.charAt(i);
-            // Java takes more than others do, such as 1d and surrounding blanks.
+            // Java accepts more than Redis, such as 1d and surrounding blanks.
             if ((c < '0' || c > '9') && c != '.' && c != '-' && c != '+' && c != 'e' && c != 'E') {
                 return null;
             }
@@ -66,7 +66,7 @@ public final class Numbers {
         }
     }
 
-    /** The shortest text that is this number. */
+    /** The shortest representation that round-trips. */
     public static String format(double value) {
         if (Double.isInfinite(value)) {
             return value > 0 ? "inf" : "-inf";
@@ -96,7 +96,7 @@ public final class Numbers {
         return Long.toString(value).getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** Nothing for what is no number, or would have so many digits that adding to it takes long. */
+    /** Null if it is invalid, or has so many digits that addition would be slow. */
     public static @Nullable BigDecimal parseDecimal(byte[] text) {
         try {
             BigDecimal number =

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The clients for whom something was written and not sent yet. */
+/** The clients with unsent output. */
 final class Outbox {
     /** Each subscriber gets its own copy of a message, in the direct memory that the whole node needs. */
     private static final long PUSHED_MAX = 40 << 20;
@@ -22,7 +22,7 @@ final class Outbox {
         }
     }
 
-    /** Writes what the client has not asked for. Returns false if there is no room for so many bytes: it is disconnected then. */
+    /** Writes a push message. Returns false, and disconnects the client, if it exceeds the limit. */
     boolean push(Client client, long bytes, Consumer<Reply> message) {
         add(client);
         if (pushed + bytes > PUSHED_MAX) {
@@ -36,7 +36,7 @@ final class Outbox {
         return true;
     }
 
-    /** Should it be flushed before the next command? */
+    /** Whether to flush before the next command. */
     boolean isDue() {
         return pushed > PUSHED_DUE;
     }

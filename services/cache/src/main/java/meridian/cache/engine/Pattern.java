@@ -42,7 +42,7 @@ public final class Pattern {
         return p == pattern.length;
     }
 
-    /** Behind the part of the pattern that is for one byte, or a negative number if that is another byte. */
+    /** The index after the pattern item for one byte, or a negative number if it does not match. */
     private static int step(byte[] pattern, int at, byte c) {
         return switch (pattern[at]) {
             case '?' -> at + 1;

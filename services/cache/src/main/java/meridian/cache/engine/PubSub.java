@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import meridian.cache.data.UndoLog;
 
-/** Who wants to be told what is published where. */
+/** The registry of pub/sub subscriptions. */
 public final class PubSub {
     private final Map<Kind, Map<Topic, Set<Client>>> byKind = new EnumMap<>(Kind.class);
     private final Outbox outbox;
@@ -19,7 +19,7 @@ public final class PubSub {
         this.outbox = outbox;
     }
 
-    /** What can be subscribed to. */
+    /** The kind of subscription. */
     public enum Kind {
         CHANNEL(""),
         PATTERN("p"),
@@ -31,13 +31,13 @@ public final class PubSub {
             this.letter = letter;
         }
 
-        /** What the names of its commands begin with. */
+        /** The prefix of its command names. */
         public String letter() {
             return letter;
         }
     }
 
-    /** A channel, or a pattern of channels. It has an order, so that names with the same hash do not slow a map down. */
+    /** A channel or pattern. Comparable, so that hash collisions do not slow a map down. */
     public static final class Topic implements Comparable<Topic> {
         private final Kind kind;
         private final byte[] name;
@@ -104,7 +104,7 @@ public final class PubSub {
         return List.copyOf(client.topics(kind));
     }
 
-    /** As clients are told: channels and patterns count together. */
+    /** As reported to clients: channels and patterns count together. */
     public int count(Client client, Kind kind) {
         return kind == Kind.SHARD
                 ? client.topics(kind).size()
@@ -116,23 +116,23 @@ public final class PubSub {
         return subscribers(topic.kind).getOrDefault(topic, Set.of()).size();
     }
 
-    /** All that somebody has subscribed to. */
+    /** All topics with subscribers. */
     public List<Topic> all(Kind kind) {
         return List.copyOf(subscribers(kind).keySet());
     }
 
-    /** Returns how many got it. */
+    /** Returns the number of receivers. */
     int publish(Kind kind, byte[] channel, byte[] message) {
         Set<Client> listening = subscribers(kind).getOrDefault(new Topic(kind, channel), Set.of());
-        int told = tell(listening, kind, channel, message);
+        int reported = report(listening, kind, channel, message);
         if (kind == Kind.CHANNEL) {
             for (Map.Entry<Topic, Set<Client>> each : subscribers(Kind.PATTERN).entrySet()) {
                 if (matches(each.getKey(), channel, each.getValue())) {
-                    told += tell(each.getValue(), Kind.PATTERN, each.getKey().name, channel, message);
+                    reported += report(each.getValue(), Kind.PATTERN, each.getKey().name, channel, message);
                 }
             }
         }
-        return told;
+        return reported;
     }
 
     /** Subscribers of a pattern that is too complex are disconnected, so that it does not fail the publisher. */
@@ -146,7 +146,7 @@ public final class PubSub {
         }
     }
 
-    private int tell(Set<Client> clients, Kind kind, byte[]... parts) {
+    private int report(Set<Client> clients, Kind kind, byte[]... parts) {
         String what = kind.letter + "message";
         long bytes = Args.bytes(parts);
         Consumer<Reply> message = reply -> {
@@ -157,13 +157,13 @@ public final class PubSub {
             }
         };
         if (UndoLog.isRecording()) {
-            UndoLog.onCommit(() -> tell(clients, kind, parts));
+            UndoLog.onCommit(() -> report(clients, kind, parts));
             return clients.size();
         }
-        int told = 0;
+        int reported = 0;
         for (Client client : clients) {
-            told += outbox.push(client, bytes, message) ? 1 : 0;
+            reported += outbox.push(client, bytes, message) ? 1 : 0;
         }
-        return told;
+        return reported;
     }
 }

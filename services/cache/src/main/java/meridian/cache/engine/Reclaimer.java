@@ -4,9 +4,9 @@ import java.util.ArrayList;
 import java.util.List;
 import meridian.cache.data.Keyspace;
 
-/** Takes memory back: evicts keys when there is too little, and removes those that have expired. */
+/** Reclaims memory by eviction and active expiry. */
 final class Reclaimer {
-    /** While there is room enough, one use of so many tells what is popular. */
+    /** While memory is plentiful, accesses are only sampled. */
     private static final int UNRECORDED = 7;
 
     private static final int WALKED_AT_ONCE = 5000;
@@ -32,7 +32,7 @@ final class Reclaimer {
         return popularity.of(key);
     }
 
-    boolean makeRoom() {
+    boolean freeCapacity() {
         while (cache.usedBytes() > cache.settings().memory()) {
             if (cache.settings().eviction() == Eviction.NOEVICTION || !evict()) {
                 return false;
@@ -69,14 +69,14 @@ final class Reclaimer {
         return true;
     }
 
-    /** Who has the lowest goes; the highest there is for those that must stay. */
+    /** The lowest is evicted; the maximum for keys that must stay. */
     private long worth(Database database, long address) {
         Keyspace keys = database.keys();
         if (database.isOver(address)) {
             return -1;
         }
         Eviction policy = cache.settings().eviction();
-        if (policy.isOnlyEnding() && keys.end(address) == Keyspace.NEVER) {
+        if (policy.isVolatileOnly() && keys.end(address) == Keyspace.NEVER) {
             return Long.MAX_VALUE;
         }
         return switch (policy) {

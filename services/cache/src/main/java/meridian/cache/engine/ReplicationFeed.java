@@ -2,13 +2,13 @@ package meridian.cache.engine;
 
 import java.util.function.IntConsumer;
 
-/** Who has to know of changes, besides clients: those that keep copies. Called by the cache's thread. */
+/** The replication feed: receives changes for the replicas. Called by the cache's thread. */
 public interface ReplicationFeed {
-    /** For a cache without copies. */
+    /** For a cache without replicas. */
     ReplicationFeed NONE = new ReplicationFeed() {
         @Override
         public void changed(Database database, long now, Command command, byte[][] args) {
-            // Nobody wants to know.
+            // There are no replicas.
         }
 
         @Override
@@ -17,13 +17,13 @@ public interface ReplicationFeed {
         }
 
         @Override
-        public int copies() {
+        public int replicas() {
             return 0;
         }
 
         @Override
-        public Runnable await(int copies, IntConsumer answer) {
-            answer.accept(0);
+        public Runnable await(int replicas, IntConsumer response) {
+            response.accept(0);
             return () -> {};
         }
     };
@@ -31,21 +31,21 @@ public interface ReplicationFeed {
     /**
      * A command has changed something, or may have.
      *
-     * @param now the time that counted for it, in milliseconds since 1970
-     * @param args which have the same effect wherever they are run
+     * @param now its logical time, in Unix milliseconds
+     * @param args a deterministic form of the command
      */
     void changed(Database database, long now, Command command, byte[][] args);
 
-    /** Some commands have been run. */
+    /** Called after a batch of commands. */
     void send();
 
-    /** How many there are that have everything but the last moment. */
-    int copies();
+    /** The number of in-sync replicas. */
+    int replicas();
 
     /**
-     * Returns what cancels it.
+     * Returns a cancel action.
      *
-     * @param answer told how many have all that was changed until now, as soon as these are so many
+     * @param response gets the number of replicas that have all earlier changes, once there are this many
      */
-    Runnable await(int copies, IntConsumer answer);
+    Runnable await(int replicas, IntConsumer response);
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import meridian.cache.data.Keyspace;
 import org.jspecify.annotations.Nullable;
 
-/** Writes replies in the serialization protocol of Redis, in the version that the client speaks. */
+/** RESP reply writer, for the client's protocol version. */
 public final class Reply {
     /** Of replies that are written before any can be sent, unless commands may be longer than half of it. */
     public static final int BYTES_MAX = 32 << 20;
@@ -25,10 +25,10 @@ public final class Reply {
     private final boolean third;
     private boolean overflowed;
 
-    /** Of the number that is written, with what is before and behind it. */
+    /** Scratch space for a number with its prefix and line end. */
     private final byte[] digits = new byte[DIGITS_MAX + 3];
 
-    /** @param third does the client speak the third version? */
+    /** @param third whether the client uses RESP3 */
     public Reply(ByteBuf out, boolean third) {
         this.out = out;
         this.third = third;
@@ -40,7 +40,6 @@ public final class Reply {
         return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    /** May there be maps, sets and the like? */
     public boolean isResp3() {
         return third;
     }
@@ -50,7 +49,7 @@ public final class Reply {
         return out.writerIndex();
     }
 
-    /** Is what was written since no error? */
+    /** Whether the output since that length is not an error. */
     boolean isGoodSince(int length) {
         return out.writerIndex() == length || out.getByte(length) != '-';
     }
@@ -59,17 +58,17 @@ public final class Reply {
         out.writerIndex(length);
     }
 
-    /** Was something left out, because it was too much? Then what is written makes no sense. */
+    /** Whether output was dropped at the limit, which leaves the buffer invalid. */
     public boolean hasOverflowed() {
         return overflowed;
     }
 
-    /** Is there no room for more elements? */
+    /** Whether no more elements fit. */
     public boolean isFull() {
         return out.writerIndex() > out.maxCapacity() - out.maxCapacity() / 8;
     }
 
-    /** Puts an error in place of what was written since, if that was too much. */
+    /** Replaces the output since that length with an error, if it has overflowed. */
     void refuseOverflow(int length) {
         if (overflowed) {
             overflowed = false;
@@ -78,8 +77,8 @@ public final class Reply {
         }
     }
 
-    /** Doubles the buffer. By itself a large one grows in small steps, and copies everything at each. */
-    private boolean makeRoom(int bytes) {
+    /** Doubles the buffer. By default a large one grows in small steps, copying everything each time. */
+    private boolean freeCapacity(int bytes) {
         long needed = (long) out.writerIndex() + bytes + 2L * digits.length;
         // The rest is for the numbers and brackets that may still come.
         overflowed |= needed > out.maxCapacity() - out.maxCapacity() / 8;
@@ -95,7 +94,7 @@ public final class Reply {
 
     /** Replies that were written elsewhere. */
     public void copy(byte[] written) {
-        if (makeRoom(written.length)) {
+        if (freeCapacity(written.length)) {
             out.writeBytes(written);
         }
     }
@@ -166,7 +165,7 @@ public final class Reply {
     }
 
     private void bulk(byte[] array, int offset, int length) {
-        if (makeRoom(length)) {
+        if (freeCapacity(length)) {
             head('$', length);
             out.writeBytes(array, offset, length);
             out.writeShort(END);
@@ -185,7 +184,7 @@ public final class Reply {
         }
     }
 
-    /** A long text, which newer clients may show as it is. */
+    /** A verbatim string in RESP3. */
     public void verbatim(String text) {
         if (third) {
             byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
@@ -215,12 +214,12 @@ public final class Reply {
         }
     }
 
-    /** So many replies follow. */
+    /** An array header. */
     public void array(int size) {
         head('*', size);
     }
 
-    /** So many pairs follow. */
+    /** A map header, with the number of pairs. */
     public void map(int pairs) {
         head(third ? '%' : '*', third ? pairs : pairs * 2L);
     }
@@ -229,7 +228,7 @@ public final class Reply {
         head(third ? '~' : '*', size);
     }
 
-    /** What nobody has asked for. */
+    /** A push header. */
     public void push(int size) {
         head(third ? '>' : '*', size);
     }

@@ -1,13 +1,13 @@
 package meridian.cache.engine;
 
-/** What can be changed while the cache runs. */
+/** Settings that can change at runtime. */
 public final class Settings {
     private final long memory;
     private long shares = 1;
     private Eviction eviction;
     private String notifications = "";
 
-    /** @param memory in bytes, for everything that is held */
+    /** @param memory the limit in bytes */
     public Settings(long memory, Eviction eviction) {
         this.memory = memory;
         this.eviction = eviction;
@@ -22,7 +22,7 @@ public final class Settings {
         return memory;
     }
 
-    /** The memory is for so many caches of the same size. */
+    /** Divides the memory among this many caches. */
     public void share(long caches) {
         shares = Math.max(1, caches);
     }

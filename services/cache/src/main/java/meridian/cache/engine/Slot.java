@@ -1,6 +1,6 @@
 package meridian.cache.engine;
 
-/** The part of all keys that a key belongs to, as clients of clusters count it too. */
+/** Hash slots, as in Redis Cluster. */
 public final class Slot {
     public static final int COUNT = 16_384;
 
@@ -21,13 +21,13 @@ public final class Slot {
         return table;
     }
 
-    /** If there is something between the first braces, it alone counts: so keys can be kept together. */
+    /** Only the hash tag counts if there is one, so that keys can be colocated. */
     public static int of(byte[] key) {
         int begin = tag(key);
         return sum(key, begin, begin == 0 ? key.length : find(key, '}', begin));
     }
 
-    /** Where what is between the first braces begins; 0 if nothing is. */
+    /** The start of the hash tag; 0 if there is none. */
     public static int tag(byte[] key) {
         int begin = find(key, '{', 0) + 1;
         return begin > 0 && find(key, '}', begin) > begin ? begin : 0;
@@ -50,7 +50,7 @@ public final class Slot {
         return sum % COUNT;
     }
 
-    /** Slots are cut into as many equal parts as there are shards. */
+    /** Slots are divided evenly among the shards. */
     public static int shard(int slot, int shards) {
         return (int) ((long) slot * shards / COUNT);
     }

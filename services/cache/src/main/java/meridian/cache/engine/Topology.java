@@ -2,9 +2,9 @@ package meridian.cache.engine;
 
 import java.util.List;
 
-/** Which nodes have which keys, for clients that want to go there themselves. */
+/** The slot assignment, for cluster-aware clients. */
 public interface Topology {
-    /** All shards are here. */
+    /** All shards are local. */
     record Alone(int shard, int shards) implements Topology {
         @Override
         public String self() {
@@ -18,28 +18,28 @@ public interface Topology {
     }
 
     /**
-     * Where clients reach a node.
+     * A node's client address.
      *
      * @param name of the node
      */
     record Place(String name, String host, int port) {}
 
-    /** Slots that lie side by side, and who has their keys. */
-    record Part(int first, int last, Place owner, List<Place> copies) {}
+    /** A slot range, with its primary and replicas. */
+    record Part(int first, int last, Place primary, List<Place> replicas) {}
 
     /** The node's name. */
     String self();
 
-    /** Which one this cache is. */
+    /** This cache's shard. */
     int shard();
 
     int shards();
 
-    /** May the key be here? */
+    /** Whether the key belongs to this shard. */
     default boolean has(byte[] key) {
         return shards() == 1 || Slot.shard(Slot.of(key), shards()) == shard();
     }
 
-    /** Those that somebody owns at the moment. */
+    /** The ranges that have a primary now. */
     List<Part> parts();
 }

@@ -1,4 +1,4 @@
-/** What runs commands: clients, replies, transactions, waiting, and who is told of changes. One thread does all of it. */
+/** The single-threaded command engine: clients, replies, transactions, blocking and notifications. */
 @NullMarked
 package meridian.cache.engine;
 

@@ -9,8 +9,8 @@ import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 
 /**
- * What another region has still to be told. It holds names only, so a key that changes often is sent once. When that is too much, or
- * nobody knows what the other one has, all keys are sent: a full synchronisation.
+ * Replication backlog for another region. It holds only names, so a key that changes often is sent once. If it
+ * overflows, or the other region's state is unknown, all keys are sent in a full sync.
  */
 final class Backlog {
     private static final long BYTES_MAX = 16 << 20;
@@ -24,7 +24,7 @@ final class Backlog {
     private States.Scan full;
     private long bytes;
 
-    /** @param sharing so many backlogs share the memory */
+    /** @param sharing the number of backlogs that share the memory */
     Backlog(States states, int sharing) {
         this.states = states;
         this.bytesMax = BYTES_MAX / sharing;
@@ -50,7 +50,7 @@ final class Backlog {
         full = states.scan();
     }
 
-    /** The next deltas, of about so many bytes. The batch before has been confirmed. */
+    /** The next deltas, of about this many bytes. The previous batch has been confirmed. */
     byte[] nextBatch(int wanted) {
         unconfirmed.clear();
         ByteWriter out = new ByteWriter(KEY_OVERHEAD);
@@ -66,7 +66,7 @@ final class Backlog {
                     + next.getValue().stream()
                             .mapToLong(name -> FIELD_OVERHEAD + name.length())
                             .sum();
-            // Who may not have the key yet must not show a part of it.
+            // A region that may not have the key yet must not show part of it.
             write(key, synchronising ? states.names(key) : next.getValue(), out);
         }
         return out.toArray();

@@ -6,7 +6,7 @@ import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 
-/** A part of a key's state. Whoever has merged the same ones, in any order and however often, has the same state. */
+/** A CRDT delta of a key's state. Merging the same deltas, in any order and however often, gives the same state. */
 record Delta(Key key, KeyHeader head, Map<Bytes, Register> fields) {
     void write(ByteWriter out) {
         head.write(out.varint(key.database()).bytes(key.name())).varint(fields.size());

@@ -6,11 +6,12 @@ import meridian.base.Timestamp;
 import meridian.cache.data.Keyspace;
 
 /**
- * All of a key's state but its fields.
+ * A key's state without its fields.
  *
- * @param whole the last time that the key was replaced or removed; fields from before do not count. Its value is a string, or what is {@link #PACKED}
- * @param last the last write of any value or field; its tag is the {@link RegisterLayout} that the key had then
- * @param expiry its tag is when the key ends
+ * @param whole the last replacement or removal of the key; older fields do not count. Its value is a string, or {@link
+ *     #PACKED}
+ * @param last the last write of any value or field; its tag is the key's {@link RegisterLayout} then
+ * @param expiry its tag is the key's expiry
  */
 record KeyHeader(Register whole, Register last, Register expiry) {
     static final KeyHeader UNWRITTEN = new KeyHeader(Register.UNWRITTEN, Register.UNWRITTEN, Register.UNWRITTEN);
@@ -40,19 +41,21 @@ record KeyHeader(Register whole, Register last, Register expiry) {
         return new Timestamp(Math.max(last.stamp().time(), expiry.stamp().time()));
     }
 
-    /** A key that has ended was removed at that time: the same in each region, whenever it is noticed there. */
+    /** An expired key counts as removed at its expiry, which is the same in every region. */
     KeyHeader at(long now) {
         if (end() == Keyspace.NEVER || end() > now) {
             return this;
         }
-        return merge(tombstone(
-                new WriteTimestamp(Math.max(Timestamp.of(end(), 0).bits(), expiry.stamp().time() + 1), 0)));
+        return merge(tombstone(new WriteTimestamp(
+                Math.max(Timestamp.of(end(), 0).bits(), expiry.stamp().time() + 1), 0)));
     }
 
-    /** What is left of a field behind the last replacement. */
+    /** What remains of a field after the last replacement. */
     Register surviving(Register field) {
         Register left = field.merge(Register.empty(whole.stamp(), 0));
-        return field.stamp().isBefore(whole.stamp()) ? new Register(WriteTimestamp.ZERO, null, 0, left.increments()) : left;
+        return field.stamp().isBefore(whole.stamp())
+                ? new Register(WriteTimestamp.ZERO, null, 0, left.increments())
+                : left;
     }
 
     ByteWriter write(ByteWriter out) {

@@ -15,13 +15,13 @@ import meridian.cache.engine.Cache;
 import meridian.cache.engine.Command;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out what a command has done to one key: compares what clients see now with the key's state. */
+/** Derives the delta of a local command by comparing a key's visible value with its state. */
 final class LocalWrite {
     private static final Set<String> EXPIRY = Set.of("expire", "persist");
     private static final Set<String> INCREMENTS =
             Set.of("incr", "decr", "incrby", "decrby", "incrbyfloat", "hincrby", "hincrbyfloat", "zincrby");
 
-    /** They change no field that is not among their words. For others all fields are compared. */
+    /** They change only fields named in their arguments. For other commands all fields are compared. */
     private static final Set<String> NAMING = Set.of(
             "hset",
             "hmset",
@@ -65,7 +65,7 @@ final class LocalWrite {
         this.collection = address == Keyspace.NONE ? null : keys.collection(address);
     }
 
-    /** @param events what keyspace notifications say has happened to the key */
+    /** @param events the key's keyspace notifications */
     Delta delta(Command command, byte[][] args, Set<String> events) {
         if (EXPIRY.containsAll(events)) {
             return new Delta(key, new KeyHeader(head.whole(), head.last(), expiry()), Map.of());
@@ -90,7 +90,8 @@ final class LocalWrite {
     private Delta changed(Register whole, RegisterLayout shape, Map<Bytes, Register> fields) {
         return new Delta(
                 key,
-                new KeyHeader(whole, Register.empty(stamp, shape.number), end() == head.end() ? head.expiry() : expiry()),
+                new KeyHeader(
+                        whole, Register.empty(stamp, shape.number), end() == head.end() ? head.expiry() : expiry()),
                 fields);
     }
 
@@ -112,7 +113,7 @@ final class LocalWrite {
     }
 
     private Map<Bytes, Register> fields(RegisterLayout shape, String command, byte[][] args) {
-        // To set what is there already is a write, too: it wins over an earlier one of another region.
+        // Setting the same value is a write too: it wins over an earlier one of another region.
         boolean sets = command.equals("hset") || command.equals("hmset");
         Set<Bytes> names = new HashSet<>();
         if (NAMING.contains(command)) {

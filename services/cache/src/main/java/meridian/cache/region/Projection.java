@@ -5,9 +5,12 @@ import meridian.cache.command.Dump;
 import meridian.cache.data.Keyspace;
 import meridian.cache.engine.Cache;
 
-/** Makes what clients see of a key from its state. It does so by commands, so that copies, watchers and near caches hear of it. */
+/**
+ * Derives a key's visible value from its state. It uses commands, so that replicas, watchers and near caches are
+ * notified.
+ */
 record Projection(Cache cache, States states) {
-    /** @param news what has become of the state that had this head */
+    /** @param news the change of the state that had this header */
     void update(KeyHeader before, Delta news) {
         KeyHeader head = news.head();
         if (!head.whole().equals(before.whole()) || head.shape() != before.shape()) {

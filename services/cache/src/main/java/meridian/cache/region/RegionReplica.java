@@ -16,8 +16,8 @@ import meridian.base.HybridClock;
 import meridian.base.Timestamp;
 import meridian.cache.data.Collection;
 import meridian.cache.data.Keyspace;
-import meridian.cache.data.ValueCodec;
 import meridian.cache.data.UndoLog;
+import meridian.cache.data.ValueCodec;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.ChangeListener;
 import meridian.cache.engine.Command;
@@ -25,7 +25,10 @@ import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Database;
 import org.jspecify.annotations.Nullable;
 
-/** One region's replica of a shard, as long as this node owns it: keeps states and what clients see in step. Used by the cache's thread. */
+/**
+ * One region's replica of a shard, while this node is its primary: keeps CRDT states and visible values in sync. Used
+ * by the cache's thread.
+ */
 final class RegionReplica implements ChangeListener {
     private static final Set<String> DELETIONS = Set.of("del", "unlink", "getdel");
     private static final int SWEPT_AT_ONCE = 2000;
@@ -45,7 +48,7 @@ final class RegionReplica implements ChangeListener {
     private final Set<Key> expired = new LinkedHashSet<>();
     private States.Scan sweep;
 
-    /** @param news is told what has changed, and in which region it was heard */
+    /** @param news gets each change, and the region that it came from */
     RegionReplica(Cache cache, States states, Regions regions, String region, BiConsumer<Delta, String> news) {
         this.cache = cache;
         this.states = states;
@@ -58,7 +61,7 @@ final class RegionReplica implements ChangeListener {
         this.sweep = states.scan();
     }
 
-    /** Another one for each owner. */
+    /** Unique for each primary. */
     long writer() {
         return writer;
     }
@@ -69,7 +72,8 @@ final class RegionReplica implements ChangeListener {
         if (regions.mode() == Regions.Mode.HOME
                 && !regions.home().equals(region)
                 && !DELETIONS.contains(command.name())) {
-            throw new CommandError("READONLY this region reads a copy of the cache: write in " + regions.home());
+            throw new CommandError(
+                    "READONLY this region has a read-only replica of the cache: write in " + regions.home());
         }
         if (regions.shareValues() && command.name().equals("swapdb")) {
             throw new CommandError("ERR databases cannot be swapped where regions share them");
@@ -92,7 +96,7 @@ final class RegionReplica implements ChangeListener {
     @Override
     public void wrote(Database database, Command command, byte[][] args) {
         if (DELETIONS.contains(command.name())) {
-            // Also what is not here: another region may have it.
+            // Also keys that do not exist here: another region may have them.
             Arrays.stream(command.keys().find(args)).forEach(place -> remove(new Key(database, args[place])));
         } else if (regions.shareValues() && command.name().startsWith("flush")) {
             for (States.Scan scan = states.scan(); scan.hasMore(); ) {
@@ -108,7 +112,7 @@ final class RegionReplica implements ChangeListener {
         }
     }
 
-    /** What consumer groups do to a stream makes no notification. */
+    /** Consumer group changes cause no notification. */
     private void compareStream(Database database, byte[] key) {
         long address = database.keys().find(key);
         if (address != Keyspace.NONE
@@ -122,7 +126,7 @@ final class RegionReplica implements ChangeListener {
     private void record(Key key, Command command, byte[][] args, Set<String> events) {
         boolean ended = expire(key);
         KeyHeader head = states.head(key);
-        // What another region wrote behind the key's end is left, and the command has not seen it.
+        // Another region's writes after the key's expiry survive, and the command has not seen them.
         boolean survivors = ended && head.whole().stamp().isBefore(head.last().stamp());
         write(new LocalWrite(cache, states, key, head, stampBehind(head)).delta(command, args, events));
         if (survivors) {
@@ -130,7 +134,7 @@ final class RegionReplica implements ChangeListener {
         }
     }
 
-    /** In all regions, or they would differ for good. */
+    /** In all regions, or they would diverge permanently. */
     @Override
     public void evicted(Database database, byte[] key) {
         if (regions.shareValues()) {
@@ -140,7 +144,8 @@ final class RegionReplica implements ChangeListener {
 
     private void remove(Key key) {
         if (key.name().length() <= Keyspace.KEY_BYTES_MAX) {
-            write(new Delta(key, KeyHeader.tombstone(stampBehind(states.head(key).at(cache.now()))), Map.of()));
+            write(new Delta(
+                    key, KeyHeader.tombstone(stampBehind(states.head(key).at(cache.now()))), Map.of()));
         }
     }
 
@@ -156,7 +161,7 @@ final class RegionReplica implements ChangeListener {
         return merged.isPresent();
     }
 
-    /** Returns whether the key's state has ended just now. */
+    /** Returns whether the key's state has just expired. */
     private boolean expire(Key key) {
         return write(new Delta(key, KeyHeader.UNWRITTEN, Map.of()));
     }
@@ -168,22 +173,22 @@ final class RegionReplica implements ChangeListener {
     }
 
     void receive(Delta delta, String from) {
-        cache.makeRoom();
+        cache.freeCapacity();
         settle(delta.key());
         KeyHeader before = states.head(delta.key());
         clock.observe(delta.head().newest());
         states.merge(delta).ifPresent(merged -> {
             projection.update(before, merged);
-            // What has ended on its way is news to its sender, too.
+            // An expiry in transit is news to the sender too.
             news.accept(merged, merged.head().equals(before.merge(delta.head())) ? from : region);
         });
     }
 
     /**
-     * Called several times a second. Returns how many tombstones had to go too early, for want of memory.
+     * Called several times a second. Returns how many tombstones were dropped early for lack of memory.
      *
-     * @param before tombstones older than this, in milliseconds since 1970, may go…
-     * @param known …if all regions know all there is of their key
+     * @param before tombstones older than this, in Unix milliseconds, may be dropped…
+     * @param known …if all regions have their key's full state
      */
     int sweep(long before, Predicate<Key> known) {
         List.copyOf(expired).forEach(this::settle);

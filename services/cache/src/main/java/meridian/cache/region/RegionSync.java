@@ -16,8 +16,8 @@ import meridian.net.Transport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Exchanges deltas with the owners of the same shard in other regions. What is heard from one is passed on to the others, so it is
- * enough that regions are connected somehow. Used by the cache's thread.
+ * Exchanges deltas with the same shard's primaries in other regions. Deltas are relayed, so any connected topology
+ * converges. Used by the cache's thread.
  */
 public final class RegionSync {
     /** A message begins with the number of its shard. */
@@ -27,10 +27,13 @@ public final class RegionSync {
     private static final int PIECE = 1 << 20;
     private static final long HEARTBEAT_MILLIS = 1000;
 
-    /** So long all regions must have been in touch before a tombstone goes: longer than any message is under way. */
+    /**
+     * How long all regions must have been connected before a tombstone is dropped: longer than any message is in
+     * flight.
+     */
     private static final long GRACE_MILLIS = 10_000;
 
-    /** In an answer, in place of the receiver's {@link RegionReplica#writer}. */
+    /** In a response, instead of the receiver's {@link RegionReplica#writer}. */
     private static final long REFUSED = 0;
 
     private final Cache cache;
@@ -42,13 +45,13 @@ public final class RegionSync {
     private final Map<String, Peer> peers = new TreeMap<>();
     private final Map<NodeId, ByteWriter> arriving = new HashMap<>();
     private @Nullable RegionReplica replica;
-    private volatile Figures figures = new Figures(0, 0);
+    private volatile Stats metrics = new Stats(0, 0);
 
     /**
-     * @param backlog keys that the region which is furthest behind has not confirmed
-     * @param forgotten tombstones that went before all regions knew of them
+     * @param backlog keys that the most lagging region has not confirmed
+     * @param forgotten tombstones dropped before all regions had them
      */
-    public record Figures(long backlog, long forgotten) {}
+    public record Stats(long backlog, long forgotten) {}
 
     /** @param region of this node */
     public RegionSync(Cache cache, Regions regions, String region, Transport links, Executor loop) {
@@ -63,43 +66,43 @@ public final class RegionSync {
     /**
      * Called several times a second while this node serves the shard.
      *
-     * @param owners of the shard in the other regions
+     * @param primaries the shard's primaries in the other regions
      */
-    public void poll(Map<String, NodeId> owners) {
+    public void poll(Map<String, NodeId> primaries) {
         RegionReplica own = replica;
         if (own == null) {
-            own = new RegionReplica(cache, states, regions, region, this::spread);
+            own = new RegionReplica(cache, states, regions, region, this::cacheCluster);
             replica = own;
             cache.listen(own);
         }
-        peers.keySet().retainAll(owners.keySet());
-        owners.forEach((name, owner) ->
-                peers.computeIfAbsent(name, _ -> new Peer(owner)).poll(owner));
+        peers.keySet().retainAll(primaries.keySet());
+        primaries.forEach((name, primary) ->
+                peers.computeIfAbsent(name, _ -> new Peer(primary)).poll(primary));
         int early = own.sweep(
                 cache.now() - GRACE_MILLIS, key -> peers.values().stream().allMatch(peer -> peer.knows(key)));
-        figures = new Figures(
+        metrics = new Stats(
                 peers.values().stream()
                         .mapToLong(peer -> peer.backlog.size())
                         .max()
                         .orElse(0),
-                figures.forgotten + early);
+                metrics.forgotten + early);
     }
 
-    /** This node owns the shard no more. */
+    /** This node is no longer the shard's primary. */
     public void stop() {
         replica = null;
         cache.listen(ChangeListener.NONE);
         peers.clear();
         arriving.clear();
-        figures = new Figures(0, figures.forgotten);
+        metrics = new Stats(0, metrics.forgotten);
     }
 
     /** For any thread. */
-    public Figures figures() {
-        return figures;
+    public Stats metrics() {
+        return metrics;
     }
 
-    private void spread(Delta delta, String from) {
+    private void cacheCluster(Delta delta, String from) {
         peers.forEach((name, peer) -> {
             if (!name.equals(from)) {
                 peer.backlog.add(delta);
@@ -108,7 +111,7 @@ public final class RegionSync {
         });
     }
 
-    /** Takes a piece of a batch. */
+    /** Receives a chunk of a batch. */
     public byte[] receive(NodeId sender, ByteReader in) {
         String from = in.text();
         long offset = in.varint();
@@ -133,27 +136,27 @@ public final class RegionSync {
         return new ByteWriter(Long.BYTES).u64(own.writer()).toArray();
     }
 
-    /** The answer of a node that does not serve the shard. */
+    /** The response of a node that does not serve the shard. */
     public static byte[] refusal() {
         return new ByteWriter(Long.BYTES).u64(REFUSED).toArray();
     }
 
-    /** Another region. One batch is under way to it at a time, and sent again until it is confirmed. */
+    /** Another region. One batch is in flight at a time, and resent until it is confirmed. */
     private final class Peer {
         private final Backlog backlog = new Backlog(states, cache.topology().shards());
-        private NodeId owner;
+        private NodeId primary;
         private byte[] batch = {};
         private boolean busy;
         private long receiver = REFUSED;
         private long sent;
         private long troubled = cache.now();
 
-        Peer(NodeId owner) {
-            this.owner = owner;
+        Peer(NodeId primary) {
+            this.primary = primary;
         }
 
         void poll(NodeId next) {
-            owner = next;
+            primary = next;
             if (!busy && (batch.length > 0 || Math.abs(cache.now() - sent) >= HEARTBEAT_MILLIS)) {
                 send(0);
             }
@@ -188,19 +191,19 @@ public final class RegionSync {
                     .bool(end == batch.length)
                     .bytes(Arrays.copyOfRange(batch, offset, end))
                     .toArray();
-            links.call(owner, SERVICE, message, TIMEOUT)
+            links.call(primary, SERVICE, message, TIMEOUT)
                     .exceptionally(_ -> refusal())
-                    .thenAcceptAsync(answer -> answered(new ByteReader(answer).u64(), end), loop);
+                    .thenAcceptAsync(response -> responded(new ByteReader(response).u64(), end), loop);
         }
 
-        private void answered(long by, int end) {
+        private void responded(long by, int end) {
             if (by == REFUSED) {
                 busy = false;
                 troubled = cache.now();
                 return;
             }
             if (receiver != by && receiver != REFUSED) {
-                // A new owner may lack what the one before has confirmed.
+                // A new primary may lack what the previous one confirmed.
                 troubled = cache.now();
                 backlog.addAll();
             }

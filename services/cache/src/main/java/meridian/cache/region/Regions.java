@@ -1,9 +1,9 @@
 package meridian.cache.region;
 
 /**
- * How the caches of several regions belong together.
+ * The multi-region mode of the cache.
  *
- * @param home the region that writes, where only one does
+ * @param home the writing region, if only one writes
  */
 public record Regions(Mode mode, String home) {
     public static final Regions GLOBAL = new Regions(Mode.GLOBAL, "");
@@ -14,7 +14,7 @@ public record Regions(Mode mode, String home) {
         GLOBAL,
         /** Each region has its own; only deletions reach the others. */
         LOCAL,
-        /** One region writes, the others read their copies. */
+        /** One region writes, the others read their replicas. */
         HOME,
         /** All write. */
         ACTIVE
@@ -26,12 +26,12 @@ public record Regions(Mode mode, String home) {
         }
     }
 
-    /** Has each region owners of its own? */
+    /** Whether each region has its own primaries. */
     public boolean areApart() {
         return mode != Mode.GLOBAL;
     }
 
-    /** Do values go from one to the others? */
+    /** Whether values are replicated between regions. */
     public boolean shareValues() {
         return mode == Mode.HOME || mode == Mode.ACTIVE;
     }

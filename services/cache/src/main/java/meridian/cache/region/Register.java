@@ -14,14 +14,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A last-writer-wins register with a counter on top. Merging is commutative, associative and idempotent.
  *
- * @param value nothing in a tombstone
- * @param tag a number that is written with the value; who holds the register says what it means
- * @param increments what each writer has added since, by when it began to. A later write takes the place of these, too
+ * @param value null in a tombstone
+ * @param tag a number written with the value, whose meaning the holder defines
+ * @param increments each writer's additions since, keyed by the time of its first. A later write replaces these too
  */
 record Register(WriteTimestamp stamp, @Nullable Bytes value, long tag, Map<WriteTimestamp, Increments> increments) {
     static final Register UNWRITTEN = empty(WriteTimestamp.ZERO, 0);
 
-    /** @param count how many they are, so that the newer sum is known */
+    /** @param count their number, which identifies the newer sum */
     record Increments(long count, BigDecimal sum) {}
 
     static Register empty(WriteTimestamp stamp, long tag) {
@@ -38,12 +38,12 @@ record Register(WriteTimestamp stamp, @Nullable Bytes value, long tag, Map<Write
             return last;
         }
         Map<WriteTimestamp, Increments> all = new TreeMap<>(increments);
-        other.increments.forEach((begin, theirs) -> all.merge(begin, theirs, (a, b) -> a.count > b.count ? a : b));
+        other.increments.forEach((begin, remote) -> all.merge(begin, remote, (a, b) -> a.count > b.count ? a : b));
         all.keySet().removeIf(begin -> begin.isBefore(last.stamp));
         return new Register(last.stamp, last.value, last.tag, all);
     }
 
-    /** With as much added as makes it show that; nothing unless both are numbers. */
+    /** Adds the increment that yields this value; empty unless both are numbers. */
     Optional<Register> incrementedTo(Bytes next, WriteTimestamp now) {
         BigDecimal before = number(shown());
         BigDecimal after = number(next);
@@ -62,7 +62,7 @@ record Register(WriteTimestamp stamp, @Nullable Bytes value, long tag, Map<Write
         return Optional.of(new Register(stamp, value, tag, all));
     }
 
-    /** What clients see. Increments count for nothing on what is no number. */
+    /** The visible value. Increments are ignored on a non-number. */
     @Nullable
     Bytes shown() {
         BigDecimal base = increments.isEmpty() ? null : number(value);

@@ -13,7 +13,10 @@ import meridian.cache.data.SortedSet;
 import meridian.cache.engine.Cache;
 import org.jspecify.annotations.Nullable;
 
-/** How a value is cut into registers. The name of a field's register begins with its shape, so that those of different types never meet. */
+/**
+ * How a value is split into registers. A field's register name begins with its layout, so that different types never
+ * collide.
+ */
 enum RegisterLayout {
     /** Strings, lists and streams are one register. */
     WHOLE(0),
@@ -66,7 +69,7 @@ enum RegisterLayout {
         return names;
     }
 
-    /** What the value has there. */
+    /** The value's field of that name. */
     static Optional<Field> find(@Nullable Collection value, Bytes name) {
         byte[] field = field(name);
         return switch (value) {
@@ -82,7 +85,7 @@ enum RegisterLayout {
         return new Field(Bytes.utf8(Double.toString(score)), ByteHash.NEVER);
     }
 
-    /** What a value has to have for the register, whose tag is the field's end. */
+    /** The visible field for a register, whose tag is the field's expiry. */
     Optional<Field> shown(Register register, long now) {
         return Optional.ofNullable(register.shown())
                 .filter(_ -> register.tag() == ByteHash.NEVER || register.tag() > now)

@@ -16,7 +16,9 @@ import meridian.cache.data.Keyspace;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Database;
 
-/** The states of a shard's keys. They lie in hidden databases, so they count as its memory, and whoever takes the shard over has them. */
+/**
+ * The CRDT states of a shard's keys. They are in hidden databases, so they count as its memory and survive a failover.
+ */
 final class States {
     private static final int ROOM = 128;
 
@@ -66,7 +68,7 @@ final class States {
                 key, head(key), names.stream().collect(Collectors.toMap(name -> name, name -> field(key, name))));
     }
 
-    /** Returns what was news. */
+    /** Returns the part that was new. */
     Optional<Delta> merge(Delta delta) {
         Key key = delta.key();
         KeyHeader before = head(key);
@@ -82,10 +84,10 @@ final class States {
             names(key).forEach(name -> put(key, name, after.surviving(field(key, name))));
         }
         Map<Bytes, Register> news = new HashMap<>();
-        delta.fields().forEach((name, theirs) -> {
-            Register ours = field(key, name);
-            Register merged = after.surviving(ours.merge(theirs));
-            if (!merged.equals(ours)) {
+        delta.fields().forEach((name, remote) -> {
+            Register local = field(key, name);
+            Register merged = after.surviving(local.merge(remote));
+            if (!merged.equals(local)) {
                 put(key, name, merged);
                 news.put(name, merged);
             }
@@ -117,7 +119,7 @@ final class States {
         return heads.stream().mapToLong(database -> database.keys().size()).sum();
     }
 
-    /** A walk over all keys that have a state, a few at a time. */
+    /** An incremental scan of all keys that have a state. */
     final class Scan {
         private int database;
         private long cursor;

@@ -4,10 +4,10 @@ import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 
 /**
- * When something was written, in an order that all regions agree on.
+ * A write's timestamp, totally ordered across regions.
  *
  * @param time by the hybrid clock
- * @param writer drawn anew whenever a node becomes the owner of a shard
+ * @param writer chosen at random whenever a node becomes a shard's primary
  */
 record WriteTimestamp(long time, long writer) implements Comparable<WriteTimestamp> {
     static final WriteTimestamp ZERO = new WriteTimestamp(0, 0);

@@ -1,4 +1,6 @@
-/** A cache in each region, and what they tell each other. Each key is a state-based CRDT; what clients see is derived from it. */
+/**
+ * Multi-region caches and their replication. Each key is a state-based CRDT, from which its visible value is derived.
+ */
 @NullMarked
 package meridian.cache.region;
 

@@ -26,7 +26,7 @@ record Conversion(Reply reply, boolean resp3) {
         return Arrays.copyOfRange(text.m_bytes, text.m_offset, text.m_offset + text.m_length);
     }
 
-    /** As a word of a command: numbers have as many digits as Lua writes. */
+    /** As a command argument: numbers are formatted as in Lua. */
     static byte[] text(LuaValue value) {
         return value instanceof LuaString text
                 ? bytes(text)

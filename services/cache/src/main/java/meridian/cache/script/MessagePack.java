@@ -48,7 +48,7 @@ final class MessagePack {
         return library;
     }
 
-    /** Numbers with their highest byte first. */
+    /** Big-endian output. */
     static final class Output extends ScriptOutput {
         void number(long value, int bytes) {
             for (int i = bytes - 1; i >= 0; i--) {

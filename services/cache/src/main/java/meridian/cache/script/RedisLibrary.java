@@ -26,7 +26,7 @@ final class RedisLibrary {
         this.readOnly = readOnly;
     }
 
-    /** Did the script ask for replies in RESP3? */
+    /** Whether the script has selected RESP3. */
     boolean isResp3() {
         return resp3;
     }

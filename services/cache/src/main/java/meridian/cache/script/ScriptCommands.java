@@ -9,11 +9,11 @@ import meridian.cache.engine.Command.Flag;
 import meridian.cache.engine.Command.Keys;
 import meridian.cache.engine.CommandError;
 
-/** Scripts: several commands as one, with decisions in between. */
+/** Scripting commands. */
 public final class ScriptCommands {
     private ScriptCommands() {}
 
-    /** They share the scripts that were sent. */
+    /** They share one script cache. */
     public static List<Command> all() {
         Scripts scripts = new Scripts();
         return List.of(
@@ -24,17 +24,17 @@ public final class ScriptCommands {
                         call -> scripts.run(call, scripts.add(call.word(1)), false)),
                 run(
                         "evalsha",
-                        "Runs a script that was sent before.",
+                        "Runs a cached script.",
                         Set.of(Flag.NOSCRIPT, Flag.WRITE),
                         call -> scripts.run(call, call.option(1), false)),
                 run(
                         "eval_ro",
-                        "Runs a script that only reads.",
+                        "Runs a read-only script.",
                         Set.of(Flag.NOSCRIPT),
                         call -> scripts.run(call, scripts.add(call.word(1)), true)),
                 run(
                         "evalsha_ro",
-                        "Runs a script that only reads, and was sent before.",
+                        "Runs a cached read-only script.",
                         Set.of(Flag.NOSCRIPT),
                         call -> scripts.run(call, call.option(1), true)),
                 new Command(
@@ -43,7 +43,7 @@ public final class ScriptCommands {
                         -2,
                         Keys.NONE,
                         Set.of(Flag.NOSCRIPT),
-                        "Manages the scripts that were sent.",
+                        "Manages the script cache.",
                         call -> manage(call, scripts)));
     }
 
@@ -64,7 +64,7 @@ public final class ScriptCommands {
                 scripts.clear();
                 call.reply().ok();
             }
-            // One that runs too long ends by itself, and nobody is heard while one runs.
+            // A script that runs too long is aborted automatically, and no client is served while one runs.
             case "kill" -> throw new CommandError("NOTBUSY No scripts in execution right now.");
             default -> throw new CommandError("ERR unknown subcommand '" + call.text(1) + "'. Try SCRIPT HELP.");
         }

@@ -10,7 +10,7 @@ import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
 import org.luaj.vm2.lib.VarArgFunction;
 
-/** The library {@code struct}: values one after the other, as programs in C lay them out. */
+/** The library {@code struct}: packs values as C structs. */
 final class Struct {
     private static final int NUMBER_MAX = 8;
 
@@ -68,7 +68,7 @@ final class Struct {
         return library;
     }
 
-    /** Goes through the letters of a format, one value after the other. */
+    /** Iterates over the items of a format. */
     private static final class Format {
         private final String text;
         private int at;

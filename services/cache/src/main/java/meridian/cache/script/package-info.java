@@ -1,4 +1,4 @@
-/** Scripts in Lua, with the libraries that they may count on. */
+/** Lua scripting, with the libraries that Redis provides. */
 @NullMarked
 package meridian.cache.script;
 

@@ -10,12 +10,12 @@ import meridian.cache.data.ByteHash;
 import meridian.cache.data.ByteList;
 import meridian.cache.data.ByteSet;
 import meridian.cache.data.Collection;
-import meridian.cache.data.ValueCodec;
 import meridian.cache.data.SortedSet;
+import meridian.cache.data.ValueCodec;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Database;
 
-/** All that clients can see of a cache, to be compared. */
+/** The visible contents of a cache, for comparison. */
 final class Contents {
     private Contents() {}
 

@@ -16,8 +16,8 @@ import meridian.base.NodeId;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Cache;
-import meridian.cache.engine.Eviction;
 import meridian.cache.engine.DiscardingOutlet;
+import meridian.cache.engine.Eviction;
 import meridian.cache.engine.Settings;
 import meridian.testkit.SeededRandomness;
 import org.junit.jupiter.api.AfterEach;
@@ -46,9 +46,9 @@ class ForwardingProxyTest {
     private final ForwardingProxy here = new ForwardingProxy(links.of(OTHER), loop, List.of(cache), around);
     private final Reader client = new Reader();
 
-    /** Reads all it gets, and sends only while somebody listens. */
+    /** Reads everything, and sends only while reading is enabled. */
     private final class Reader implements Session.Line {
-        private boolean heard = true;
+        private boolean observed = true;
         private long received;
 
         @Override
@@ -64,12 +64,12 @@ class ForwardingProxyTest {
 
         @Override
         public void listen(boolean on) {
-            heard = on;
+            observed = on;
         }
 
         @Override
         public void close() {
-            heard = false;
+            observed = false;
         }
 
         @Override
@@ -97,7 +97,7 @@ class ForwardingProxyTest {
         return Unpooled.copiedBuffer(text, StandardCharsets.US_ASCII);
     }
 
-    /** Until nothing is under way any more. */
+    /** Until nothing is in flight. */
     private void settle() throws Exception {
         for (int i = 0; i < PIECES_MAX; i++) {
             loop.submit(() -> {}).get();
@@ -105,7 +105,7 @@ class ForwardingProxyTest {
     }
 
     @Test
-    void who_sends_on_while_it_waits_is_not_heard_until_it_is_served() throws Exception {
+    void a_blocked_client_is_not_read_until_it_is_served() throws Exception {
         there.start(_ -> true);
         here.start(_ -> false);
         ClientHandler passed =
@@ -113,7 +113,7 @@ class ForwardingProxyTest {
         loop.submit(() -> passed.receive(text("BLPOP list 0\r\n"))).get();
         settle();
         int pieces = 0;
-        while (client.heard && pieces < PIECES_MAX) {
+        while (client.observed && pieces < PIECES_MAX) {
             loop.submit(() -> passed.receive(text(PING.repeat(PINGS_AT_ONCE)))).get();
             settle();
             pieces++;
@@ -133,6 +133,6 @@ class ForwardingProxyTest {
             settle();
         }
         assertThat(client.received).isEqualTo(all);
-        assertThat(client.heard).isTrue();
+        assertThat(client.observed).isTrue();
     }
 }

@@ -12,7 +12,7 @@ import meridian.net.LinkStatus;
 import meridian.net.Service;
 import meridian.net.Transport;
 
-/** Between nodes of one process. Calls arrive at once. */
+/** In-process links between nodes. Calls arrive immediately. */
 final class Links {
     private final Map<String, Transport.Handler> handlers = new ConcurrentHashMap<>();
 

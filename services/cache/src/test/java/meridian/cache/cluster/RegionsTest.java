@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import meridian.cache.RandomCommands;
-import meridian.cache.region.Regions;
 import meridian.cache.cluster.SimulatedRegions.Region;
+import meridian.cache.region.Regions;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Seeds;
 import org.junit.jupiter.api.Test;
 
-/** What the caches of several regions make of each other's writes. */
+/** Replication between the caches of several regions. */
 class RegionsTest {
     private static final Regions ACTIVE = new Regions(Regions.Mode.ACTIVE, "");
     private static final long MEMORY = 64 << 20;
@@ -19,11 +19,11 @@ class RegionsTest {
 
     private SimulatedRegions world = new SimulatedRegions(ACTIVE, 1, MEMORY);
 
-    private void everywhere(String question, String answer) {
+    private void everywhere(String question, String response) {
         assertThat(world.all)
-                .extracting(each -> each.ask(question))
+                .extracting(each -> each.request(question))
                 .as(question)
-                .containsOnly(answer);
+                .containsOnly(response);
     }
 
     private void requireSame() {
@@ -44,7 +44,7 @@ class RegionsTest {
                     act(random.pick(world.all), commands.next(), random);
                 }
                 world.heal();
-                // Clocks differ, so keys end at different moments: they are compared where none does.
+                // Clocks differ, so keys expire at different moments: they are compared when none does.
                 world.all.forEach(each -> each.skew = 2000);
                 world.pass(random.chance(0.2) ? 15_000 : 300);
                 requireSame();
@@ -65,7 +65,7 @@ class RegionsTest {
     }
 
     @Test
-    void a_copy_shows_what_a_cache_alone_would() {
+    void a_replica_matches_a_standalone_cache() {
         world = new SimulatedRegions(new Regions(Regions.Mode.HOME, "eu"), 1, MEMORY);
         SimulatedRegions alone = new SimulatedRegions(new Regions(Regions.Mode.LOCAL, ""), 1, MEMORY);
         RandomCommands commands = new RandomCommands(new SeededRandomness(5));
@@ -84,12 +84,12 @@ class RegionsTest {
     @Test
     void the_last_writer_wins_per_key_and_per_field() {
         world.cutAll();
-        world.eu.ask("set k first");
-        world.us.ask("set k last");
-        world.us.ask("hset h a us b us");
-        world.eu.ask("hset h b eu c eu");
-        world.eu.ask("sadd s x");
-        world.ap.ask("sadd s y");
+        world.eu.request("set k first");
+        world.us.request("set k last");
+        world.us.request("hset h a us b us");
+        world.eu.request("hset h b eu c eu");
+        world.eu.request("sadd s x");
+        world.ap.request("sadd s y");
         assertThatThrownBy(this::requireSame).isInstanceOf(AssertionError.class);
         world.heal();
         everywhere("get k", "last");
@@ -99,11 +99,11 @@ class RegionsTest {
     }
 
     @Test
-    void counters_add_up_and_begin_anew_when_they_end() {
-        world.eu.ask("set n 10 ex 60");
+    void counters_add_up_and_restart_when_they_expire() {
+        world.eu.request("set n 10 ex 60");
         world.cutAll();
         for (Region each : world.all) {
-            List.of("incr n", "incrby n 2", "hincrby h f 5", "zincrby z 1.5 m").forEach(each::ask);
+            List.of("incr n", "incrby n 2", "hincrby h f 5", "zincrby z 1.5 m").forEach(each::request);
         }
         world.heal();
         everywhere("get n", "19");
@@ -118,10 +118,10 @@ class RegionsTest {
 
     @Test
     void a_removed_key_stays_removed_and_its_tombstone_goes_when_all_know() {
-        world.eu.ask("hset k f v");
+        world.eu.request("hset k f v");
         world.cutAll();
-        world.ap.ask("set unseen v");
-        world.us.ask("del k unseen");
+        world.ap.request("set unseen v");
+        world.us.request("del k unseen");
         world.pass(120_000);
         world.ap.failOver(true);
         world.heal();
@@ -133,8 +133,8 @@ class RegionsTest {
     @Test
     void a_region_that_lost_everything_gets_it_again_and_a_flush_reaches_all() {
         world.eu.run("set", "large", "x".repeat(3 << 20));
-        world.eu.ask("hset h f v g w");
-        world.eu.ask("hexpire h 10 fields 1 f");
+        world.eu.request("hset h f v g w");
+        world.eu.request("hexpire h 10 fields 1 f");
         world.pass(100);
         world.us.failOver(false);
         world.heal();
@@ -142,7 +142,7 @@ class RegionsTest {
         everywhere("hlen h", ":2");
         world.pass(10_000);
         everywhere("hlen h", ":1");
-        world.ap.ask("flushall");
+        world.ap.request("flushall");
         world.pass(100);
         everywhere("dbsize", ":0");
     }
@@ -158,18 +158,18 @@ class RegionsTest {
             }
         }
         assertThat(world.eu.cache.usedBytes()).isLessThan(1_100_000);
-        assertThat(world.eu.sync.figures().forgotten()).isPositive();
+        assertThat(world.eu.sync.metrics().forgotten()).isPositive();
     }
 
     @Test
-    void only_home_writes_and_anybody_invalidates() {
+    void only_home_writes_and_any_region_invalidates() {
         world = new SimulatedRegions(new Regions(Regions.Mode.HOME, "eu"), 1, MEMORY);
-        world.eu.ask("set k v");
+        world.eu.request("set k v");
         world.pass(100);
-        assertThat(world.us.ask("set k w")).startsWith("-READONLY").endsWith("eu");
-        assertThat(world.us.ask("eval return(redis.call('incr','n')) 0")).startsWith("-READONLY");
+        assertThat(world.us.request("set k w")).startsWith("-READONLY").endsWith("eu");
+        assertThat(world.us.request("eval return(redis.call('incr','n')) 0")).startsWith("-READONLY");
         everywhere("get k", "v");
-        world.us.ask("del k");
+        world.us.request("del k");
         world.pass(100);
         everywhere("get k", NIL);
     }
@@ -177,14 +177,14 @@ class RegionsTest {
     @Test
     void local_caches_share_only_deletions() {
         world = new SimulatedRegions(new Regions(Regions.Mode.LOCAL, ""), 1, MEMORY);
-        world.eu.ask("set k eu");
+        world.eu.request("set k eu");
         world.cutAll();
-        assertThat(world.us.ask("get k")).isEqualTo(NIL);
-        world.us.ask("del k");
+        assertThat(world.us.request("get k")).isEqualTo(NIL);
+        world.us.request("del k");
         world.heal();
         everywhere("get k", NIL);
-        world.eu.ask("set k again");
+        world.eu.request("set k again");
         world.pass(20_000);
-        assertThat(world.eu.ask("get k")).isEqualTo("again");
+        assertThat(world.eu.request("get k")).isEqualTo("again");
     }
 }

@@ -10,15 +10,15 @@ import java.util.function.IntConsumer;
 import meridian.cache.RandomCommands;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.AccessRules;
+import meridian.cache.engine.Args;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Client;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Database;
+import meridian.cache.engine.DiscardingOutlet;
 import meridian.cache.engine.Eviction;
 import meridian.cache.engine.ReplicationFeed;
-import meridian.cache.engine.DiscardingOutlet;
 import meridian.cache.engine.Settings;
-import meridian.cache.engine.Args;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.Seeds;
 import org.junit.jupiter.api.Test;
@@ -45,7 +45,7 @@ class ScriptRollbackTest {
             "hexpire h{1} 100 fields 2 f1 f2",
             "hpersist h{1} fields 1 f1");
 
-    private final long seed = Seeds.asked().orElse(1L);
+    private final long seed = Seeds.requested().orElse(1L);
     private final SeededRandomness random = new SeededRandomness(seed);
     private final Cache cache = new Cache(
             Commands.table(),
@@ -60,7 +60,7 @@ class ScriptRollbackTest {
         from.outlet().buffer().clear();
         from.renew();
         cache.run(from, Args.of(args.toArray()));
-        cache.giveUp(from, null);
+        cache.abort(from, null);
         return new String(from.reply().written(), StandardCharsets.UTF_8);
     }
 
@@ -125,13 +125,13 @@ class ScriptRollbackTest {
         public void send() {}
 
         @Override
-        public int copies() {
+        public int replicas() {
             return 0;
         }
 
         @Override
-        public Runnable await(int copies, IntConsumer answer) {
-            return ReplicationFeed.NONE.await(copies, answer);
+        public Runnable await(int replicas, IntConsumer response) {
+            return ReplicationFeed.NONE.await(replicas, response);
         }
     }
 }

@@ -19,7 +19,7 @@ import meridian.cache.engine.Settings;
 import meridian.testkit.SeededRandomness;
 import org.junit.jupiter.api.Test;
 
-/** The timer of a blocked command holds all its words, for as long as the client has asked. */
+/** A blocked command's timer retains its arguments until the timeout. */
 class SessionTest {
     private final Cache cache = new Cache(
             Commands.table(),
@@ -31,7 +31,7 @@ class SessionTest {
             new CacheCluster.Around(cache.commands(), AccessRules.NONE, 1 << 20, new ClientMemory(64 << 20));
     private final List<Future<?>> timers = new ArrayList<>();
 
-    private Session ask(String command) {
+    private Session request(String command) {
         Session session = new Session(cache, new Stopped(), around, Caller.ANONYMOUS);
         session.receive(Unpooled.copiedBuffer(command + "\r\n", StandardCharsets.US_ASCII));
         session.run();
@@ -39,13 +39,13 @@ class SessionTest {
     }
 
     @Test
-    void timers_end_with_the_waiting() {
-        Session gone = ask("blpop one 1000");
-        ask("blpop other 1000");
+    void timers_are_cancelled_when_the_client_is_unblocked() {
+        Session gone = request("blpop one 1000");
+        request("blpop other 1000");
         assertThat(timers).extracting(Future::isCancelled).containsExactly(false, false);
         gone.end();
         assertThat(timers).extracting(Future::isCancelled).containsExactly(true, false);
-        ask("rpush other here");
+        request("rpush other here");
         assertThat(timers).extracting(Future::isCancelled).containsExactly(true, true);
     }
 

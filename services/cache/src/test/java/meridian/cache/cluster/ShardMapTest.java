@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Nodes come and go, and copy what the map says. */
+/** Nodes join and leave, and replicate as the map says. */
 class ShardMapTest {
     private static final int SHARDS = 7;
     private static final int COPIES = 1;
@@ -57,12 +57,12 @@ class ShardMapTest {
         return reports;
     }
 
-    /** Owners have their shards, and copies become whole after a while. */
+    /** Primaries have their shards, and replicas catch up after a while. */
     private void work(Set<String> alive, SeededRandomness random) {
         for (int i = 0; i < SHARDS; i++) {
             Shard shard = map.shards().get(i);
             if (alive.contains(shard.owner())) {
-                for (String copy : shard.copies()) {
+                for (String copy : shard.replicas()) {
                     if (alive.contains(copy) && random.nextInt(3) == 0) {
                         of(copy).set(i, new Holding(true, shard.term(), 1, false));
                     }
@@ -80,7 +80,7 @@ class ShardMapTest {
         for (int i = 0; i < SHARDS; i++) {
             Shard old = before.shards().get(i);
             Shard now = map.shards().get(i);
-            assertThat(now.copies()).doesNotContain(now.owner()).doesNotHaveDuplicates();
+            assertThat(now.replicas()).doesNotContain(now.owner()).doesNotHaveDuplicates();
             assertThat(now.term()).isGreaterThanOrEqualTo(old.term());
             if (!now.owner().equals(old.owner())) {
                 assertThat(now.term()).isGreaterThan(old.term());
@@ -96,7 +96,7 @@ class ShardMapTest {
 
     @ParameterizedTest
     @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
-    void every_shard_has_an_owner_who_knows_it_and_the_work_is_shared_out(long seed) {
+    void every_shard_has_an_up_to_date_primary_and_the_load_is_balanced(long seed) {
         SeededRandomness random = new SeededRandomness(seed);
         Set<String> alive = new HashSet<>(NODES.subList(0, 1 + random.nextInt(NODES.size())));
         for (int i = 0; i < 500; i++) {
@@ -123,13 +123,13 @@ class ShardMapTest {
                 .toList();
         assertThat(owned.getLast() - owned.getFirst()).isLessThan(2);
         assertThat(map.shards())
-                .allSatisfy(shard -> assertThat(shard.copies()).hasSize(Math.min(COPIES, alive.size() - 1)));
+                .allSatisfy(shard -> assertThat(shard.replicas()).hasSize(Math.min(COPIES, alive.size() - 1)));
         assertThat(map.next(reports(alive), Set.of(), members, COPIES, Long.MAX_VALUE))
                 .isSameAs(map);
     }
 
     @Test
-    void who_only_says_nothing_keeps_its_shards() {
+    void a_silent_node_keeps_its_shards() {
         step(Set.of("n1", "n2"), Set.of());
         ShardMap before = map;
         step(Set.of("n1"), Set.of("n2"));
@@ -141,11 +141,11 @@ class ShardMapTest {
     }
 
     @Test
-    void a_slow_copy_is_waited_for_when_its_owner_ends() {
+    void a_slow_replica_is_awaited_when_its_primary_stops() {
         Set<String> all = Set.of("n1", "n2", "n3");
         step(all, Set.of());
         Shard shard = map.shards().getFirst();
-        String copy = shard.copies().getFirst();
+        String copy = shard.replicas().getFirst();
         of(copy).set(0, new Holding(true, shard.term(), 1, false));
         String third = all.stream().filter(node -> !shard.isOn(node)).findAny().orElseThrow();
 
@@ -155,7 +155,7 @@ class ShardMapTest {
     }
 
     @Test
-    void it_is_the_same_on_the_other_side_of_a_link() {
+    void it_survives_a_round_trip() {
         step(Set.of("n1", "n2", "n3"), Set.of());
         ByteWriter out = new ByteWriter(16);
         map.write(out);
@@ -182,7 +182,7 @@ class ShardMapTest {
     void a_replica_is_in_another_zone_than_its_primary() {
         settle("");
         assertThat(map.shards())
-                .allSatisfy(shard -> assertThat(shard.copies())
+                .allSatisfy(shard -> assertThat(shard.replicas())
                         .singleElement()
                         .matches(copy -> NODES.indexOf(copy) / 2 != NODES.indexOf(shard.owner()) / 2));
     }
@@ -193,6 +193,6 @@ class ShardMapTest {
         settle("n2");
         assertThat(map.shards())
                 .noneMatch(shard -> shard.isOn("n2"))
-                .allMatch(shard -> shard.copies().size() == COPIES);
+                .allMatch(shard -> shard.replicas().size() == COPIES);
     }
 }

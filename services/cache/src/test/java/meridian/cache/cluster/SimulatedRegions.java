@@ -9,18 +9,20 @@ import meridian.base.ByteReader;
 import meridian.base.NodeId;
 import meridian.cache.command.Commands;
 import meridian.cache.engine.AccessRules;
+import meridian.cache.engine.Args;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Client;
 import meridian.cache.engine.Database;
-import meridian.cache.engine.Eviction;
 import meridian.cache.engine.DiscardingOutlet;
+import meridian.cache.engine.Eviction;
 import meridian.cache.engine.Settings;
-import meridian.cache.engine.Args;
 import meridian.cache.region.RegionSync;
 import meridian.cache.region.Regions;
 import meridian.testkit.SeededRandomness;
 
-/** The owners of one shard in three regions, on one thread. A seed decides when messages arrive, and which are lost. */
+/**
+ * The primaries of one shard in three regions, on one thread. A seed decides when messages arrive, and which are lost.
+ */
 final class SimulatedRegions {
     private static final int POLL_MILLIS = 100;
 
@@ -70,9 +72,9 @@ final class SimulatedRegions {
                                         travel(from);
                                         ByteReader in = new ByteReader(message);
                                         in.number();
-                                        byte[] answer = receive(from, in);
+                                        byte[] response = receive(from, in);
                                         travel(from);
-                                        return answer;
+                                        return response;
                                     },
                                     tasks::add));
         }
@@ -96,7 +98,7 @@ final class SimulatedRegions {
         }
 
         /** Returns the last line of the reply. */
-        String ask(String line) {
+        String request(String line) {
             now++;
             return run(line.split(" ", -1)).lines().toList().getLast();
         }
@@ -105,11 +107,11 @@ final class SimulatedRegions {
             client.renew();
             cache.tick();
             cache.run(client, Args.of((Object[]) args));
-            cache.giveUp(client, null);
+            cache.abort(client, null);
             return new String(client.reply().written(), StandardCharsets.ISO_8859_1);
         }
 
-        /** Another node owns the shard from now on. */
+        /** Another node becomes the shard's primary. */
         void failOver(boolean withCopy) {
             sync.stop();
             if (!withCopy) {

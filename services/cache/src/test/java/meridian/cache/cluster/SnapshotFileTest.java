@@ -31,7 +31,7 @@ class SnapshotFileTest {
     }
 
     @Test
-    void all_comes_back_or_nothing(@TempDir Path folder) throws IOException {
+    void a_snapshot_is_restored_completely_or_not_at_all(@TempDir Path folder) throws IOException {
         Cache before = cache(1000);
         for (int i = 0; i < 3000; i++) {
             before.apply(before.database(0), "set", "k" + i, "x".repeat(1000), "ex", 100);

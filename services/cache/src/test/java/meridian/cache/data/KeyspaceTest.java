@@ -50,7 +50,7 @@ class KeyspaceTest {
     }
 
     @Test
-    void a_walk_sees_all_that_stays_while_others_come_and_go() {
+    void a_scan_sees_all_stable_keys_during_changes() {
         for (int i = 0; i < 5000; i++) {
             keys.put(bytes("stays:" + i), new byte[1], Keyspace.NEVER, 0);
         }

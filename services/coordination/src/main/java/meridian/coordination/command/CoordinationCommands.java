@@ -4,7 +4,7 @@ import java.util.List;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 
-/** All commands that hold something while they run another command, by their names. */
+/** The commands that run another command while holding a lock or permits, by name. */
 public final class CoordinationCommands {
     private CoordinationCommands() {}
 

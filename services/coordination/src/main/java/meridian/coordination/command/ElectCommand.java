@@ -22,10 +22,10 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "elect",
-        description = "Takes part in an election and leads until stopped, or observes the leader.",
+        description = "Campaigns in an election and leads until stopped, or observes the leader.",
         footer = {
             "",
-            "A candidate prints its key and its value once it leads; its exit code is 75 when it leads no more. With",
+            "A candidate prints its key and its value once it leads, and exits with 75 if it loses leadership. With",
             "--listen each new leader's key and value are printed.",
             "",
             "Examples:",
@@ -39,7 +39,7 @@ final class ElectCommand implements Callable<Integer> {
     @Parameters(index = "0", paramLabel = "NAME", description = "The election's name.")
     private String name = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE", description = "What the candidate says of itself.")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE", description = "The candidate's value.")
     private @Nullable String value;
 
     @Option(names = "--listen", description = "Observe the leader until stopped.")
@@ -60,29 +60,29 @@ final class ElectCommand implements Callable<Integer> {
 
     @Override
     public Integer call() {
-        String said = value;
-        if (listen == (said != null)) {
+        String reported = value;
+        if (listen == (reported != null)) {
             throw new ParameterException(
                     Objects.requireNonNull(spec, "picocli sets it").commandLine(),
                     "Give a VALUE to be a candidate, or --listen to observe the leader.");
         }
-        return said == null ? follow() : lead(said);
+        return reported == null ? follow() : lead(reported);
     }
 
-    private int lead(String said) {
+    private int lead(String reported) {
         try (LiveLease lease = LiveLease.grant(remote, timeToLive.duration())) {
             Runtime.getRuntime().addShutdownHook(new Thread(lease::close));
             CampaignRequest request = CampaignRequest.newBuilder()
                     .setName(ByteString.copyFromUtf8(name))
                     .setLease(lease.id())
-                    .setValue(ByteString.copyFromUtf8(said))
+                    .setValue(ByteString.copyFromUtf8(reported))
                     .build();
             show(lease.hold(lease.obtain(session -> ElectionGrpc.newBlockingStub(session.channel())
                     .campaign(request)
                     .getLeader()
                     .getKey())));
             lease.outlives(new CompletableFuture<>());
-            screen.remark("'" + said + "' leads '" + name + "' no more: " + lease.whyLost());
+            screen.remark("'" + reported + "' leads '" + name + "' no more: " + lease.whyLost());
             return ExitCode.LOST;
         }
     }
@@ -100,7 +100,7 @@ final class ElectCommand implements Callable<Integer> {
     }
 
     private void show(KeyValue leader) {
-        screen.say(leader.getKey().toStringUtf8());
-        screen.say(leader.getValue().toStringUtf8());
+        screen.print(leader.getKey().toStringUtf8());
+        screen.print(leader.getValue().toStringUtf8());
     }
 }

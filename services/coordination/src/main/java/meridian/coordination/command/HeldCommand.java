@@ -15,7 +15,9 @@ import meridian.command.Remote;
 import meridian.command.Screen;
 import org.jspecify.annotations.Nullable;
 
-/** A command that runs while something is held with a lease: that ends with the command, and the command with it. */
+/**
+ * Runs a command while a resource is held with a lease: the hold ends with the command, and the command with the hold.
+ */
 final class HeldCommand implements AutoCloseable {
     static final String FENCE = "MERIDIAN_FENCE";
 
@@ -34,15 +36,15 @@ final class HeldCommand implements AutoCloseable {
     }
 
     /**
-     * What is held meanwhile.
+     * The held resource.
      *
-     * @param lost how the sentence begins that says that it was lost
-     * @param keyVariable where the command finds the key that stands for it
-     * @param ask gets it with a lease, and says its key. To ask twice must do no harm
+     * @param lost the start of the message for its loss
+     * @param keyVariable the environment variable for its key
+     * @param request acquires it with a lease, and returns its key. Must be idempotent
      */
-    record What(String lost, String keyVariable, Function<LiveLease, ByteString> ask) {}
+    record What(String lost, String keyVariable, Function<LiveLease, ByteString> request) {}
 
-    /** Runs the command while it is held; says its exit code, or that it was lost. */
+    /** Runs the command while the resource is held; returns its exit code, or the code for a lost hold. */
     static int run(What what, List<String> command, Remote remote, Duration timeToLive, Screen screen) {
         try (HeldCommand running = new HeldCommand(what, LiveLease.grant(remote, timeToLive), screen)) {
             Runtime.getRuntime().addShutdownHook(new Thread(running::close));
@@ -52,7 +54,7 @@ final class HeldCommand implements AutoCloseable {
     }
 
     private void start(List<String> command) {
-        KeyValue held = lease.hold(what.ask().apply(lease));
+        KeyValue held = lease.hold(what.request().apply(lease));
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put(FENCE, Long.toString(held.getCreateRevision()));
         builder.environment().put(what.keyVariable(), held.getKey().toStringUtf8());
@@ -84,7 +86,7 @@ final class HeldCommand implements AutoCloseable {
         return process;
     }
 
-    /** Lets go only of what nobody uses any more. */
+    /** Releases only once the command has stopped. */
     @Override
     public void close() {
         Process child;
@@ -98,7 +100,7 @@ final class HeldCommand implements AutoCloseable {
         lease.close();
     }
 
-    /** Asks it to end, and what it has started, and ends them when they do not. */
+    /** Terminates the process and its descendants, and kills them after the grace period. */
     private static void stop(Process child, Duration grace) {
         List<ProcessHandle> all =
                 Stream.concat(Stream.of(child.toHandle()), child.descendants()).toList();

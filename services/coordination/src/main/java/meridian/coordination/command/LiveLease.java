@@ -23,17 +23,17 @@ import meridian.command.Remote;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease that is kept alive until it is closed, through whichever node answers, and what is held with it.
+ * A lease that is kept alive through any responding node until it is closed, and the key held with it.
  *
- * <p>It counts as lost early enough before the cluster may end it that what runs under it can still be stopped: the
- * time runs from when the last confirmed renewal was sent, which is before the cluster's time runs.
+ * <p>It counts as lost early enough before the cluster may expire it that the work under it can still be stopped: the
+ * time runs from when the last confirmed renewal was sent, which is before the cluster's timer starts.
  */
 final class LiveLease implements AutoCloseable {
     private static final int RENEWALS_PER_LIFE = 4;
     private static final int RETRIES_PER_LIFE = 20;
     private static final int ATTEMPTS_TO_REVOKE = 3;
 
-    /** Of its time to live; what is left after it is for stopping what runs under the lease. */
+    /** Fraction of the TTL; the rest is for stopping the work under the lease. */
     private static final double TRUSTED = 0.8;
 
     private final Remote remote;
@@ -44,7 +44,7 @@ final class LiveLease implements AutoCloseable {
     private final CountDownLatch closed = new CountDownLatch(1);
     private volatile long confirmedNanos;
     private volatile @Nullable KeyValue held;
-    private volatile String error = "no renewal was answered";
+    private volatile String error = "no renewal got a response";
     private int node;
     private boolean revoked;
 
@@ -72,26 +72,26 @@ final class LiveLease implements AutoCloseable {
     }
 
     /**
-     * Asks for something that is tied to the lease, again on another node when one cannot be asked, until it is there or
-     * the lease is lost. To ask twice must do no harm.
+     * Sends a request that is tied to the lease, failing over to other nodes until it succeeds or the lease is lost. It
+     * must be idempotent.
      */
     <T> T obtain(Function<ClusterConnection, T> request) {
         for (int attempt = 0; ; attempt++) {
             int next = attempt;
-            CompletableFuture<T> answer = new CompletableFuture<>();
-            Thread asking = Thread.ofVirtual().start(() -> {
+            CompletableFuture<T> response = new CompletableFuture<>();
+            Thread requesting = Thread.ofVirtual().start(() -> {
                 try {
-                    answer.complete(remote.with(next, request));
+                    response.complete(remote.with(next, request));
                 } catch (RuntimeException e) {
-                    answer.completeExceptionally(e);
+                    response.completeExceptionally(e);
                 }
             });
-            if (!outlives(answer)) {
-                asking.interrupt();
+            if (!outlives(response)) {
+                requesting.interrupt();
                 throw new Failure("The lease was lost while waiting: " + whyLost());
             }
             try {
-                return answer.join();
+                return response.join();
             } catch (RuntimeException e) {
                 requireRetryable(e.getCause());
                 pause(timeToLive.dividedBy(RETRIES_PER_LIFE));
@@ -101,17 +101,17 @@ final class LiveLease implements AutoCloseable {
 
     private static void requireRetryable(@Nullable Throwable problem) {
         boolean isRetryable = problem instanceof Failure
-                && (!(problem.getCause() instanceof StatusRuntimeException answer)
-                        || answer.getStatus().getCode() == Status.Code.UNAVAILABLE);
+                && (!(problem.getCause() instanceof StatusRuntimeException response)
+                        || response.getStatus().getCode() == Status.Code.UNAVAILABLE);
         if (!isRetryable) {
             throw problem instanceof Failure failure ? failure : new Failure("Unexpected: " + problem);
         }
     }
 
-    /** From now on the lease is lost, too, when this key is gone or was made anew. */
+    /** From now on the lease also counts as lost when this key is deleted or recreated. */
     KeyValue hold(ByteString key) {
         KeyValue found = obtain(session -> read(session, key))
-                .orElseThrow(() -> new Failure("What was just won is lost again: its key is gone."));
+                .orElseThrow(() -> new Failure("Lost immediately after acquiring: the key was deleted."));
         held = found;
         return found;
     }
@@ -121,7 +121,7 @@ final class LiveLease implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Waits; says false when the lease is lost before the other thing has ended. */
+    /** Waits; returns false if the lease is lost before the future completes. */
     boolean outlives(CompletableFuture<?> end) {
         CompletableFuture<?> either = CompletableFuture.anyOf(end.exceptionally(_ -> null), lost);
         while (!end.isDone()) {
@@ -150,7 +150,7 @@ final class LiveLease implements AutoCloseable {
         return lost.getNow(error);
     }
 
-    /** How long whatever ran under a lost lease may take to end by itself. */
+    /** The grace period for work under a lost lease. */
     Duration grace() {
         return Duration.ofMillis((long) (timeToLive.toMillis() * (1 - TRUSTED) / 2));
     }
@@ -173,7 +173,7 @@ final class LiveLease implements AutoCloseable {
             if (seconds > 0) {
                 confirmedNanos = sent;
             } else {
-                lost.complete(seconds == 0 ? "its lease has ended" : "its key was removed");
+                lost.complete(seconds == 0 ? "its lease has expired" : "its key was removed");
             }
             return true;
         } catch (RuntimeException e) {
@@ -183,7 +183,7 @@ final class LiveLease implements AutoCloseable {
         }
     }
 
-    /** The seconds it lives on; 0 when it has ended, -1 when what it held is gone. */
+    /** The remaining seconds; 0 if it has expired, -1 if its key is gone. */
     private long poll(ClusterConnection session) {
         long seconds = session.renew(id);
         KeyValue expected = held;
@@ -204,7 +204,7 @@ final class LiveLease implements AutoCloseable {
         }
     }
 
-    /** Ends the lease, and with it at once whatever it held. If nobody can be told, it ends by itself. */
+    /** Revokes the lease, which releases its holds immediately. If no node is reachable, it expires. */
     @Override
     public synchronized void close() {
         closed.countDown();
@@ -222,8 +222,8 @@ final class LiveLease implements AutoCloseable {
                         attempt, session -> session.within(timeToLive).leases().leaseRevoke(request));
                 return;
             } catch (RuntimeException e) {
-                if (e.getCause() instanceof StatusRuntimeException answer
-                        && answer.getStatus().getCode() == Status.Code.NOT_FOUND) {
+                if (e.getCause() instanceof StatusRuntimeException response
+                        && response.getStatus().getCode() == Status.Code.NOT_FOUND) {
                     return;
                 }
             }

@@ -16,9 +16,9 @@ import picocli.CommandLine.Parameters;
         description = "Runs a command while it holds a lock.",
         footer = {
             "",
-            "Waits for the lock, runs the command, lets go, and ends with the command's exit code. The command finds the",
-            "number of its holding in MERIDIAN_FENCE: hand it to whoever must refuse a holder that lost the lock without",
-            "knowing it. It is greater with each holding, and the create revision of the key in MERIDIAN_LOCK_KEY.",
+            "Waits for the lock, runs the command, unlocks, and exits with the command's exit code. The command gets its",
+            "fencing token in MERIDIAN_FENCE: pass it to any resource that must reject a holder that lost the lock without",
+            "knowing it. It grows with each acquisition, and is the create revision of the key in MERIDIAN_LOCK_KEY.",
             "When the lock is lost, the command is killed, and the exit code is 75.",
             "",
             "Examples:",

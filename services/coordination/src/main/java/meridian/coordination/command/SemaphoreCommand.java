@@ -24,11 +24,11 @@ import picocli.CommandLine.Spec;
 
 @Command(
         name = "semaphore",
-        description = "Runs a command while it holds permits of a semaphore, or shows and sets how many there are.",
+        description = "Runs a command while it holds permits of a semaphore, or shows and sets the number of permits.",
         footer = {
             "",
-            "Waits for the permits, runs the command, gives them back, and ends with the command's exit code. The command",
-            "finds the number of its holding in MERIDIAN_FENCE and its key in MERIDIAN_PERMIT_KEY. When the permits are",
+            "Waits for the permits, runs the command, releases them, and exits with the command's exit code. The command",
+            "gets its fencing token in MERIDIAN_FENCE and its key in MERIDIAN_PERMIT_KEY. When the permits are",
             "lost, the command is killed, and the exit code is 75.",
             "",
             "Without a command it shows how many permits there are and how many are free: less than 0 when more are held",
@@ -43,7 +43,7 @@ import picocli.CommandLine.Spec;
 final class SemaphoreCommand implements Callable<Integer> {
     private static final String KEY = "MERIDIAN_PERMIT_KEY";
 
-    /** The only one of its lease: to repeat it gets the permits once. */
+    /** The lease's only attempt, so that a retry gets the permits once. */
     private static final long ATTEMPT = 1;
 
     @Mixin
@@ -61,7 +61,7 @@ final class SemaphoreCommand implements Callable<Integer> {
             description = "The number of permits, if the semaphore has none yet.")
     private @Nullable Integer permits;
 
-    @Option(names = "--set", paramLabel = "N", description = "How many permits there are from now on.")
+    @Option(names = "--set", paramLabel = "N", description = "Set the number of permits.")
     private @Nullable Integer newPermits;
 
     @Option(
@@ -105,7 +105,7 @@ final class SemaphoreCommand implements Callable<Integer> {
         }
         Integer number = permits == null ? newPermits : permits;
         if (number != null && number < 1) {
-            throw bad("A semaphore with " + number + " permits lets nobody in: give at least 1.");
+            throw bad("A semaphore with " + number + " permits is invalid: give at least 1.");
         }
         if (take < 1) {
             throw bad("--take " + take + " takes nothing: give at least 1.");
@@ -158,6 +158,6 @@ final class SemaphoreCommand implements Callable<Integer> {
                 .setPermits(AcquireRequest.Permits.newBuilder().setCount(take).setAttempt(ATTEMPT))
                 .build();
         return lease.obtain(session ->
-                session.unhurriedCoordination().acquire(request).getHold().getKey());
+                session.coordinationWithoutDeadline().acquire(request).getHold().getKey());
     }
 }

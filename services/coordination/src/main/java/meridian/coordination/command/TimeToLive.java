@@ -4,7 +4,7 @@ import java.time.Duration;
 import meridian.command.Failure;
 import picocli.CommandLine.Option;
 
-/** How long a session may be without a sign of life. */
+/** The session TTL option. */
 final class TimeToLive {
     private static final int SECONDS_MIN = 5;
 
@@ -12,7 +12,7 @@ final class TimeToLive {
             names = "--ttl",
             paramLabel = "SECONDS",
             description =
-                    "After so long without a sign of life from here the cluster gives it to the next one (default: ${DEFAULT-VALUE}).",
+                    "Session TTL: without a renewal for this long, the cluster hands over to the next waiter (default: ${DEFAULT-VALUE}).",
             defaultValue = "10")
     private int seconds;
 

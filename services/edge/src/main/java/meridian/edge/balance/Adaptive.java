@@ -1,24 +1,24 @@
 package meridian.edge.balance;
 
 /**
- * The one that will probably answer first: by its requests in flight for its share, its latency, and how many tries a
- * request needs there. Small differences in latency and errors count for nothing: they are chance, and who is preferred for
- * them gets too many requests.
+ * Adaptive balancer: picks the endpoint likely to respond first, by its weighted requests in flight, latency, and
+ * expected attempts per request. Small differences in latency and errors are ignored as noise, since acting on them
+ * overloads the preferred endpoint.
  */
 final class Adaptive extends LeastCost {
-    /** Up to so many times slower than the fastest one is ordinary. */
+    /** Latency up to this multiple of the fastest counts as normal. */
     private static final double SLOWNESS_ORDINARY = 2;
 
     private static final double ERRORS_ORDINARY = 0.1;
 
-    /** One that always fails is as bad as one that takes this many times longer. */
+    /** An endpoint that always fails costs as much as one this many times slower. */
     private static final double TRIES_MAX = 100;
 
     Adaptive(Shares shares, SplitMix dice) {
         super(shares, dice);
     }
 
-    /** The latency that is still ordinary. */
+    /** The highest latency that counts as normal. */
     @Override
     double measure(Shares all) {
         double fastest = Double.MAX_VALUE;

@@ -1,26 +1,26 @@
 package meridian.edge.balance;
 
-/** How to choose among endpoints; written in small letters with dashes in the configuration. */
+/** Load balancing algorithm; written in kebab-case in the configuration. */
 public enum Algorithm {
-    /** The one that will probably answer first, by its requests in flight, latency and errors. */
+    /** The endpoint likely to respond first, by requests in flight, latency and errors. */
     ADAPTIVE,
     RANDOM,
-    /** Each in turn, whatever its weight. */
+    /** Round robin, ignoring weights. */
     ROUND_ROBIN,
-    /** Each in turn, the heavier ones more often, spread evenly. */
+    /** Smooth weighted round robin. */
     WEIGHTED_ROUND_ROBIN,
-    /** The one with the fewest requests in flight for its weight. */
+    /** Fewest requests in flight relative to weight. */
     LEAST_REQUESTS,
-    /** The one with fewer requests in flight of two drawn at random. */
+    /** Power of two choices, by requests in flight. */
     TWO_CHOICES,
-    /** The one with the lower peak latency, times its requests in flight, of two drawn at random. */
+    /** Power of two choices, by peak latency times requests in flight. */
     PEAK_EWMA,
-    /** The same one for the same hash, by points on a ring. */
+    /** Consistent hashing with a ring. */
     KETAMA,
-    /** The same one for the same hash, by a table: more even than a ring. */
+    /** Consistent hashing with a lookup table: more even than a ring. */
     MAGLEV,
-    /** Those more often whose nodes report that they have more to spare. */
+    /** Weighted by the spare capacity that nodes report. */
     RESOURCES,
-    /** One in the nearest region that has room. */
+    /** The nearest region with spare capacity. */
     NEAREST
 }

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * An average in which a value counts for less the older it is. All event loops write it at once.
+ * Exponentially weighted moving average with time decay, written concurrently by all event loops.
  *
- * <p>The average and its time share one word, so that nobody reads one without the other. The time is counted in steps of
- * about a millisecond.
+ * <p>The average and its timestamp share one word, so they are read atomically. The timestamp's resolution is about a
+ * millisecond.
  */
 final class Average {
     private static final int STEP_BITS = 20;
@@ -15,24 +15,24 @@ final class Average {
     private final AtomicLong valueAndStep = new AtomicLong();
     private final float steps;
 
-    /** @param decay the time in which what was known falls to about a third of its weight */
+    /** @param decay the time in which old values fall to about a third of their weight */
     Average(Duration decay) {
         this.steps = Math.max(1, decay.toNanos() >> STEP_BITS);
     }
 
-    /** The average, zero in the beginning. */
+    /** The average, initially zero. */
     float value() {
         return value(valueAndStep.get());
     }
 
-    /** What the average is worth by now: it fades while no value arrives. */
+    /** The average decayed to now; it fades while no value arrives. */
     float faded(long now) {
         long word = valueAndStep.get();
         float value = value(word);
         return value == 0 ? 0 : value * kept(word, now);
     }
 
-    /** @param least the part of the way to the value that the average goes however little time has passed, from 0 to 1 */
+    /** @param least the minimum weight of the new value, however little time has passed, from 0 to 1 */
     void add(long now, float value, float least) {
         long old = valueAndStep.get();
         while (true) {
@@ -51,7 +51,7 @@ final class Average {
         return elapsed <= 0 ? 1 : (float) Math.exp(-elapsed / steps);
     }
 
-    /** Loops read the time before they write, so one may come with an older time than another left here. */
+    /** Loops read the time before they write, so {@code now} may be older than the stored timestamp. */
     private static int later(long word, long now) {
         int known = (int) word;
         return known + Math.max(0, step(now) - known);

@@ -11,14 +11,14 @@ import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /**
- * How a service chooses among its endpoints.
+ * Load balancing configuration of a service.
  *
- * @param decay how long latencies and errors are remembered; endpoints are made with it
- * @param slowStart the time in which a new or recovered endpoint comes to its full share
- * @param loadFactor how much more than the mean load an endpoint may have before hashing passes it over
- * @param reportAgeMax after which a node's report counts for nothing
- * @param regions nearest first, beginning with the gateway's own
- * @param spillOver how many requests in flight a region takes for each weight of 1 before the next region helps
+ * @param decay how long latencies and errors are remembered; endpoints are created with it
+ * @param slowStart the time in which a new or recovered endpoint reaches its full share
+ * @param loadFactor the multiple of the mean load above which hashing skips an endpoint
+ * @param reportAgeMax the age after which a node's report is ignored
+ * @param regions nearest first, starting with the gateway's own
+ * @param spillOver requests in flight per unit of weight above which a region spills over to the next
  */
 public record BalanceConfig(
         Algorithm by,
@@ -36,34 +36,32 @@ public record BalanceConfig(
         regions = List.copyOf(regions);
         if (!(loadFactor > 1)) {
             throw new IllegalArgumentException(
-                    "load-factor " + loadFactor + " leaves no room above the mean: choose more than 1, such as 1.25");
+                    "load-factor " + loadFactor + " is not above the mean: choose more than 1, such as 1.25");
         }
         if (by == Algorithm.NEAREST && regions.isEmpty()) {
-            throw new IllegalArgumentException(
-                    "by nearest needs to know what is near: list regions, beginning with the gateway's own");
+            throw new IllegalArgumentException("nearest requires regions: list them, beginning with the gateway's own");
         }
     }
 
     public static BalanceConfig read(Fields fields) {
         return new BalanceConfig(
-                fields.value("by", ALGORITHM, "adaptive", "How to choose among the endpoints."),
+                fields.value("by", ALGORITHM, "adaptive", "The load balancing algorithm."),
                 fields.value("decay", Kinds.DURATION, "10s", "How long latencies and errors are remembered."),
                 fields.value(
                         "slow-start",
                         Kinds.DURATION,
                         "10s",
-                        "The time in which a new or recovered endpoint comes to its full share."),
+                        "The time in which a new or recovered endpoint reaches its full share."),
                 fields.value(
                         "load-factor",
                         Kinds.FACTOR,
                         "1.25",
-                        "For ketama and maglev: how much more than the mean load an endpoint may have before others take"
-                                + " its requests."),
+                        "For ketama and maglev: the multiple of the mean load above which other endpoints take an endpoint's requests."),
                 fields.value(
                         "report-age-max",
                         Kinds.DURATION,
                         "30s",
-                        "For resources: after this time a node's report counts for nothing."),
+                        "For resources: the age after which a node's report is ignored."),
                 fields.values(
                         "regions",
                         Kinds.NAME,
@@ -72,15 +70,14 @@ public record BalanceConfig(
                         "spill-over",
                         Kinds.COUNT,
                         "50",
-                        "For nearest: how many requests in flight a region takes for each endpoint of weight 1 before the"
-                                + " next region helps."));
+                        "For nearest: requests in flight per endpoint of weight 1 above which a region spills over to the next."));
     }
 
     /**
-     * Makes what chooses. Endpoints of weight 0 are chosen only if there are no others.
+     * Creates a balancer. Endpoints of weight 0 are chosen only if there are no others.
      *
-     * @param endpoints one or more; when they change, another balancer takes the place of this one
-     * @param randomness asked for a seed only
+     * @param endpoints one or more; when they change, a new balancer replaces this one
+     * @param randomness used only for a seed
      */
     public Balancer over(List<Endpoint> endpoints, Ticker ticker, Randomness randomness) {
         Invariant.check(!endpoints.isEmpty(), "nothing to choose from");

@@ -1,11 +1,11 @@
 package meridian.edge.balance;
 
-/** Chooses among endpoints that are given when it is made; where they change, another one takes its place. */
+/** Load balancer over a fixed set of endpoints; it is replaced when they change. */
 public interface Balancer {
     /**
-     * Called by all event loops at once; never waits.
+     * Called concurrently by all event loops; never blocks.
      *
-     * @param hash equal for requests that belong together, as the configuration says; only some balancers look at it
+     * @param hash of the request's configured hash key; only some balancers use it
      */
     Endpoint choose(int hash);
 }

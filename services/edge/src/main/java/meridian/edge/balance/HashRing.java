@@ -5,13 +5,12 @@ import java.util.List;
 import meridian.base.Ticker;
 
 /**
- * A circle of places that each belong to an endpoint. A request goes to the owner of the place that its hash points to or,
- * where that one has too much to do, to the owner of a later place (Mirrokni, Thorup, Zadimoghaddam, "Consistent Hashing
- * with Bounded Loads"). While an endpoint warms up it takes over the hashes that are its own one after the other, and keeps
- * those it has.
+ * Consistent hash ring with bounded loads. A request goes to the owner of its hash's slot or, if that endpoint is
+ * overloaded, of a later slot (Mirrokni, Thorup, Zadimoghaddam, "Consistent Hashing with Bounded Loads"). During slow
+ * start an endpoint gradually takes over its hashes, and keeps those it has.
  */
 final class HashRing {
-    /** How many places are looked at for each endpoint; nearly all endpoints are among their owners. */
+    /** Slots probed per endpoint; enough to cover nearly all endpoints. */
     private static final int TRIES = 4;
 
     private final List<Endpoint> endpoints;
@@ -30,7 +29,7 @@ final class HashRing {
         this.loadFactor = config.loadFactor();
     }
 
-    /** What part of all requests each endpoint should get by its weight. */
+    /** Each endpoint's fraction of the requests, by weight. */
     static double[] parts(List<Endpoint> endpoints) {
         double sum = endpoints.stream().mapToInt(Endpoint::weight).sum();
         return endpoints.stream()
@@ -40,28 +39,28 @@ final class HashRing {
 
     Endpoint from(int place, long spreadHash) {
         long now = ticker.nanos();
-        double room = room();
+        double capacity = capacity();
         double rank = SplitMix.fraction(SplitMix.mix(spreadHash));
         for (int i = 0; i < TRIES * parts.length; i++) {
             int owner = owners[(place + i) % owners.length];
-            if (hasRoom(owner, room) && rank < endpoints.get(owner).warmth(now, slowStart)) {
+            if (hasCapacity(owner, capacity) && rank < endpoints.get(owner).warmth(now, slowStart)) {
                 return endpoints.get(owner);
             }
         }
-        return anyWithRoom(owners[place], room);
+        return anyWithCapacity(owners[place], capacity);
     }
 
-    private Endpoint anyWithRoom(int first, double room) {
+    private Endpoint anyWithCapacity(int first, double capacity) {
         for (int i = 0; i < parts.length; i++) {
             int owner = (first + i) % parts.length;
-            if (hasRoom(owner, room)) {
+            if (hasCapacity(owner, capacity)) {
                 return endpoints.get(owner);
             }
         }
         return endpoints.get(first);
     }
 
-    private double room() {
+    private double capacity() {
         int inFlight = 1;
         for (int i = 0; i < parts.length; i++) {
             inFlight += endpoints.get(i).inFlight();
@@ -69,7 +68,7 @@ final class HashRing {
         return inFlight * loadFactor;
     }
 
-    private boolean hasRoom(int owner, double room) {
-        return endpoints.get(owner).inFlight() < Math.ceil(room * parts[owner]);
+    private boolean hasCapacity(int owner, double capacity) {
+        return endpoints.get(owner).inFlight() < Math.ceil(capacity * parts[owner]);
     }
 }

@@ -7,14 +7,14 @@ import java.util.stream.LongStream;
 import meridian.base.Ticker;
 
 /**
- * Endpoints own points on a ring, each up to the next one. When one leaves, only its own hashes move, to all others; the
- * same list gives the same ring in every gateway.
+ * Ketama consistent hashing: endpoints own points on a ring. When one leaves, only its own hashes move, to all others;
+ * the same list gives the same ring in every gateway.
  */
 final class Ketama implements Balancer {
-    /** For an endpoint of middling weight. More make the parts more even, and the ring larger. */
+    /** For an endpoint of average weight. More points give a more even distribution and a larger ring. */
     private static final int POINTS = 160;
 
-    /** The upper half of a word; in the lower one stands the owner while the ring is sorted. */
+    /** The upper half of a word; the lower half holds the owner while the ring is sorted. */
     private static final long POINT = -1L << Integer.SIZE;
 
     private final long[] points;

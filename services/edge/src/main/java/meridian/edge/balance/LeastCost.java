@@ -1,6 +1,6 @@
 package meridian.edge.balance;
 
-/** Looks at all endpoints and takes the one of least cost; of several such ones any, by their shares. */
+/** Scans all endpoints and picks the one with the least cost; ties are broken randomly by share. */
 abstract class LeastCost implements Balancer {
     private final Shares shares;
     private final SplitMix dice;
@@ -31,11 +31,11 @@ abstract class LeastCost implements Balancer {
         return shares.get(best);
     }
 
-    /** Something about all endpoints that is found out once for each choice. */
+    /** A value over all endpoints, computed once per choice. */
     double measure(Shares all) {
         return 1;
     }
 
-    /** @param share what it should get next to the others, where 1 is an equal share */
+    /** @param share its relative share, where 1 is an equal share */
     abstract double cost(Endpoint endpoint, double share, long now, double measure);
 }

@@ -1,6 +1,6 @@
 package meridian.edge.balance;
 
-/** The one with the fewest requests in flight for its share. */
+/** Least requests: the endpoint with the fewest requests in flight relative to its share. */
 final class LeastRequests extends LeastCost {
     LeastRequests(Shares shares, SplitMix dice) {
         super(shares, dice);

@@ -5,11 +5,12 @@ import java.util.List;
 import meridian.base.Ticker;
 
 /**
- * Endpoints fill a table in turns, each in an order of its own (Eisenbud and others, "Maglev: A Fast and Reliable Software
- * Network Load Balancer"). Their parts are nearly equal; when one leaves, a few hashes of the others move too.
+ * Maglev hashing: endpoints fill a table in turns, each by its own permutation (Eisenbud et al., "Maglev: A Fast and
+ * Reliable Software Network Load Balancer"). Shares are nearly equal; when one endpoint leaves, a few hashes of the
+ * others move too.
  */
 final class Maglev implements Balancer {
-    /** A prime, so that every step through the table comes by all its places. */
+    /** A prime, so that every step size visits all slots. */
     private static final int SIZE = 65_537;
 
     private final HashRing circle;
@@ -43,7 +44,7 @@ final class Maglev implements Balancer {
         return circle.from((int) Long.remainderUnsigned(spread, SIZE), spread);
     }
 
-    /** One endpoint while the table is filled. */
+    /** The state of one endpoint while the table is filled. */
     private static final class Turns {
         private final int weight;
         private final int step;
@@ -57,7 +58,7 @@ final class Maglev implements Balancer {
             this.step = 1 + (int) Long.remainderUnsigned(SplitMix.mix(name + 1), SIZE - 1);
         }
 
-        /** The heaviest one has a turn in every round, the others save up for it. */
+        /** The heaviest endpoint has a turn in every round; the others accumulate credit. */
         boolean isNext(int heaviest) {
             saved += weight;
             if (saved < heaviest) {
@@ -67,7 +68,7 @@ final class Maglev implements Balancer {
             return true;
         }
 
-        /** The next free place in this one's order. */
+        /** The next free slot in this endpoint's permutation. */
         int take(int[] owners) {
             while (owners[place] >= 0) {
                 place = (place + step) % SIZE;

@@ -7,9 +7,12 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import meridian.base.Ticker;
 
-/** One in the nearest region that has room; a region whose endpoints fail gives away a part of its requests. */
+/**
+ * Locality-aware balancer: picks the nearest region with spare capacity; a region with failing endpoints sheds part of
+ * its requests.
+ */
 final class Nearest implements Balancer {
-    /** A region that answers this part of its requests, or more, keeps them all. */
+    /** A region with at least this success rate keeps all its requests. */
     private static final double HEALTH_ENOUGH = 0.7;
 
     private final List<Region> regions;
@@ -17,7 +20,7 @@ final class Nearest implements Balancer {
     private final Ticker ticker;
     private final BalanceConfig config;
 
-    /** @param within makes what chooses among the endpoints of one region */
+    /** @param within creates the balancer for the endpoints of one region */
     Nearest(
             List<Endpoint> endpoints,
             SplitMix dice,
@@ -36,7 +39,7 @@ final class Nearest implements Balancer {
                 .toList();
     }
 
-    /** Regions that nobody listed are the farthest, and equally far. */
+    /** Unlisted regions are the farthest, and equally far. */
     private static int distance(Endpoint endpoint, List<String> regions) {
         int listed = regions.indexOf(endpoint.place().region());
         return listed < 0 ? regions.size() : listed;
@@ -62,7 +65,7 @@ final class Nearest implements Balancer {
     }
 
     private record Region(List<Endpoint> endpoints, Balancer within) {
-        /** Requests in flight for each weight of 1. */
+        /** Requests in flight per unit of weight. */
         double load(long now, Duration slowStart) {
             int inFlight = 0;
             double weight = 0;
@@ -74,7 +77,7 @@ final class Nearest implements Balancer {
             return inFlight / weight;
         }
 
-        /** The part of the latest requests that its endpoints answered. */
+        /** The recent success rate of its endpoints. */
         double health(long now) {
             double failed = 0;
             for (int i = 0; i < endpoints.size(); i++) {

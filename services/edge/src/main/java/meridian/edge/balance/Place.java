@@ -5,10 +5,10 @@ import java.util.regex.Pattern;
 import meridian.base.Address;
 
 /**
- * Where an endpoint is and what it can take, as configured or discovered.
+ * An endpoint's address, weight and region, as configured or discovered.
  *
- * @param weight how much it takes, next to the others of its service
- * @param region a name, or empty where nobody says
+ * @param weight relative to the other endpoints of its service
+ * @param region a name, or empty if unspecified
  */
 public record Place(Address address, int weight, String region) {
     private static final int WEIGHT_MAX = 1_000;
@@ -21,7 +21,7 @@ public record Place(Address address, int weight, String region) {
         }
     }
 
-    /** Reads {@code 10.0.0.1:80}, or with more: {@code 10.0.0.1:80 weight 2 region eu}. */
+    /** Parses {@code 10.0.0.1:80} or {@code 10.0.0.1:80 weight 2 region eu}. */
     public static Place parse(String text) {
         List<String> words = WORDS.splitAsStream(text.strip()).toList();
         int weight = 1;

@@ -1,6 +1,6 @@
 package meridian.edge.balance;
 
-/** Any, the heavier ones more often. */
+/** Weighted random choice. */
 record RandomChoice(Shares shares, SplitMix dice) implements Balancer {
     @Override
     public Endpoint choose(int hash) {

@@ -4,11 +4,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Gives each endpoint what makes its node as busy as the others are, or busier by its weight. One whose node does not say
- * how busy it is counts as ordinary.
+ * Resource-based shares that equalize node utilization, scaled by weight. An endpoint without a load report counts as
+ * average.
  */
 record Resources(Duration slowStart, Duration reportAgeMax) implements Shares.Weights {
-    /** The part of an ordinary share that the weakest one gets too: without requests nobody would see it recover. */
+    /** The minimum fraction of an average share: without requests a recovery would go unnoticed. */
     private static final double SHARE_MIN = 0.05;
 
     @Override

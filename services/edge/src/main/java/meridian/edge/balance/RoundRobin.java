@@ -3,14 +3,14 @@ package meridian.edge.balance;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Each in turn, whatever its weight. One that warms up lets turns pass, which others get at random. */
+/** Round robin, ignoring weights. An endpoint in slow start skips turns, which go to others at random. */
 final class RoundRobin implements Balancer {
     private final Shares shares;
     private final SplitMix dice;
     private final Duration slowStart;
     private final AtomicInteger turn = new AtomicInteger();
 
-    /** @param shares equal ones, but for those who warm up */
+    /** @param shares equal, except for endpoints in slow start */
     RoundRobin(Shares shares, SplitMix dice, Duration slowStart) {
         this.shares = shares;
         this.dice = dice;

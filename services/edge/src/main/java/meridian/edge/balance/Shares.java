@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.Ticker;
 
 /**
- * Endpoints, and the part of the requests that each should get now. The parts change while endpoints warm up or report;
- * whoever asks first after a while counts them anew.
+ * Endpoints and their current shares of the requests. Shares change with slow start and load reports; the first caller
+ * after an interval recomputes them.
  */
 final class Shares {
     private static final long REFRESH_NANOS = 100_000_000;
@@ -17,7 +17,7 @@ final class Shares {
     private final Weights weights;
     private final AtomicLong due;
 
-    /** Where each endpoint's part ends, from 0 to 1. One table is read while the other one is written. */
+    /** Cumulative shares, from 0 to 1. One table is read while the other is written. */
     private final double[][] tables;
 
     private volatile int shown;
@@ -40,20 +40,20 @@ final class Shares {
         return endpoints.get(index);
     }
 
-    /** Whose part a point from 0 to 1 lies in. */
+    /** The endpoint whose share contains a point from 0 to 1. */
     int at(double point) {
         int found = Arrays.binarySearch(tables[shown], point);
         return Math.min(found >= 0 ? found + 1 : -found - 1, endpoints.size() - 1);
     }
 
-    /** The part of one endpoint next to an equal part: 1 if it should get as much as the others on average. */
+    /** An endpoint's relative share: 1 for the average. */
     double of(int index) {
         double[] ends = tables[shown];
         double part = index == 0 ? ends[0] : ends[index] - ends[index - 1];
         return Math.max(Double.MIN_NORMAL, part * ends.length);
     }
 
-    /** To be called before each choice; returns what time it is. */
+    /** Must be called before each choice; returns the current time. */
     long refresh() {
         long now = ticker.nanos();
         long planned = due.get();
@@ -75,7 +75,7 @@ final class Shares {
         shown = next;
     }
 
-    /** How much each endpoint should get next to the others. */
+    /** Computes the relative weights of endpoints. */
     @FunctionalInterface
     interface Weights {
         /** @param weights to be filled with numbers greater than 0 */

@@ -4,8 +4,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.Randomness;
 
 /**
- * Cheap random numbers for all event loops, from one seed (SplitMix64: Steele, Lea, Flood, "Fast splittable pseudorandom
- * number generators"). Who sees the choices can guess the next ones; they are no secret.
+ * Cheap PRNG shared by all event loops (SplitMix64: Steele, Lea, Flood, "Fast splittable pseudorandom number
+ * generators"). Predictable, so not for secrets.
  */
 final class SplitMix {
     private static final long STEP = 0x9e3779b97f4a7c15L;
@@ -29,7 +29,7 @@ final class SplitMix {
         return (spread >>> 11) * 0x1.0p-53;
     }
 
-    /** Spreads what is nearly equal over all numbers; the same for the same, everywhere and always. */
+    /** Deterministic bit mixer that spreads similar inputs over all values. */
     static long mix(long value) {
         long mixed = value + STEP;
         mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
@@ -37,7 +37,7 @@ final class SplitMix {
         return mixed ^ (mixed >>> 31);
     }
 
-    /** Other texts have other hashes, as far as 64 bits allow. */
+    /** A 64-bit hash of a text. */
     static long hash(String text) {
         long hash = 0;
         for (int i = 0; i < text.length(); i++) {

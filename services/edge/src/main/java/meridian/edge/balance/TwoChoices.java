@@ -1,6 +1,9 @@
 package meridian.edge.balance;
 
-/** The better one of two drawn by weight: nearly as good as the best of all, and costs the same however many there are. */
+/**
+ * Power of two choices: the better of two endpoints drawn by weight. Nearly as good as the best of all, in constant
+ * time.
+ */
 record TwoChoices(Shares shares, SplitMix dice, Cost cost) implements Balancer {
     @Override
     public Endpoint choose(int hash) {
@@ -8,7 +11,7 @@ record TwoChoices(Shares shares, SplitMix dice, Cost cost) implements Balancer {
         int one = shares.at(dice.roll());
         int other = shares.at(dice.roll());
         if (other == one) {
-            // Drawing once more is enough to make it rare that there is no choice, and keeps to the weights.
+            // One more draw makes equal picks rare enough, and preserves the weights.
             other = shares.at(dice.roll());
         }
         return shares.get(cost(other, now) < cost(one, now) ? other : one);
@@ -18,18 +21,18 @@ record TwoChoices(Shares shares, SplitMix dice, Cost cost) implements Balancer {
         return cost.of(shares.get(index), shares.of(index), now);
     }
 
-    /** The latency, for this request and all who are there already. */
+    /** The latency for this request plus those in flight. */
     static double predictedNanos(Endpoint endpoint, double share, long now) {
         double latency = endpoint.latencyNanos(now);
         int inFlight = endpoint.inFlight();
-        // Where nothing is known one request finds out; more wait until it has.
+        // If the latency is unknown, one request probes it; others wait for the result.
         return latency == 0 && inFlight > 0 ? Double.MAX_VALUE : latency * (1 + inFlight / share);
     }
 
-    /** How bad it would be to choose an endpoint. */
+    /** The cost of choosing an endpoint. */
     @FunctionalInterface
     interface Cost {
-        /** @param share what it should get next to the others, where 1 is an equal share */
+        /** @param share its relative share, where 1 is an equal share */
         double of(Endpoint endpoint, double share, long now);
     }
 }

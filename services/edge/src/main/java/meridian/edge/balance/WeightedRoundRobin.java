@@ -3,12 +3,12 @@ package meridian.edge.balance;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Each in turn, the heavier ones more often. Turns are steps of the golden ratio around a circle that the endpoints share
- * by weight. That spreads an endpoint's turns as evenly as can be: between them lie at most three different numbers of
- * others' turns (the three-gap theorem). Nothing but the number of the turn is shared between event loops.
+ * Weighted round robin. Turns are golden-ratio steps around a circle that the endpoints divide by weight. That spreads
+ * an endpoint's turns as evenly as possible: the gaps between them have at most three lengths (the three-gap theorem).
+ * Event loops share only the turn counter.
  */
 final class WeightedRoundRobin implements Balancer {
-    /** The golden ratio's fraction, as a part of all values of a long. */
+    /** The golden ratio's fractional part, scaled to the range of a long. */
     private static final long STEP = 0x9e3779b97f4a7c15L;
 
     private final Shares shares;

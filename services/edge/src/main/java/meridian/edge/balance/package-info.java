@@ -1,4 +1,4 @@
-/** Chooses endpoints. Nothing here knows sockets or HTTP, and nothing waits. */
+/** Load balancing. Nothing here knows sockets or HTTP, and nothing blocks. */
 @NullMarked
 package meridian.edge.balance;
 

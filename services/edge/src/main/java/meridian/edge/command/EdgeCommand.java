@@ -26,23 +26,27 @@ final class EdgeCommand {
 
     @Command(
             name = "run",
-            description = "Runs a gateway as this process, without a node.",
+            description = "Runs a standalone gateway, without a node.",
             footer = {
                 "",
-                "The file may change at any time: what it says then holds at once, and no request is lost. On a signal to",
-                "stop, requests under way are still answered.",
+                "The file may change at any time: changes apply at once, and no request is lost. On a signal to",
+                "stop, requests in flight are completed.",
                 "",
                 "Examples:",
                 "  meridian edge run --config edge.yaml"
             })
     static final class Run implements Callable<Integer> {
-        @Option(names = "--config", paramLabel = "FILE", required = true, description = "What the gateway is to do.")
+        @Option(
+                names = "--config",
+                paramLabel = "FILE",
+                required = true,
+                description = "The gateway's configuration file.")
         private Path file = Path.of("");
 
         @Option(
                 names = "--drain",
                 paramLabel = "SECONDS",
-                description = "How long requests may take once it is to stop (default: ${DEFAULT-VALUE}).",
+                description = "How long to wait for requests in flight at shutdown (default: ${DEFAULT-VALUE}).",
                 defaultValue = "30")
         private int drainSeconds;
 
@@ -63,7 +67,7 @@ final class EdgeCommand {
 
     @Command(
             name = "check",
-            description = "Says everything that is wrong with a gateway's configuration.",
+            description = "Validates a gateway's configuration and prints all errors.",
             footer = {"", "Examples:", "  meridian edge check edge.yaml"})
     static final class Check implements Callable<Integer> {
         @Parameters(index = "0", paramLabel = "FILE", description = "The file.")
@@ -81,7 +85,7 @@ final class EdgeCommand {
         public Integer call() {
             try {
                 GatewayConfig config = GatewayFile.read(file, disk);
-                screen.say(file + " is fine: " + config.listeners().size() + " listeners, "
+                screen.print(file + " is fine: " + config.listeners().size() + " listeners, "
                         + config.routes().size() + " routes, "
                         + config.services().size() + " services.");
                 return ExitCode.OK;
@@ -95,7 +99,7 @@ final class EdgeCommand {
 
     @Command(
             name = "schema",
-            description = "Shows what may stand in a gateway's configuration, as a JSON schema for editors.",
+            description = "Prints the JSON schema of a gateway's configuration, for editors.",
             footer = {"", "Examples:", "  meridian edge schema > edge.schema.json"})
     static final class Schema implements Callable<Integer> {
         private final Screen screen;
@@ -106,7 +110,7 @@ final class EdgeCommand {
 
         @Override
         public Integer call() {
-            ObjectNode schema = Description.of(GatewayConfig::read, "A gateway of Meridian");
+            ObjectNode schema = Description.of(GatewayConfig::read, "Meridian gateway configuration");
             screen.json(schema);
             return ExitCode.OK;
         }
@@ -114,10 +118,10 @@ final class EdgeCommand {
 
     @Command(
             name = "password",
-            description = "Makes the line of a user for the file that guard.basic.users names.",
+            description = "Prints a user's line for the guard.basic.users file.",
             footer = {
                 "",
-                "The password is asked for, or taken from MERIDIAN_NEW_PASSWORD. The line holds only a hash of it.",
+                "Prompts for the password, or reads MERIDIAN_NEW_PASSWORD. The line holds only its hash.",
                 "",
                 "Examples:",
                 "  meridian edge password anna"
@@ -140,7 +144,7 @@ final class EdgeCommand {
                 throw new Failure(
                         "'" + name + "' cannot be a user's name: it needs letters, without colons and spaces.");
             }
-            screen.say(name + ":" + PasswordHash.of(passwords.fresh(name), Machine.randomness()));
+            screen.print(name + ":" + PasswordHash.of(passwords.fresh(name), Machine.randomness()));
             return ExitCode.OK;
         }
     }

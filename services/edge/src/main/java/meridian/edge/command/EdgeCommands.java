@@ -4,7 +4,7 @@ import java.util.List;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 
-/** All commands of the gateway, by their names. */
+/** All gateway commands, by name. */
 public final class EdgeCommands {
     private EdgeCommands() {}
 

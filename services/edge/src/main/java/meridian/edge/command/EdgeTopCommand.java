@@ -19,35 +19,38 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "top",
-        description = "Shows live what goes through a gateway on this machine, by route and by endpoint.",
+        description = "Shows live traffic of a local gateway, by route and by endpoint.",
         footer = {
             "",
-            "All figures are of the time since the last look. The gateway needs a port to be asked on, such as",
+            "All metrics cover the time since the last poll. The gateway needs an admin listener, such as",
             "admin: \"127.0.0.1:9901\" in its configuration.",
             "",
             "Examples:",
             "  meridian edge top",
-            "  meridian edge top --every 10 --looks 6 --output json"
+            "  meridian edge top --every 10 --count 6 --output json"
         })
 final class EdgeTopCommand implements Callable<Integer> {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(5);
     private static final String CLEAR = "\033[H\033[2J";
 
     @Option(
             names = "--admin",
             paramLabel = "HOST:PORT",
-            description = "Where the gateway is asked (default: ${DEFAULT-VALUE}).",
+            description = "The gateway's admin address (default: ${DEFAULT-VALUE}).",
             defaultValue = "127.0.0.1:9901")
     private String admin = "";
 
     @Option(
             names = "--every",
             paramLabel = "SECONDS",
-            description = "The time between two looks (default: ${DEFAULT-VALUE}).",
+            description = "The polling interval (default: ${DEFAULT-VALUE}).",
             defaultValue = "2")
     private int everySeconds;
 
-    @Option(names = "--looks", paramLabel = "N", description = "Ends after so many tables (default: goes on).")
+    @Option(
+            names = {"--count", "--looks"},
+            paramLabel = "N",
+            description = "Exit after this many tables (default: never).")
     private long polls = Long.MAX_VALUE;
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
@@ -63,7 +66,7 @@ final class EdgeTopCommand implements Callable<Integer> {
     @Override
     public Integer call() throws InterruptedException {
         if (everySeconds < 1 || polls < 1) {
-            throw new Failure("--every and --looks begin at 1.");
+            throw new Failure("--every and --count must be at least 1.");
         }
         Address address = address();
         CountDownLatch never = new CountDownLatch(1);
@@ -81,33 +84,33 @@ final class EdgeTopCommand implements Callable<Integer> {
         try {
             return Address.parse(admin);
         } catch (IllegalArgumentException e) {
-            throw new Failure("--admin '" + admin + "' is no address: give HOST:PORT, such as 127.0.0.1:9901.", e);
+            throw new Failure("--admin '" + admin + "' is not an address: use HOST:PORT, such as 127.0.0.1:9901.", e);
         }
     }
 
     private GatewaySample poll(Address address) {
-        return HttpJson.get("http://" + address + "/status", ANSWER_MAX)
+        return HttpJson.get("http://" + address + "/status", RESPONSE_MAX)
                 .map(status -> GatewaySample.of(status, ticker.nanos()))
-                .orElseThrow(() -> new Failure("No gateway answers at " + address + ". Does one run, with admin: \""
-                        + address + "\" in its configuration? If it has another port there, say so by --admin."));
+                .orElseThrow(() -> new Failure("No gateway responds at " + address + ". Does one run, with admin: \""
+                        + address + "\" in its configuration? If it uses another port, pass --admin."));
     }
 
     private void show(GatewaySample now, GatewaySample earlier) {
         switch (output) {
             case json -> screen.json(now.json(earlier));
             case text -> {
-                screen.say((isWatched() ? CLEAR : "") + now.underWay() + " requests under way"
+                screen.print((isWatched() ? CLEAR : "") + now.underWay() + " requests in flight"
                         + (now.draining() ? "; the gateway accepts no new connections" : ""));
-                screen.say("");
+                screen.print("");
                 screen.table(now.routeRows(earlier));
-                screen.say("");
+                screen.print("");
                 screen.table(now.endpointRows(earlier));
-                screen.say("");
+                screen.print("");
             }
         }
     }
 
-    /** Somebody at a terminal sees one table that changes, a file gets them all. */
+    /** A terminal shows one updating table; a file gets all of them. */
     private static boolean isWatched() {
         return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
     }

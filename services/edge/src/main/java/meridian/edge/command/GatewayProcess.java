@@ -18,7 +18,7 @@ import meridian.server.trace.TracingConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A gateway's life as a process of its own, without a node: it serves until somebody says stop, and ends in order. */
+/** A standalone gateway process: it serves until a stop signal, and then shuts down gracefully. */
 final class GatewayProcess {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayProcess.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -30,8 +30,8 @@ final class GatewayProcess {
     private final CountDownLatch stopped = new CountDownLatch(1);
 
     /**
-     * @param drainMax how long requests under way may take once it is to stop
-     * @param screen where to say why it did not start
+     * @param drainMax how long to wait for requests in flight at shutdown
+     * @param screen for startup errors
      */
     GatewayProcess(Path file, Duration drainMax, Screen screen) {
         this.file = file;
@@ -39,13 +39,13 @@ final class GatewayProcess {
         this.screen = screen;
     }
 
-    /** Returns when it has stopped, with what the process is to tell the shell. */
+    /** Returns the exit code when it has stopped. */
     int run() {
         Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().name("stop").unstarted(this::stopOrderly));
         GatewayContext context = GatewayContext.alone().traced(TracingConfig.of(System.getenv()));
         try (Metrics _ = context.metrics().withProcess();
                 GatewayFile followed = GatewayFile.follow(file, context)) {
-            LOG.info("the gateway serves what {} says", file);
+            LOG.info("Gateway started: config={}", file);
             stop.await();
             drain(followed.gateway());
             context.tracer().ifPresent(Tracer::close);
@@ -70,10 +70,10 @@ final class GatewayProcess {
         while (gateway.underWay() > 0 && ticker.since(begun).compareTo(drainMax) < 0) {
             never.await(POLL_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
         }
-        LOG.info("stopped with {} requests under way", gateway.underWay());
+        LOG.info("Stopped with {} requests in flight", gateway.underWay());
     }
 
-    /** On a signal. The process ends when this returns, so it returns only when the gateway has stopped. */
+    /** Shutdown hook. The process exits when this returns, so it waits until the gateway has stopped. */
     private void stopOrderly() {
         stop.countDown();
         try {

@@ -12,12 +12,13 @@ import meridian.command.Durations;
 import meridian.command.Json;
 
 /**
- * What a gateway said about itself at one moment.
+ * A snapshot of a gateway's status.
  *
  * @param nanos when, by the ticker
- * @param routes by their names
+ * @param routes by name
  */
-record GatewaySample(long nanos, long underWay, boolean draining, Map<String, TrafficCounters> routes, List<End> endpoints) {
+record GatewaySample(
+        long nanos, long underWay, boolean draining, Map<String, TrafficCounters> routes, List<End> endpoints) {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double MEDIAN = 0.5;
     private static final double NEARLY_ALL = 0.99;
@@ -33,10 +34,10 @@ record GatewaySample(long nanos, long underWay, boolean draining, Map<String, Tr
         Map<String, TrafficCounters> routes = new TreeMap<>();
         status.path("routes").forEach(route -> routes.put(route.path("route").asText(), TrafficCounters.of(route)));
         Map<String, TrafficCounters> counted = new LinkedHashMap<>();
-        // One that went and came back is there twice.
+        // An endpoint that was removed and added again appears twice.
         status.path("endpoints")
-                .forEach(each ->
-                        counted.merge(key(each.path("service").asText(), each), TrafficCounters.of(each), TrafficCounters::plus));
+                .forEach(each -> counted.merge(
+                        key(each.path("service").asText(), each), TrafficCounters.of(each), TrafficCounters::plus));
         List<End> endpoints = new ArrayList<>();
         for (JsonNode service : status.path("services")) {
             String name = service.path("service").asText();
@@ -68,7 +69,7 @@ record GatewaySample(long nanos, long underWay, boolean draining, Map<String, Tr
         return ejected > 0 ? "ejected for " + Math.round(Math.ceil(ejected)) + " s" : "healthy";
     }
 
-    /** What came of each route since an earlier look, with heads. */
+    /** Each route's traffic since an earlier sample, with a header row. */
     List<List<String>> routeRows(GatewaySample earlier) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("ROUTE", "REQUESTS/S", "ERRORS/S", "P50", "P99"));
@@ -80,7 +81,7 @@ record GatewaySample(long nanos, long underWay, boolean draining, Map<String, Tr
         return rows;
     }
 
-    /** The same of each endpoint, and how it is. */
+    /** The same for each endpoint, with its status. */
     List<List<String>> endpointRows(GatewaySample earlier) {
         List<List<String>> rows = new ArrayList<>();
         rows.add(List.of("SERVICE", "ENDPOINT", "REQUESTS/S", "ERRORS/S", "P50", "P99", "IN FLIGHT", "HEALTH"));
@@ -119,7 +120,7 @@ record GatewaySample(long nanos, long underWay, boolean draining, Map<String, Tr
         return (nanos - earlier.nanos) / NANOS_PER_SECOND;
     }
 
-    /** For programs. */
+    /** Machine-readable output. */
     ObjectNode json(GatewaySample earlier) {
         double seconds = seconds(earlier);
         ObjectNode json =

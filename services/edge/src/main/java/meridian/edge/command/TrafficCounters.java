@@ -7,10 +7,10 @@ import java.util.TreeMap;
 import meridian.command.Durations;
 
 /**
- * What a gateway has counted of a route or an endpoint, since its start or between two looks at it.
+ * Traffic counters of a route or an endpoint, since the start or between two samples.
  *
- * @param errors requests that got no answer, or one from 500 on
- * @param times how many requests took no longer than so many seconds
+ * @param errors requests without a response or with a status of 500 or above
+ * @param times cumulative request counts by latency bound in seconds
  */
 record TrafficCounters(long requests, long errors, Map<Double, Long> times) {
     static final TrafficCounters NOTHING = new TrafficCounters(0, 0, Map.of());
@@ -20,7 +20,8 @@ record TrafficCounters(long requests, long errors, Map<Double, Long> times) {
         json.path("times")
                 .forEach(bucket ->
                         times.put(bucket.path(0).asDouble(), bucket.path(1).asLong()));
-        return new TrafficCounters(json.path("requests").asLong(), json.path("errors").asLong(), times);
+        return new TrafficCounters(
+                json.path("requests").asLong(), json.path("errors").asLong(), times);
     }
 
     TrafficCounters plus(TrafficCounters other) {
@@ -29,7 +30,7 @@ record TrafficCounters(long requests, long errors, Map<Double, Long> times) {
         return new TrafficCounters(requests + other.requests, errors + other.errors, sums);
     }
 
-    /** What came after an earlier look; all of it if the gateway has begun to count anew. */
+    /** The difference from an earlier sample; everything if the counters were reset. */
     TrafficCounters since(TrafficCounters earlier) {
         if (requests < earlier.requests) {
             return this;
@@ -39,7 +40,7 @@ record TrafficCounters(long requests, long errors, Map<Double, Long> times) {
         return new TrafficCounters(requests - earlier.requests, errors - earlier.errors, differences);
     }
 
-    /** The time that this part of the requests did not exceed, taking those between two bounds to be spread evenly. */
+    /** A latency quantile, interpolated linearly within its bucket. */
     Duration quantile(double part) {
         long all = times.values().stream().mapToLong(Long::longValue).max().orElse(0);
         double wanted = part * all;

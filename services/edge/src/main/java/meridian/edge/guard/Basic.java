@@ -12,7 +12,7 @@ import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
-/** A name and a password (RFC 7617). */
+/** HTTP Basic authentication (RFC 7617). */
 final class Basic implements Login {
     private final BasicConfig config;
     private final String challenge;
@@ -52,25 +52,25 @@ final class Basic implements Login {
     }
 
     @Override
-    public @Nullable CompletionStage<Optional<Reply>> ask(Request request, String credentials) {
-        return vetting.vet(credentials, request.begun(), threads -> verify(request, credentials, threads));
+    public @Nullable CompletionStage<Optional<Reply>> request(Request request, String credentials) {
+        return vetting.verify(credentials, request.begun(), threads -> verify(request, credentials, threads));
     }
 
-    /** A guess is paid for before it is looked at, and paid back if it was none. */
+    /** An attempt is charged to the rate limit before it is verified, and refunded if it succeeds. */
     private CompletionStage<Verdict> verify(Request request, String credentials, Executor threads) {
         long client = Clients.number(request.client().address().getAddress());
         long now = request.begun();
         long wait = tries.take(client, now);
         if (wait > 0) {
             return CompletableFuture.completedFuture(
-                    Verdict.wrong(RateLimit.tooMany("Too many wrong passwords came from your address", wait)));
+                    Verdict.wrong(RateLimit.tooMany("Too many failed logins from your address", wait)));
         }
         return CompletableFuture.supplyAsync(
                 () -> {
                     if (!isRight(credentials)) {
                         return Verdict.wrong(wrong);
                     }
-                    tries.giveBack(client, now);
+                    tries.release(client, now);
                     return Verdict.right(now + config.remember().toNanos());
                 },
                 threads);
@@ -86,7 +86,7 @@ final class Basic implements Login {
         try {
             return new String(Base64.getDecoder().decode(credentials), StandardCharsets.UTF_8);
         } catch (IllegalArgumentException _) {
-            // Nobody has an empty name.
+            // No user has an empty name.
             return "";
         }
     }

@@ -4,10 +4,10 @@ import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
-/** One reason for which a request may be answered here instead of going on. */
+/** A check that may refuse a request at the gateway. */
 @FunctionalInterface
 interface Check {
-    /** Null if it may go on as far as this check knows. Never waits. */
+    /** Null if the request passes this check. Never blocks. */
     @Nullable
     Reply refuse(Request request);
 }

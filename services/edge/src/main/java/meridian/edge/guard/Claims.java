@@ -9,26 +9,26 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import meridian.edge.guard.JwtConfig.ClaimRule;
 
-/** What a token says of itself and its owner (RFC 7519, 4). */
+/** JWT claims (RFC 7519, 4). */
 record Claims(JsonNode all) {
     private static final double MILLIS = 1e3;
 
-    /** Longer than anybody runs without a new configuration; keeps sums within their range. */
+    /** Longer than any configuration lives; prevents overflow. */
     private static final double SECONDS_MAX = Duration.ofDays(365).toSeconds();
 
-    /** The sentence for its owner, or nothing if it holds now, here. */
+    /** The error message for the client, or empty if the token is valid. */
     Optional<String> problem(JwtConfig config, long unixMillis) {
         double now = unixMillis / MILLIS;
         double leeway = config.leeway().toMillis() / MILLIS;
         if (!all.path("exp").isNumber()) {
-            return Optional.of("The token does not say when it expires.");
+            return Optional.of("The token has no expiry.");
         }
         if (now >= all.path("exp").asDouble() + leeway) {
             return Optional.of("The token has expired.");
         }
         if (all.has("nbf")
                 && !(all.path("nbf").isNumber() && now >= all.path("nbf").asDouble() - leeway)) {
-            return Optional.of("The token does not hold yet.");
+            return Optional.of("The token is not valid yet.");
         }
         if (!config.issuers().isEmpty()
                 && !config.issuers().contains(all.path("iss").asText())) {
@@ -56,7 +56,7 @@ record Claims(JsonNode all) {
                 : texts(rule.name()).stream().anyMatch(rule.values()::contains);
     }
 
-    /** The values of a list, or one that stands alone. Only in a scope do blanks separate several (RFC 8693, 4.2). */
+    /** The values of a list, or a single value. Only a scope is space-separated (RFC 8693, 4.2). */
     private List<String> texts(String name) {
         JsonNode claim = all.path(name);
         if (claim.isArray()) {
@@ -70,7 +70,7 @@ record Claims(JsonNode all) {
         return name.equals("scope") ? Arrays.asList(claim.asText().split(" ", -1)) : List.of(claim.asText());
     }
 
-    /** As a header says it; nothing if the claim is not there. */
+    /** As a header value; empty if the claim is absent. */
     Optional<String> header(String name) {
         JsonNode claim = all.path(name);
         if (claim.isMissingNode() || claim.isNull()) {

@@ -3,11 +3,11 @@ package meridian.edge.guard;
 import java.net.InetAddress;
 import meridian.base.Randomness;
 
-/** Gives clients the numbers under which they are counted. */
+/** Maps clients to rate limit keys. */
 final class Clients {
     private static final int V4_BYTES = 4;
 
-    /** Begins no address of the newer kind that anybody has. */
+    /** Not the prefix of any assigned IPv6 address. */
     private static final long V4_MARK = 0xffffL << 32;
 
     private static final int ROUNDS = 2;
@@ -25,7 +25,7 @@ final class Clients {
         this.key1 = key1;
     }
 
-    /** Of the newer addresses the first half, as one machine may use all that begin so. */
+    /** For IPv6 the /64 prefix, since one machine may use all of it. */
     static long number(InetAddress address) {
         byte[] bytes = address.getAddress();
         long number = 0;
@@ -36,8 +36,8 @@ final class Clients {
     }
 
     /**
-     * SipHash-2-4 (Aumasson, Bernstein: "SipHash: a fast short-input PRF") of a header's value. Nobody who lacks the keys
-     * can find two values with one number.
+     * SipHash-2-4 (Aumasson, Bernstein: "SipHash: a fast short-input PRF") of a header's value. Collisions cannot be
+     * found without the keys.
      */
     long number(String value) {
         Sip sip = new Sip(key0, key1);

@@ -12,7 +12,7 @@ import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
-/** Tells browsers what pages of other sites may do (the Fetch standard, "CORS protocol"). */
+/** CORS (the Fetch standard, "CORS protocol"). */
 final class Cors implements Check {
     private static final List<CharSequence> SAID_OF_IT = List.of(
             HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN,
@@ -44,7 +44,7 @@ final class Cors implements Check {
         this.expose = String.join(", ", config.expose());
     }
 
-    /** One site, or all whose name ends alike. */
+    /** An allowed origin, exact or with a wildcard. */
     private record Origin(String begin, String end, boolean several) {
         static Origin parse(String text) {
             int star = text.indexOf('*');
@@ -84,7 +84,7 @@ final class Cors implements Check {
         return false;
     }
 
-    /** Answers the question that browsers ask before they send what a page wants. */
+    /** Responds to preflight requests. */
     @Override
     public @Nullable Reply refuse(Request request) {
         if (!request.method().equals(HttpMethod.OPTIONS)) {
@@ -97,13 +97,13 @@ final class Cors implements Check {
         return allows(origin) ? permission(origin, request.headers()) : refusal;
     }
 
-    private Reply permission(String origin, HttpHeaders asked) {
+    private Reply permission(String origin, HttpHeaders requested) {
         Reply reply = new Reply(HttpResponseStatus.NO_CONTENT, new DefaultHttpHeaders(), Bytes.EMPTY);
         allow(origin, reply.headers());
         reply.headers()
                 .set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_METHODS, methods)
                 .set(HttpHeaderNames.ACCESS_CONTROL_MAX_AGE, config.maxAge().toSeconds());
-        String wanted = asked.get(HttpHeaderNames.ACCESS_CONTROL_REQUEST_HEADERS);
+        String wanted = requested.get(HttpHeaderNames.ACCESS_CONTROL_REQUEST_HEADERS);
         if (config.headers().contains(CorsConfig.ANY) && wanted != null) {
             reply.headers().set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_HEADERS, wanted);
         } else if (!headers.isEmpty()) {
@@ -112,39 +112,39 @@ final class Cors implements Check {
         return reply;
     }
 
-    void complete(Request request, HttpHeaders answer) {
-        if (!override && answer.contains(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN)) {
+    void complete(Request request, HttpHeaders response) {
+        if (!override && response.contains(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN)) {
             return;
         }
         for (int i = 0; i < SAID_OF_IT.size(); i++) {
-            answer.remove(SAID_OF_IT.get(i));
+            response.remove(SAID_OF_IT.get(i));
         }
         String origin = request.headers().get(HttpHeaderNames.ORIGIN);
         if (origin != null && allows(origin)) {
-            allow(origin, answer);
+            allow(origin, response);
             if (!expose.isEmpty()) {
-                answer.set(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, expose);
+                response.set(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, expose);
             }
         } else if (!anybody) {
-            vary(answer);
+            vary(response);
         }
     }
 
-    private void allow(String origin, HttpHeaders answer) {
-        answer.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, anybody ? CorsConfig.ANY : origin);
+    private void allow(String origin, HttpHeaders response) {
+        response.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, anybody ? CorsConfig.ANY : origin);
         if (config.credentials()) {
-            answer.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_CREDENTIALS, "true");
+            response.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_CREDENTIALS, "true");
         }
         if (!anybody) {
-            vary(answer);
+            vary(response);
         }
     }
 
-    /** Caches must not give one site's answer to another. */
-    private static void vary(HttpHeaders answer) {
-        if (!answer.containsValue(HttpHeaderNames.VARY, HttpHeaderNames.ORIGIN, true)
-                && !answer.containsValue(HttpHeaderNames.VARY, CorsConfig.ANY, true)) {
-            answer.add(HttpHeaderNames.VARY, HttpHeaderNames.ORIGIN);
+    /** Caches must not serve one origin's response to another. */
+    private static void vary(HttpHeaders response) {
+        if (!response.containsValue(HttpHeaderNames.VARY, HttpHeaderNames.ORIGIN, true)
+                && !response.containsValue(HttpHeaderNames.VARY, CorsConfig.ANY, true)) {
+            response.add(HttpHeaderNames.VARY, HttpHeaderNames.ORIGIN);
         }
     }
 }

@@ -7,7 +7,7 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /**
- * What pages of other sites may do (the Fetch standard's CORS protocol).
+ * CORS settings (the Fetch standard).
  *
  * @param origins such as {@code https://example.org}, {@code https://*.example.org} or {@code *}
  * @param headers that pages may send
@@ -45,11 +45,13 @@ public record CorsConfig(
     static CorsConfig read(Fields fields) {
         return new CorsConfig(
                 fields.values(
-                        "origins", Kinds.TEXT, "Sites such as https://example.org or https://*.example.org, or *."),
-                fields.values("methods", Kinds.TEXT, "What pages may do beyond GET, HEAD and POST."),
-                fields.values("headers", Kinds.TEXT, "Which headers pages may send beyond the harmless ones."),
-                fields.values("expose", Kinds.TEXT, "Which headers of answers pages may read."),
-                fields.value("credentials", Kinds.YES_OR_NO, "false", "May pages send their visitors' cookies?"),
-                fields.value("max-age", Kinds.DURATION, "10m", "How long browsers need not ask again."));
+                        "origins",
+                        Kinds.TEXT,
+                        "Allowed origins, such as https://example.org or https://*.example.org, or *."),
+                fields.values("methods", Kinds.TEXT, "Allowed methods besides GET, HEAD and POST."),
+                fields.values("headers", Kinds.TEXT, "Allowed request headers besides the CORS-safelisted ones."),
+                fields.values("expose", Kinds.TEXT, "Response headers that pages may read."),
+                fields.value("credentials", Kinds.YES_OR_NO, "false", "Whether pages may send cookies."),
+                fields.value("max-age", Kinds.DURATION, "10m", "How long browsers may cache a preflight response."));
     }
 }

@@ -4,8 +4,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import meridian.base.Bytes;
 
 /**
- * Which credentials were right lately. They are noted on a page; a full page is put aside, and the one that lay there is
- * thrown away, except what was used again meanwhile.
+ * Cache of verified credentials, with two generations. When the newer one is full it replaces the older, whose entries
+ * are evicted unless they were used again.
  */
 final class CredentialCache {
     private final int pageMax;
@@ -15,7 +15,7 @@ final class CredentialCache {
         this.pageMax = Math.ceilDiv(max, 2);
     }
 
-    /** @param epoch how often all was forgotten before */
+    /** @param epoch how often the cache has been cleared */
     private record Pages(int epoch, ConcurrentHashMap<Bytes, Long> newer, ConcurrentHashMap<Bytes, Long> older) {}
 
     boolean knows(Bytes digest, long now) {
@@ -36,7 +36,7 @@ final class CredentialCache {
         return pages.epoch;
     }
 
-    /** Does nothing if all was forgotten since the epoch: what was right then may be wrong now. */
+    /** Does nothing if the cache was cleared since the epoch: the credentials may have become invalid. */
     synchronized void remember(int epoch, Bytes digest, long until) {
         if (epoch != pages.epoch) {
             return;

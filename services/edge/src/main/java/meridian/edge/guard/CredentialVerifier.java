@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Has credentials looked at by few threads of its own, each once however many requests bring them, and remembers those that
- * were right. It keeps no credentials, only what an HMAC with a key that nobody knows makes of them.
+ * Verifies credentials on a small thread pool, once for all concurrent requests, and caches successes. It stores no
+ * credentials, only their HMAC under a secret key.
  */
 final class CredentialVerifier implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CredentialVerifier.class);
@@ -43,12 +43,12 @@ final class CredentialVerifier implements AutoCloseable {
     private final Reply broken = Reply.of(
             HttpResponseStatus.SERVICE_UNAVAILABLE, "Logins cannot be checked at the moment: try again later.");
 
-    /** The thread's own hash function dies with its guard, so it cannot be static. */
+    /** The thread-local hash function must not outlive its guard, so it cannot be static. */
     @SuppressWarnings("ThreadLocalUsage")
     CredentialVerifier(String name, int rememberedMax, int threadsMax, int waitingMax, Randomness randomness) {
         this.waitingMax = waitingMax;
         this.remembered = new CredentialCache(rememberedMax);
-        // No more than waitingMax get as far as this queue.
+        // At most waitingMax tasks reach this queue.
         this.threads = new ThreadPoolExecutor(
                 threadsMax,
                 threadsMax,
@@ -80,41 +80,41 @@ final class CredentialVerifier implements AutoCloseable {
     }
 
     /**
-     * Null if they are known to be right.
+     * Null if they are cached as valid.
      *
-     * @param look begins to look at them, on the threads that it is given
+     * @param sample starts the verification on the given threads
      */
     @Nullable
-    CompletionStage<Optional<Reply>> vet(
-            String credentials, long now, Function<Executor, CompletionStage<Verdict>> look) {
+    CompletionStage<Optional<Reply>> verify(
+            String credentials, long now, Function<Executor, CompletionStage<Verdict>> sample) {
         int epoch = remembered.epoch();
         Bytes digest = Bytes.wrap(hmacs.get().doFinal(credentials.getBytes(StandardCharsets.UTF_8)));
         if (remembered.knows(digest, now)) {
             return null;
         }
-        CompletableFuture<Optional<Reply>> answer = new CompletableFuture<>();
-        CompletableFuture<Optional<Reply>> earlier = underWay.putIfAbsent(digest, answer);
+        CompletableFuture<Optional<Reply>> response = new CompletableFuture<>();
+        CompletableFuture<Optional<Reply>> earlier = underWay.putIfAbsent(digest, response);
         if (earlier != null) {
             return earlier;
         }
         if (underWay.size() > waitingMax) {
             underWay.remove(digest);
-            answer.complete(Optional.of(busy));
-            return answer;
+            response.complete(Optional.of(busy));
+            return response;
         }
-        begin(look).whenComplete((verdict, problem) -> {
+        begin(sample).whenComplete((verdict, problem) -> {
             if (problem == null && verdict.refusal().isEmpty()) {
                 remembered.remember(epoch, digest, verdict.until());
             }
             underWay.remove(digest);
-            answer.complete(problem == null ? verdict.refusal() : broken(problem));
+            response.complete(problem == null ? verdict.refusal() : broken(problem));
         });
-        return answer;
+        return response;
     }
 
-    private CompletionStage<Verdict> begin(Function<Executor, CompletionStage<Verdict>> look) {
+    private CompletionStage<Verdict> begin(Function<Executor, CompletionStage<Verdict>> sample) {
         try {
-            return look.apply(threads);
+            return sample.apply(threads);
         } catch (RejectedExecutionException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -125,7 +125,7 @@ final class CredentialVerifier implements AutoCloseable {
         return Optional.of(broken);
     }
 
-    /** What was right may be wrong from now on. */
+    /** Clears the cache, since valid credentials may have become invalid. */
     void forgetAll() {
         remembered.forgetAll();
     }

@@ -16,9 +16,9 @@ import java.security.spec.X509EncodedKeySpec;
 import java.util.HexFormat;
 import java.util.Set;
 
-/** Ed25519 with what the JDK has: the library would need another one for it (RFC 8037). */
+/** Ed25519 verifier based on the JDK; the JOSE library would need another dependency (RFC 8037). */
 final class Ed25519Verifier extends BaseJWSProvider implements JWSVerifier {
-    /** What stands before the key in the common form of public keys (RFC 8410). */
+    /** The prefix of the key in its SubjectPublicKeyInfo encoding (RFC 8410). */
     private static final String ENCODING_BEGIN = "302a300506032b6570032100";
 
     private static final int KEY_BYTES = 32;
@@ -29,7 +29,7 @@ final class Ed25519Verifier extends BaseJWSProvider implements JWSVerifier {
         super(Set.of(JWSAlgorithm.EdDSA, JWSAlgorithm.Ed25519));
         byte[] point = pair.getDecodedX();
         if (!pair.getCurve().equals(Curve.Ed25519) || point.length != KEY_BYTES) {
-            throw new JOSEException("it is no key of Ed25519");
+            throw new JOSEException("it is not an Ed25519 key");
         }
         try {
             byte[] encoded =

@@ -10,9 +10,9 @@ import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether a request may go on, and adds what browsers must know to the answer. For each request, in this order:
- * {@link #refuse}; {@link #ask}; {@link #introduce} on what goes to the origin; {@link #complete} on every answer, also on
- * those that the gateway gives itself. All event loops use it at once, and it never makes them wait.
+ * Access control for requests, and security headers for responses. For each request, in this order: {@link #refuse};
+ * {@link #request}; {@link #introduce} on the upstream headers; {@link #complete} on every response, including local
+ * replies. Shared by all event loops; never blocks.
  */
 public final class Guard implements AutoCloseable {
     private final Check[] checks;
@@ -21,8 +21,8 @@ public final class Guard implements AutoCloseable {
     private final @Nullable SecurityHeaders securityHeaders;
 
     /**
-     * @param name what is counted under the same name may be counted together, also by other nodes
-     * @throws IllegalArgumentException when a file that the configuration names cannot be used
+     * @param name rate limits with the same name may be shared, also across nodes
+     * @throws IllegalArgumentException if a configured file cannot be used
      */
     public Guard(String name, GuardConfig config, Ports ports) {
         this.cors = config.cors().map(it -> new Cors(it, config.override())).orElse(null);
@@ -35,7 +35,7 @@ public final class Guard implements AutoCloseable {
         for (int i = 0; i < config.rates().size(); i++) {
             all.add(new RateLimit(name + "/rate-" + i, config.rates().get(i), ports));
         }
-        // Browsers ask for permission without saying who asks, so this comes before the logins.
+        // Preflight requests carry no credentials, so this comes before authentication.
         if (cors != null) {
             all.add(cors);
         }
@@ -45,7 +45,7 @@ public final class Guard implements AutoCloseable {
         this.checks = all.toArray(Check[]::new);
     }
 
-    /** Null if the request may go on. */
+    /** Null if the request may continue. */
     public @Nullable Reply refuse(Request request) {
         for (Check check : checks) {
             Reply reply = check.refuse(request);
@@ -57,33 +57,36 @@ public final class Guard implements AutoCloseable {
     }
 
     /**
-     * Asks what takes a while: whether a password or a token that was not seen lately is right.
+     * Runs the slow checks: verifies a password or token that is not cached.
      *
-     * @return null if there is nothing to wait for and the request may go on, as nearly always; otherwise what comes of it,
-     *     on some thread that must not be kept: an answer, or nothing if the request may go on
+     * @return null if the request may continue at once, as usual; otherwise the result, on a thread that must not
+     *     block: a reply, or empty if the request may continue
      */
-    public @Nullable CompletionStage<Optional<Reply>> ask(Request request) {
-        return logins == null ? null : logins.ask(request);
+    public @Nullable CompletionStage<Optional<Reply>> request(Request request) {
+        return logins == null ? null : logins.request(request);
     }
 
-    /** Tells the origin who asks, and takes away what only the gateway may say. For requests that were not refused. */
+    /**
+     * Passes the client's identity to the origin, and removes headers that only the gateway may set. For accepted
+     * requests.
+     */
     public void introduce(Request request, HttpHeaders toOrigin) {
         if (logins != null) {
             logins.introduce(request, toOrigin);
         }
     }
 
-    /** Adds what browsers must know. What the origin said about it stays, unless configured otherwise. */
-    public void complete(Request request, HttpHeaders answer) {
+    /** Adds CORS and security headers. The origin's own are kept, unless configured otherwise. */
+    public void complete(Request request, HttpHeaders response) {
         if (cors != null) {
-            cors.complete(request, answer);
+            cors.complete(request, response);
         }
         if (securityHeaders != null) {
-            securityHeaders.complete(request, answer);
+            securityHeaders.complete(request, response);
         }
     }
 
-    /** Ends what runs in the background, once no request is under way any more. */
+    /** Stops background work, once no request is in flight. */
     @Override
     public void close() {
         if (logins != null) {

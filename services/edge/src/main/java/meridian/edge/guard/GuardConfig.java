@@ -8,11 +8,11 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /**
- * Who may ask, and what browsers are told. Each list of allowed ones that is not empty must be met; one match with
- * anything denied is enough to be refused.
+ * Access rules and browser security headers. Each non-empty allow list must match; any match in a deny list refuses the
+ * request.
  *
- * @param realm what browsers call that for which they ask a password
- * @param override may headers that the origin set be replaced?
+ * @param realm the authentication realm
+ * @param override whether headers set by the origin are replaced
  */
 public record GuardConfig(
         List<Network> allow,
@@ -31,7 +31,7 @@ public record GuardConfig(
     public GuardConfig {
         if (!QUOTABLE.matcher(realm).matches()) {
             throw new IllegalArgumentException(
-                    "realm '" + realm + "' cannot stand in a header: use plain letters, and no quotes");
+                    "realm '" + realm + "' is not valid in a header: use plain letters, and no quotes");
         }
         allow = List.copyOf(allow);
         allowHeaders = List.copyOf(allowHeaders);
@@ -42,24 +42,24 @@ public record GuardConfig(
 
     public static GuardConfig read(Fields fields) {
         return new GuardConfig(
-                fields.values("allow", Kinds.NETWORK, "Only from these networks may requests come."),
-                fields.groups("allow-headers", HeaderRule::read, "Only with one of these headers may requests come."),
-                fields.values("deny", Kinds.NETWORK, "From these networks no request may come."),
-                fields.groups("deny-headers", HeaderRule::read, "With any of these headers no request may come."),
-                fields.groups("rate", RateConfig::read, "How often requests may come; one limit or several."),
-                fields.value("realm", Kinds.TEXT, "Meridian", "What browsers show when they ask for a password."),
+                fields.values("allow", Kinds.NETWORK, "Allow requests only from these networks."),
+                fields.groups("allow-headers", HeaderRule::read, "Allow only requests with one of these headers."),
+                fields.values("deny", Kinds.NETWORK, "Deny requests from these networks."),
+                fields.groups("deny-headers", HeaderRule::read, "Deny requests with any of these headers."),
+                fields.groups("rate", RateConfig::read, "One or more rate limits."),
+                fields.value("realm", Kinds.TEXT, "Meridian", "The realm that browsers show in the password prompt."),
                 fields.optionalGroup("basic", BasicConfig::read, "HTTP basic authentication."),
                 fields.optionalGroup("jwt", JwtConfig::read, "Authentication by JWT."),
-                fields.optionalGroup("cors", CorsConfig::read, "What pages of other sites may do."),
+                fields.optionalGroup("cors", CorsConfig::read, "Cross-origin resource sharing (CORS)."),
                 fields.value(
                         "security-headers",
                         Kinds.YES_OR_NO,
                         "false",
-                        "Tells browsers to stay with TLS, not to guess types, and not to show pages within other sites."),
+                        "Adds headers for HSTS and against MIME sniffing and framing by other sites."),
                 fields.value(
                         "override",
                         Kinds.YES_OR_NO,
                         "false",
-                        "Do cors and security-headers replace what the origin says about the same?"));
+                        "Whether cors and security-headers replace the origin's headers of the same name."));
     }
 }

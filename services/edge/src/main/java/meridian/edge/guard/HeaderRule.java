@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
-/** Fits requests that have a header, with any value or with one that is described. */
+/** Matches requests by a header's presence or value. */
 public record HeaderRule(String name, Optional<String> exact, Optional<String> prefix, Optional<Pattern> regex) {
     public HeaderRule {
         if (Stream.of(exact, prefix, regex).filter(Optional::isPresent).count() > 1) {
@@ -21,8 +21,8 @@ public record HeaderRule(String name, Optional<String> exact, Optional<String> p
         return new HeaderRule(
                 fields.required("name", Kinds.TEXT, "The header's name."),
                 fields.optional("exact", Kinds.TEXT, "The whole value."),
-                fields.optional("prefix", Kinds.TEXT, "What the value begins with."),
-                fields.optional("regex", Kinds.REGEX, "What the whole value matches."));
+                fields.optional("prefix", Kinds.TEXT, "A prefix of the value."),
+                fields.optional("regex", Kinds.REGEX, "A regular expression that the whole value matches."));
     }
 
     boolean fits(HttpHeaders headers) {

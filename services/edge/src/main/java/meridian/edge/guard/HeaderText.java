@@ -2,13 +2,13 @@ package meridian.edge.guard;
 
 import java.nio.charset.StandardCharsets;
 
-/** What is written into headers that tell origins who asks. */
+/** Encodes the values of identity headers for origins. */
 final class HeaderText {
     private HeaderText() {}
 
     /**
-     * What a header cannot hold is escaped as in an address, so that no two texts look the same to the origin: all but
-     * printable ASCII, blanks at either end, commas, which separate the values of a list, and the percent sign.
+     * Percent-encodes, so that distinct texts stay distinct at the origin: all but printable ASCII, leading and
+     * trailing blanks, commas (the list separator), and the percent sign.
      */
     static String of(String value) {
         StringBuilder text = new StringBuilder(value.length());

@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Reads what another server publishes. */
+/** Fetches a document over HTTP. */
 final class HttpSource implements PeriodicRefresh.Source {
     private static final int OK = 200;
 
@@ -33,20 +33,20 @@ final class HttpSource implements PeriodicRefresh.Source {
         HttpRequest request = HttpRequest.newBuilder(address)
                 .header("Accept", "application/json")
                 .build();
-        CompletableFuture<HttpResponse<byte[]>> asked =
+        CompletableFuture<HttpResponse<byte[]>> requested =
                 client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), bytesMax));
         try {
-            HttpResponse<byte[]> answer = asked.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
-            if (answer.statusCode() != OK) {
-                throw new IOException("the answer was " + answer.statusCode());
+            HttpResponse<byte[]> response = requested.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            if (response.statusCode() != OK) {
+                throw new IOException("the response status was " + response.statusCode());
             }
-            return answer.body();
+            return response.body();
         } catch (ExecutionException e) {
             throw new IOException(String.valueOf(e.getCause()), e);
         } catch (TimeoutException e) {
-            throw new IOException("no answer within " + timeout.toMillis() + " ms", e);
+            throw new IOException("no response within " + timeout.toMillis() + " ms", e);
         } finally {
-            asked.cancel(true);
+            requested.cancel(true);
         }
     }
 

@@ -8,7 +8,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import java.io.IOException;
 import java.util.Base64;
 
-/** Reads what tokens and keys are written in, and nothing that two readers could understand differently. */
+/** Strict JSON parser for tokens and keys; it rejects ambiguous input. */
 final class Json {
     private static final JsonMapper MAPPER = JsonMapper.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
@@ -17,7 +17,7 @@ final class Json {
 
     private Json() {}
 
-    /** @throws IllegalArgumentException that says nothing of the content, which may be secret */
+    /** @throws IllegalArgumentException without quoting the content, which may be secret */
     static JsonNode parse(byte[] text, String what) {
         try {
             JsonNode node = MAPPER.readTree(text);
@@ -33,10 +33,10 @@ final class Json {
         throw new IllegalArgumentException(what + " is not a JSON object");
     }
 
-    /** From Base64 for addresses, without padding (RFC 7515, 2). */
+    /** Decodes base64url without padding (RFC 7515, 2). */
     static byte[] bytes(String text) {
         if (text.indexOf('=') >= 0) {
-            throw new IllegalArgumentException("there is padding where none belongs");
+            throw new IllegalArgumentException("unexpected padding");
         }
         return Base64.getUrlDecoder().decode(text);
     }

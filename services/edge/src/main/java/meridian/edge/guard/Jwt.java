@@ -17,7 +17,7 @@ import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
-/** A signed token (RFC 7519, RFC 6750). */
+/** JWT bearer authentication (RFC 7519, RFC 6750). */
 final class Jwt implements Login {
     private final JwtConfig config;
     private final String challenge;
@@ -38,7 +38,7 @@ final class Jwt implements Login {
         this.keys = keys(ports.disk());
     }
 
-    /** A file is read now, so that mistakes are noticed; another server may be down just now. */
+    /** A file is read now, so that errors are noticed; a remote server may be temporarily down. */
     private PeriodicRefresh<TokenKeys> keys(Disk disk) {
         boolean inFile = "file".equals(config.keys().getScheme());
         PeriodicRefresh<TokenKeys> refreshed = new PeriodicRefresh<>(
@@ -65,11 +65,11 @@ final class Jwt implements Login {
     }
 
     @Override
-    public @Nullable CompletionStage<Optional<Reply>> ask(Request request, String credentials) {
-        return vetting.vet(credentials, request.begun(), threads -> verify(credentials, threads));
+    public @Nullable CompletionStage<Optional<Reply>> request(Request request, String credentials) {
+        return vetting.verify(credentials, request.begun(), threads -> verify(credentials, threads));
     }
 
-    /** Where no key fits, the keys may have changed, so they are read again before the token is refused. */
+    /** If no key matches, the keys may have been rotated, so they are reloaded before the token is refused. */
     private CompletionStage<Verdict> verify(String credentials, Executor threads) {
         return CompletableFuture.supplyAsync(() -> verdict(credentials), threads)
                 .thenCompose(verdict -> verdict.isPresent()
@@ -85,7 +85,7 @@ final class Jwt implements Login {
                         "Tokens cannot be checked at the moment, as their keys cannot be read: try again later."));
     }
 
-    /** Nothing if there is no key for it. */
+    /** Empty if no key matches. */
     private Optional<Verdict> verdict(String credentials) {
         try {
             Token token = Token.parse(credentials);
@@ -94,7 +94,7 @@ final class Jwt implements Login {
                     .map(right ->
                             right ? verdict(new Claims(token.claims())) : invalid("The token's signature is wrong."));
         } catch (IllegalArgumentException _) {
-            // What was wrong may tell too much of what came.
+            // The cause might leak the token's content.
             return Optional.of(invalid("The token cannot be read."));
         }
     }

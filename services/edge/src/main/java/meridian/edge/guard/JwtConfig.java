@@ -9,12 +9,12 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /**
- * Signed tokens (RFC 7519).
+ * JWT settings (RFC 7519).
  *
- * @param keys a file or an address of HTTP
- * @param refreshMin how long after the keys were fetched an unknown one lets them be fetched again
- * @param headers which claims the origin is told
- * @param forward does the origin see the token?
+ * @param keys a file or an HTTP URL
+ * @param refreshMin the minimum interval between reloads caused by an unknown key
+ * @param headers the claims passed to the origin
+ * @param forward whether the origin gets the token
  */
 public record JwtConfig(
         URI keys,
@@ -54,50 +54,51 @@ public record JwtConfig(
     }
 
     /**
-     * What a token must say.
+     * A required claim.
      *
-     * @param values one of which it must hold; any will do if there are none
+     * @param values it must contain one of these; any value if empty
      */
     public record ClaimRule(String name, List<String> values) {
         static ClaimRule read(Fields fields) {
             return new ClaimRule(
                     fields.required("name", Kinds.TEXT, "The claim, such as scope."),
-                    fields.values("values", Kinds.TEXT, "One of these must be in it; if none is given, any will do."));
+                    fields.values(
+                            "values", Kinds.TEXT, "The claim must contain one of these; any value if none is given."));
         }
     }
 
-    /** Tells the origin a claim. */
+    /** Passes a claim to the origin. */
     public record ClaimHeader(String claim, String header) {
         static ClaimHeader read(Fields fields) {
             return new ClaimHeader(
                     fields.required("claim", Kinds.TEXT, "The claim, such as sub."),
-                    fields.required("header", Kinds.TEXT, "The header that holds it; removed from what clients send."));
+                    fields.required("header", Kinds.TEXT, "The header for the claim; removed from client requests."));
         }
     }
 
     static JwtConfig read(Fields fields) {
         String keys = fields.required(
-                "keys", Kinds.TEXT, "The keys (JWKS): a file, or an address such as https://login.example.org/keys.");
+                "keys", Kinds.TEXT, "The keys (JWKS): a file, or a URL such as https://login.example.org/keys.");
         return new JwtConfig(
                 ADDRESS.matcher(keys).matches()
                         ? URI.create(keys)
                         : fields.folder().resolve(Path.of(keys)).toUri(),
-                fields.value("refresh", Kinds.DURATION, "5m", "How often the keys are read again."),
+                fields.value("refresh", Kinds.DURATION, "5m", "How often the keys are reloaded."),
                 fields.value(
                         "refresh-min",
                         Kinds.DURATION,
                         "30s",
                         "The shortest pause between reloads that an unknown key id causes."),
-                fields.value("timeout", Kinds.DURATION, "5s", "How long reading the keys may take."),
-                fields.value("keys-max", Kinds.BYTES, "1MiB", "How long the key set may be."),
+                fields.value("timeout", Kinds.DURATION, "5s", "Timeout for loading the keys."),
+                fields.value("keys-max", Kinds.BYTES, "1MiB", "Maximum size of the key set."),
                 fields.values("issuers", Kinds.TEXT, "Accepted issuers of tokens (iss)."),
-                fields.values("audiences", Kinds.TEXT, "For whom tokens may be (aud)."),
-                fields.groups("claims", ClaimRule::read, "What else tokens must say."),
+                fields.values("audiences", Kinds.TEXT, "Accepted audiences of tokens (aud)."),
+                fields.groups("claims", ClaimRule::read, "Further required claims."),
                 fields.value("leeway", Kinds.DURATION, "30s", "Tolerated clock skew of the token issuer."),
-                fields.groups("headers", ClaimHeader::read, "What the origin is told of a token."),
-                fields.value("forward", Kinds.YES_OR_NO, "true", "Does the origin see the token itself?"),
-                fields.value("remembered-max", Kinds.COUNT, "10000", "How many valid tokens are remembered."),
-                fields.value("threads", Kinds.COUNT, "1", "How many tokens are checked at once."),
+                fields.groups("headers", ClaimHeader::read, "Claims passed to the origin as headers."),
+                fields.value("forward", Kinds.YES_OR_NO, "true", "Whether the token is forwarded to the origin."),
+                fields.value("remembered-max", Kinds.COUNT, "10000", "How many valid tokens are cached."),
+                fields.value("threads", Kinds.COUNT, "1", "How many tokens are checked concurrently."),
                 fields.value("waiting-max", Kinds.COUNT, "1000", "How many tokens may wait to be checked."));
     }
 }

@@ -8,7 +8,7 @@ import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
-/** Lets in who is on all lists of allowed ones and on none of denied ones. */
+/** Allow and deny lists: a request must match all allow lists and no deny list. */
 final class Lists implements Check {
     private final Networks allowed;
     private final Networks denied;

@@ -1,12 +1,12 @@
 package meridian.edge.guard;
 
 /**
- * Counts by the generic cell rate algorithm (ITU-T I.371): of each client only the time is kept until which it has used up
- * what it may have. When that time is over the client is as good as unknown, so nothing is lost by forgetting it.
+ * Rate limiter using the generic cell rate algorithm (ITU-T I.371): it stores only each client's theoretical arrival
+ * time. Once that has passed the client is like an unknown one, so evicting it loses nothing.
  *
- * <p>Each client can lie in one small group of places; nobody outside knows in which. When all of them are busy, a
- * newcomer takes the place that is free soonest, together with its time. So the earliest time of a group never goes back,
- * and whoever lost a place finds none that lets him have more than his rate.
+ * <p>Each client hashes, by a secret, to one small group of slots. When all are busy, a new client takes over the slot
+ * that is free soonest, including its time. So a group's earliest time never decreases, and an evicted client cannot
+ * exceed its rate.
  */
 final class LocalQuota implements Quota {
     private static final int PLACES = 16;
@@ -22,7 +22,7 @@ final class LocalQuota implements Quota {
     private final long[] busyUntil;
     private final Object[] locks = new Object[LOCKS];
 
-    /** @param secret decides who shares a group */
+    /** @param secret determines which clients share a group */
     LocalQuota(Rate rate, int clientsMax, long begin, long secret) {
         this.interval = rate.intervalNanos();
         this.ahead = Math.multiplyExact(interval, rate.burst() - 1L);
@@ -54,7 +54,7 @@ final class LocalQuota implements Quota {
     }
 
     @Override
-    public void giveBack(long client, long now) {
+    public void release(long client, long now) {
         int group = group(client);
         synchronized (locks[group % LOCKS]) {
             int place = place(group, client);
@@ -70,7 +70,7 @@ final class LocalQuota implements Quota {
         return (int) Long.remainderUnsigned(mixed ^ (mixed >>> 29), groups);
     }
 
-    /** The client's own, or else the one that is free soonest. */
+    /** The client's own slot, or else the one that is free soonest. */
     private int place(int group, long client) {
         int soonest = group * PLACES;
         for (int place = group * PLACES; place < (group + 1) * PLACES; place++) {

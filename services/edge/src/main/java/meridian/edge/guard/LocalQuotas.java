@@ -3,7 +3,7 @@ package meridian.edge.guard;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
 
-/** Counts on this machine alone. */
+/** Rate limits local to this machine. */
 final class LocalQuotas implements Quotas {
     private final Ticker ticker;
     private final Randomness randomness;

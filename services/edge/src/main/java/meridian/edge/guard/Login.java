@@ -10,25 +10,25 @@ import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
-/** One way to say who one is. */
+/** An authentication scheme. */
 interface Login extends AutoCloseable {
-    /** The word with which the Authorization header begins. */
+    /** The scheme name in the Authorization header. */
     String scheme();
 
-    /** What a client is told that did not say who it is (RFC 9110, 11.6.1). */
+    /** The challenge for an unauthenticated client (RFC 9110, 11.6.1). */
     String challenge();
 
-    /** Null if the credentials are known to be right. */
+    /** Null if the credentials are cached as valid. */
     @Nullable
-    CompletionStage<Optional<Reply>> ask(Request request, String credentials);
+    CompletionStage<Optional<Reply>> request(Request request, String credentials);
 
     /** Headers that only the gateway may send. */
     List<String> ownHeaders();
 
-    /** Does the origin see the credentials? */
+    /** Whether the origin gets the credentials. */
     boolean forward();
 
-    /** Tells the origin whose credentials these are, which were found to be right. */
+    /** Passes the identity of these verified credentials to the origin. */
     void introduce(String credentials, HttpHeaders toOrigin);
 
     @Override

@@ -11,7 +11,7 @@ import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
-/** Lets in who says by one of several ways who he is. */
+/** Authenticates requests by any of several schemes. */
 final class Logins implements Check, AutoCloseable {
     private final List<Login> logins;
     private final OwnHeaders own;
@@ -42,13 +42,13 @@ final class Logins implements Check, AutoCloseable {
     }
 
     @Nullable
-    CompletionStage<Optional<Reply>> ask(Request request) {
+    CompletionStage<Optional<Reply>> request(Request request) {
         String authorization = authorization(request);
         Login login = login(authorization);
-        return login == null ? null : login.ask(request, credentials(login, authorization));
+        return login == null ? null : login.request(request, credentials(login, authorization));
     }
 
-    /** Of several Authorization headers the origin sees the one that was looked at. */
+    /** Of several Authorization headers the origin gets the verified one. */
     void introduce(Request request, HttpHeaders toOrigin) {
         String authorization = authorization(request);
         own.removeFrom(toOrigin);

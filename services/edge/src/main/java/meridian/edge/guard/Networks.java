@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import meridian.base.Network;
 
-/** Many networks, in which an address is found by halving. */
+/** A set of networks with binary search lookup. */
 final class Networks {
     private static final int V4_BYTES = 4;
 
@@ -27,7 +27,7 @@ final class Networks {
         return (bytes.length == V4_BYTES ? v4 : v6).contain(Point.of(bytes));
     }
 
-    /** The bits of an address as one number, those of the older kind at its upper end. */
+    /** An address as one number; IPv4 addresses occupy the upper bits. */
     private record Point(long high, long low) implements Comparable<Point> {
         static Point of(byte[] address) {
             return new Point(number(address, 0), number(address, Long.BYTES));
@@ -49,7 +49,7 @@ final class Networks {
             return new Point(high | rest(bits), low | rest(bits - Long.SIZE));
         }
 
-        /** Ones behind so many leading bits. */
+        /** A mask of the bits after the prefix. */
         private static long rest(int bits) {
             return bits >= Long.SIZE ? 0 : -1L >>> Math.max(0, bits);
         }
@@ -63,7 +63,7 @@ final class Networks {
 
     private record Range(Point first, Point last) {}
 
-    /** Sorted, and none within another: networks lie apart or one in the other. */
+    /** Sorted and disjoint: two networks are either disjoint or nested. */
     private static final class Ranges {
         private final Range[] ranges;
 

@@ -11,11 +11,11 @@ import meridian.base.ByteWriter;
 import meridian.base.Randomness;
 
 /**
- * What a users file holds instead of a password: PBKDF2 (RFC 8018) in the form {@code $pbkdf2-sha256$ROUNDS$SALT$HASH},
- * as Python's passlib writes it. Salt and hash are in Base64 without padding and with a dot for the plus.
+ * Password hash in a users file: PBKDF2 (RFC 8018) in the form {@code $pbkdf2-sha256$ROUNDS$SALT$HASH}, as in Python's
+ * passlib. Salt and hash are in Base64 without padding and with a dot for the plus.
  */
 public final class PasswordHash {
-    /** What OWASP's password storage cheat sheet names. */
+    /** As recommended by OWASP's password storage cheat sheet. */
     private static final int ROUNDS = 600_000;
 
     private static final int ROUNDS_MIN = 1_000;
@@ -37,7 +37,7 @@ public final class PasswordHash {
         this.hash = hash;
     }
 
-    /** Takes a processor for a while. */
+    /** CPU-intensive. */
     public static String of(String password, Randomness randomness) {
         byte[] salt = new ByteWriter(SALT_BYTES)
                 .u64(randomness.nextLong())
@@ -60,12 +60,12 @@ public final class PasswordHash {
         return new PasswordHash(form.group(1), rounds, bytes(form.group(3)), bytes(form.group(4)));
     }
 
-    /** As hard to check as this one, but of no password. */
+    /** A dummy hash with the same cost, matching no password. */
     PasswordHash ofNobody() {
         return new PasswordHash(digest, rounds, salt, new byte[hash.length]);
     }
 
-    /** Takes a processor for a while. */
+    /** CPU-intensive. */
     boolean matches(String password) {
         return !password.isEmpty() && MessageDigest.isEqual(hash, derive(password, digest, rounds, salt, hash.length));
     }

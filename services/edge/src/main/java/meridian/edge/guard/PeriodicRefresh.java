@@ -15,9 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Something that is read from elsewhere again and again, in the background. When that fails, what was read before stays.
+ * A value that is reloaded periodically in the background. If a reload fails, the previous value stays.
  *
- * @param <T> what is made of it
+ * @param <T> the parsed value
  */
 final class PeriodicRefresh<T> implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PeriodicRefresh.class);
@@ -37,10 +37,10 @@ final class PeriodicRefresh<T> implements AutoCloseable {
     private long begun;
 
     /**
-     * @param what for messages
-     * @param parser throws {@link IllegalArgumentException} with a sentence that tells no secret
-     * @param changed told after there is something new
-     * @param soonest how long after one reading somebody may cause the next
+     * @param what its name in messages
+     * @param parser throws {@link IllegalArgumentException} with a message that leaks no secret
+     * @param changed called after the value has changed
+     * @param soonest the minimum interval between on-demand reloads
      */
     PeriodicRefresh(
             String what,
@@ -61,7 +61,7 @@ final class PeriodicRefresh<T> implements AutoCloseable {
         this.thread = Thread.ofVirtual().name("edge-refresh").unstarted(this::run);
     }
 
-    /** Where it is read from; on a thread that may wait. */
+    /** The source of the value; called on a thread that may block. */
     interface Source extends AutoCloseable {
         byte[] read() throws IOException, InterruptedException;
 
@@ -70,9 +70,9 @@ final class PeriodicRefresh<T> implements AutoCloseable {
     }
 
     /**
-     * Reads it now, so that a mistake in it is noticed while somebody looks, and then in the background.
+     * Loads it now, so that errors surface at startup, and then in the background.
      *
-     * @throws IllegalArgumentException when it cannot be used
+     * @throws IllegalArgumentException if it cannot be used
      */
     PeriodicRefresh<T> startNow() {
         try {
@@ -81,7 +81,7 @@ final class PeriodicRefresh<T> implements AutoCloseable {
             throw new IllegalArgumentException(what + " cannot be read: " + e, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalArgumentException(what + " was not read: somebody stopped it", e);
+            throw new IllegalArgumentException(what + " was not read: interrupted", e);
         }
         reading.complete(null);
         thread.start();
@@ -97,7 +97,7 @@ final class PeriodicRefresh<T> implements AutoCloseable {
         return Optional.ofNullable(latest);
     }
 
-    /** Completes once it was read again, or at once if that was only lately. */
+    /** Completes after a reload, or at once if the last one was recent. */
     synchronized CompletableFuture<?> again() {
         if (reading.isDone() && ticker.nanos() - begun >= soonestNanos) {
             reading = new CompletableFuture<>();
@@ -116,7 +116,7 @@ final class PeriodicRefresh<T> implements AutoCloseable {
                 readAgain();
             }
         } catch (InterruptedException e) {
-            // It was closed; nobody shall wait for it any longer.
+            // It was closed, so release any waiters.
             begin().complete(null);
         }
     }
@@ -127,7 +127,7 @@ final class PeriodicRefresh<T> implements AutoCloseable {
             read();
         } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
             if (!thread.isInterrupted()) {
-                LOG.warn("{} cannot be used, so what was read before stays: {}", what, e.toString());
+                LOG.warn("{} cannot be used; keeping the previous version: {}", what, e.toString());
             }
         } finally {
             now.complete(null);

@@ -5,9 +5,9 @@ import meridian.base.Disk;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
 
-/** What guards use of the world around them. */
+/** The external dependencies of guards. */
 public record Ports(Clock clock, Ticker ticker, Randomness randomness, Disk disk, Quotas quotas) {
-    /** Requests are counted on this machine alone. */
+    /** With rate limits local to this machine. */
     public static Ports of(Clock clock, Ticker ticker, Randomness randomness, Disk disk) {
         return new Ports(clock, ticker, randomness, disk, new LocalQuotas(ticker, randomness));
     }

@@ -1,16 +1,16 @@
 package meridian.edge.guard;
 
-/** What clients have asked for under one limit. All event loops use it at once, so it never waits. */
+/** Per-client state of one rate limit. Shared by all event loops; never blocks. */
 public interface Quota {
     /**
      * Counts one request.
      *
-     * @param client any number that no other client has
+     * @param client a unique client key
      * @param now by the ticker
-     * @return 0 if it may go on; otherwise it was not counted, and may come again after so many nanoseconds
+     * @return 0 if it is allowed; otherwise it was not counted, and may be retried after this many nanoseconds
      */
     long take(long client, long now);
 
-    /** Takes back what was counted last. */
-    void giveBack(long client, long now);
+    /** Refunds the last counted request. */
+    void release(long client, long now);
 }

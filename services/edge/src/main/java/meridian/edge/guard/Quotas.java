@@ -1,11 +1,11 @@
 package meridian.edge.guard;
 
-/** Where requests are counted: on this machine, or together with others. */
+/** Factory of rate limit state: local, or shared with other nodes. */
 @FunctionalInterface
 public interface Quotas {
     /**
-     * @param name equal for what is counted together
-     * @param clientsMax how many clients are told apart; whoever comes when so many are known never gets more than the rate
+     * @param name equal for limits that are shared
+     * @param clientsMax how many clients are tracked; further clients still never exceed the rate
      */
     Quota open(String name, Rate rate, int clientsMax);
 }

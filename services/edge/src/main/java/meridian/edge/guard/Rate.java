@@ -6,9 +6,9 @@ import java.util.regex.Pattern;
 import meridian.server.config.Kind;
 
 /**
- * So many requests in a time, evenly spread but for a burst.
+ * A request rate with a burst.
  *
- * @param burst how many may come at once after a pause
+ * @param burst how many requests may arrive at once after a pause
  */
 public record Rate(int count, Duration per, int burst) {
     static final Kind<Rate> KIND = Kind.of("a rate such as 100/s, 10/m or 5/h", "100/s", Rate::parse);
@@ -17,12 +17,12 @@ public record Rate(int count, Duration per, int burst) {
 
     public Rate {
         if (count < 1 || burst < 1) {
-            throw new IllegalArgumentException(
-                    "a rate of " + count + " with a burst of " + burst + " lets nobody in: both begin at 1");
+            throw new IllegalArgumentException("a rate of " + count + " with a burst of " + burst
+                    + " allows no requests: both must be at least 1");
         }
     }
 
-    /** Reads {@code 100/s}. As many as come in the time may come at once. */
+    /** Parses {@code 100/s}. The burst equals the count. */
     public static Rate parse(String text) {
         Matcher form = FORM.matcher(text);
         if (!form.matches()) {
@@ -44,7 +44,7 @@ public record Rate(int count, Duration per, int burst) {
         return new Rate(count, per, other);
     }
 
-    /** Between two requests, rounded up so that never more come than the rate says. */
+    /** Between two requests, rounded up so that the rate is never exceeded. */
     long intervalNanos() {
         return Math.ceilDiv(per.toNanos(), count);
     }

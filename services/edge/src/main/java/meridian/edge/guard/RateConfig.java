@@ -6,9 +6,9 @@ import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /**
- * How often somebody may ask.
+ * Rate limit settings.
  *
- * @param header whose value tells clients apart, if that is what they are counted by
+ * @param header identifies clients, if the limit is by header
  */
 public record RateConfig(Rate rate, By by, Optional<String> header, int clientsMax) {
     public RateConfig {
@@ -17,19 +17,20 @@ public record RateConfig(Rate rate, By by, Optional<String> header, int clientsM
         }
     }
 
-    /** Who shares one count. */
+    /** Which requests share a limit. */
     public enum By {
-        /** Those with the same address; of IPv6 the first 64 bits, as one machine has all that begin so. */
+        /** By client address; for IPv6 by /64 prefix, since one machine has all of it. */
         CLIENT,
         HEADER,
         ROUTE
     }
 
     static RateConfig read(Fields fields) {
-        Rate rate = fields.value(
-                "limit", Rate.KIND, "100/s", "How many requests may come in a second, a minute or an hour.");
+        Rate rate = fields.value("limit", Rate.KIND, "100/s", "Allowed requests per second, minute or hour.");
         Optional<Integer> burst = fields.optional(
-                "burst", Kinds.COUNT, "How many may come at once after a pause; if not given, the number in limit.");
+                "burst",
+                Kinds.COUNT,
+                "How many requests may arrive at once after a pause; by default the number in limit.");
         return new RateConfig(
                 burst.map(rate::withBurst).orElse(rate),
                 fields.value("by", Kind.oneOf(By.class), "client", "Which requests share the limit."),
@@ -41,6 +42,6 @@ public record RateConfig(Rate rate, By by, Optional<String> header, int clientsM
                         "clients-max",
                         Kinds.COUNT,
                         "100000",
-                        "How many clients are told apart, at 16 bytes each. If more are busy, some share a limit."));
+                        "How many clients are tracked, at 16 bytes each. If more are active, some share a limit."));
     }
 }

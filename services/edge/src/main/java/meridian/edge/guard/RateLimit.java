@@ -8,7 +8,7 @@ import meridian.edge.request.Request;
 import meridian.server.config.Kind;
 import org.jspecify.annotations.Nullable;
 
-/** Sends away who asks too often, and says when to come back. */
+/** Refuses requests over the rate limit, and says when to retry. */
 final class RateLimit implements Check {
     private static final long SECOND = Duration.ofSeconds(1).toNanos();
 

@@ -3,7 +3,7 @@ package meridian.edge.guard;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 
-/** Compares what may be secret without telling by the time it takes how much was right. */
+/** Constant-time comparison of secrets. */
 final class Secrets {
     private Secrets() {}
 

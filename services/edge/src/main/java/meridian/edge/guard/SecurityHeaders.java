@@ -4,7 +4,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.util.AsciiString;
 import meridian.edge.request.Request;
 
-/** Asks browsers to be careful with an answer. */
+/** Adds browser security headers to a response. */
 final class SecurityHeaders {
     private static final AsciiString TRANSPORT = AsciiString.cached("strict-transport-security");
     private static final AsciiString TRANSPORT_VALUE = AsciiString.cached("max-age=31536000");
@@ -21,19 +21,19 @@ final class SecurityHeaders {
         this.override = override;
     }
 
-    /** Browsers do not believe the first one without TLS (RFC 6797, 7.2). */
-    void complete(Request request, HttpHeaders answer) {
+    /** Browsers ignore HSTS without TLS (RFC 6797, 7.2). */
+    void complete(Request request, HttpHeaders response) {
         if (request.client().secure()) {
-            say(answer, TRANSPORT, TRANSPORT_VALUE);
+            send(response, TRANSPORT, TRANSPORT_VALUE);
         }
-        say(answer, TYPES, TYPES_VALUE);
-        say(answer, FRAMES, FRAMES_VALUE);
-        say(answer, REFERRER, REFERRER_VALUE);
+        send(response, TYPES, TYPES_VALUE);
+        send(response, FRAMES, FRAMES_VALUE);
+        send(response, REFERRER, REFERRER_VALUE);
     }
 
-    private void say(HttpHeaders answer, AsciiString name, AsciiString value) {
-        if (override || !answer.contains(name)) {
-            answer.set(name, value);
+    private void send(HttpHeaders response, AsciiString name, AsciiString value) {
+        if (override || !response.contains(name)) {
+            response.set(name, value);
         }
     }
 }

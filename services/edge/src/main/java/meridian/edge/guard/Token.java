@@ -5,19 +5,19 @@ import com.nimbusds.jose.JWSObject;
 import java.text.ParseException;
 import java.util.regex.Pattern;
 
-/** A signed token as it came (RFC 7515, 7.1). Nothing in it is true before its signature was verified. */
+/** A parsed JWS (RFC 7515, 7.1). Its content is untrusted until the signature is verified. */
 record Token(JWSObject signed) {
-    /** Decoders pass over other characters, so that two readers could see two tokens. */
+    /** Decoders skip other characters, so that two parsers could see different tokens. */
     private static final Pattern FORM = Pattern.compile("[\\w-]+\\.[\\w-]+\\.[\\w-]*");
 
-    /** @throws IllegalArgumentException when it is none, or asks for what is not understood here */
+    /** @throws IllegalArgumentException if it is malformed or requires an unsupported extension */
     static Token parse(String text) {
         if (!FORM.matcher(text).matches()) {
-            throw new IllegalArgumentException("it is no signed token");
+            throw new IllegalArgumentException("it is not a signed token");
         }
         JsonNode header = Json.parse(Json.bytes(text.substring(0, text.indexOf('.'))), "the header");
         if (header.has("crit")) {
-            throw new IllegalArgumentException("the header demands what is not known here");
+            throw new IllegalArgumentException("the header requires an unsupported extension");
         }
         try {
             JWSObject signed = JWSObject.parse(text);
@@ -26,11 +26,11 @@ record Token(JWSObject signed) {
             }
             return new Token(signed);
         } catch (ParseException e) {
-            throw new IllegalArgumentException("it is no signed token", e);
+            throw new IllegalArgumentException("it is not a signed token", e);
         }
     }
 
     JsonNode claims() {
-        return Json.parse(signed.getPayload().toBytes(), "what the token says");
+        return Json.parse(signed.getPayload().toBytes(), "the token's payload");
     }
 }

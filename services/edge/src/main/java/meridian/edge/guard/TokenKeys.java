@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /** The keys that tokens may be signed with, read from a key set (JWKS, RFC 7517). */
 final class TokenKeys {
-    /** How tokens may be signed (RFC 7518, RFC 8037). */
+    /** Accepted signature algorithms (RFC 7518, RFC 8037). */
     static final Set<JWSAlgorithm> ALGORITHMS = Set.of(
             JWSAlgorithm.RS256,
             JWSAlgorithm.RS384,
@@ -57,19 +57,19 @@ final class TokenKeys {
             try {
                 return token.signed().verify(verifier);
             } catch (JOSEException | IllegalStateException _) {
-                // What cannot be a signature is none.
+                // A malformed signature is invalid.
                 return false;
             }
         }
 
-        /** Never the key. */
+        /** Never includes the key. */
         @Override
         public String toString() {
             return key.getKeyType() + " " + key.getKeyID();
         }
     }
 
-    /** Leaves out keys for other purposes and those it cannot use: a set may hold what only others know. */
+    /** Skips keys for other purposes and unsupported ones: a set may be shared with other consumers. */
     static TokenKeys parse(byte[] set) {
         List<TokenKey> keys = new ArrayList<>();
         JsonNode all = Json.parse(set, "the key set").path("keys");
@@ -113,7 +113,7 @@ final class TokenKeys {
         };
     }
 
-    /** Nothing if no key here could have been the one. */
+    /** Empty if no key matches the token. */
     Optional<Boolean> verify(Token token) {
         List<TokenKey> fitting = keys.stream()
                 .filter(key -> key.fits(token.signed().getHeader()))

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Who has which password: a line {@code NAME:HASH} for each; empty ones and those that begin with # count for nothing. */
+/** A users file: one {@code NAME:HASH} line per user; empty lines and lines that begin with # are ignored. */
 final class Users {
     private final Map<String, PasswordHash> hashes;
     private final Optional<PasswordHash> nobodys;
@@ -36,14 +36,14 @@ final class Users {
         String name = line.substring(0, colon);
         try {
             if (hashes.put(name, PasswordHash.parse(line.substring(colon + 1).strip())) != null) {
-                throw new IllegalArgumentException("the name stands there twice");
+                throw new IllegalArgumentException("the name is a duplicate");
             }
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException("line " + number + " of the users (" + name + "): " + e.getMessage(), e);
         }
     }
 
-    /** Takes as long when there is no such user. */
+    /** Takes the same time for an unknown user. */
     boolean match(String name, String password) {
         PasswordHash hash = hashes.get(name);
         if (hash != null) {

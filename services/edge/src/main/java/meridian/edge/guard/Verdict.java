@@ -4,10 +4,10 @@ import java.util.Optional;
 import meridian.edge.request.Reply;
 
 /**
- * What came of looking at a password or a token.
+ * The result of verifying a password or a token.
  *
- * @param refusal what to answer, or nothing if all is right
- * @param until by the ticker, how long it need not be looked at again
+ * @param refusal the reply, or empty if it is valid
+ * @param until how long it may be cached, by the ticker
  */
 record Verdict(Optional<Reply> refusal, long until) {
     static Verdict right(long until) {

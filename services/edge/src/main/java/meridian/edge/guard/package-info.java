@@ -1,4 +1,4 @@
-/** Who may ask what, and how often. Nothing here blocks an event loop. */
+/** Authentication, access rules and rate limits. Nothing here blocks an event loop. */
 @NullMarked
 package meridian.edge.guard;
 

@@ -9,14 +9,14 @@ import io.netty.util.internal.StringUtil;
 import java.util.List;
 
 /**
- * Looks at the lines that say how long a chunk is before Netty does, which overlooks what stands between the number and
- * the end of the line. It goes along with what Netty reads.
+ * Validates chunk size lines before Netty does, which ignores anything between the size and the end of the line. It
+ * follows Netty's read position.
  */
 final class ChunkLines {
     private static final int HEX_SHIFT = 4;
     private static final int LINE_END = 2;
 
-    /** Bytes until the next such line, or one of these two. */
+    /** Bytes until the next size line, or one of these two constants. */
     private long left = NO_CHUNKS;
 
     private static final long NO_CHUNKS = -1;
@@ -49,7 +49,7 @@ final class ChunkLines {
         return StringUtil.decodeHexNibble(in.getByte(at));
     }
 
-    /** Only extensions may follow, with space before them. Netty looks into those. */
+    /** Only extensions may follow, optionally after whitespace. Netty validates those. */
     private static boolean isEnd(ByteBuf in, int digitsEnd, int lineEnd) {
         int at = digitsEnd;
         while (in.getByte(at) == ' ' || in.getByte(at) == '\t') {
@@ -58,7 +58,7 @@ final class ChunkLines {
         return in.getByte(at) == ';' || (at == digitsEnd && at == lineEnd - 1 && in.getByte(at) == '\r');
     }
 
-    /** @param out what came of the bytes */
+    /** @param out the decoded messages */
     void read(int bytes, List<Object> out) {
         if (left > 0 && left != TRAILERS) {
             left -= bytes;

@@ -6,9 +6,9 @@ import java.time.Duration;
 import meridian.edge.proxy.Deadlines;
 import meridian.edge.proxy.HttpConfig;
 
-/** How many frames a connection may still bring that cost the client next to nothing. It is renewed as time passes. */
+/** Per-connection rate limit for frames that are cheap for the client to send. */
 public final class FrameQuota {
-    /** Limits are for so long. */
+    /** The period of the limits. */
     public static final Duration SPAN = Duration.ofSeconds(30);
 
     private final Deadlines deadlines;
@@ -25,7 +25,7 @@ public final class FrameQuota {
         this.begun = deadlines.now();
     }
 
-    /** For a request that is taken back (CVE-2023-44487). */
+    /** For a cancelled request (CVE-2023-44487). */
     void takeReset() throws Http2Exception {
         renew();
         if (++resets > resetsMax) {
@@ -33,7 +33,7 @@ public final class FrameQuota {
         }
     }
 
-    /** For a frame that neither asks nor brings anything. */
+    /** For a frame that carries neither a request nor data. */
     void takeIdle() throws Http2Exception {
         renew();
         if (++idle > idleMax) {

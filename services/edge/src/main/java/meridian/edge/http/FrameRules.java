@@ -12,7 +12,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.Http2Settings;
 import io.netty.handler.codec.http2.Http2Stream;
 
-/** Says of each frame of a client whether it may come now (RFC 9113, 5.1), beyond what the codec behind it says. */
+/** Validates client frames against the stream state (RFC 9113, 5.1), beyond the codec's own checks. */
 public final class FrameRules extends Http2FrameListenerDecorator {
     private final StreamHistory history;
     private final FrameQuota quota;
@@ -32,7 +32,7 @@ public final class FrameRules extends Http2FrameListenerDecorator {
         }
     }
 
-    /** Priorities have gone out of use (RFC 9113, 5.3). */
+    /** Priorities are deprecated (RFC 9113, 5.3). */
     @Override
     public void onHeadersRead(
             ChannelHandlerContext context,
@@ -70,7 +70,7 @@ public final class FrameRules extends Http2FrameListenerDecorator {
             quota.takeIdle();
         }
         if (history.isCutOff(id)) {
-            // Its bytes count for the connection all the same.
+            // Its bytes still count against the connection window.
             Http2Connection connection = history.connection();
             connection.local().flowController().receiveFlowControlledFrame(connection.stream(id), data, padding, end);
             return 0;

@@ -7,14 +7,14 @@ import io.netty.util.AsciiString;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Headers that are meant for the next party only and not for those behind it (RFC 9110, 7.6.1). */
+/** Hop-by-hop headers (RFC 9110, 7.6.1). */
 public final class HopByHopHeaders {
     private static final AsciiString PROXY_CONNECTION = AsciiString.cached("proxy-connection");
     private static final AsciiString KEEP_ALIVE = AsciiString.cached("keep-alive");
     private static final Pattern HTTP_OR_TLS = Pattern.compile("(?i)h2c|http|tls");
     private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
 
-    /** What a sender may not take out by naming it, since others rely on it. */
+    /** Headers that a sender may not remove by naming them in Connection, since others rely on them. */
     private static final List<AsciiString> KEPT = List.of(
             HttpHeaderNames.HOST,
             HttpHeaderNames.AUTHORIZATION,
@@ -26,18 +26,18 @@ public final class HopByHopHeaders {
     private HopByHopHeaders() {}
 
     /**
-     * Does the sender want to go on with another protocol on this connection, such as WebSocket? Not with another version
-     * of HTTP: requests would pass by all who decide about them.
+     * Whether the sender requests a protocol upgrade, such as to WebSocket. Not to another HTTP version: requests would
+     * bypass routes and guards.
      */
     public static boolean isUpgrade(HttpHeaders headers) {
         return headers.contains(HttpHeaderNames.UPGRADE)
                 && headers.containsValue(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE, true)
-                // The origin chooses among all that are named, in however many headers.
+                // The origin may choose any protocol named in any of the headers.
                 && headers.getAll(HttpHeaderNames.UPGRADE).stream()
                         .noneMatch(protocols -> HTTP_OR_TLS.matcher(protocols).find());
     }
 
-    /** Takes them out, except for those of an upgrade, which the next party has to see. */
+    /** Removes them, except for those of an upgrade, which the next hop needs. */
     public static void remove(HttpHeaders headers, boolean upgrade) {
         List<String> connection = headers.getAll(HttpHeaderNames.CONNECTION);
         if (!connection.isEmpty()) {
@@ -64,7 +64,7 @@ public final class HopByHopHeaders {
                 .forEach(headers::remove);
     }
 
-    /** That trailers are welcome is true behind us too, and gRPC wants to hear it. */
+    /** "TE: trailers" also holds for the next hop, and gRPC requires it. */
     private static void keepOnlyTrailers(HttpHeaders headers) {
         if (headers.contains(HttpHeaderNames.TE)) {
             boolean trailers = headers.containsValue(HttpHeaderNames.TE, HttpHeaderValues.TRAILERS, true);

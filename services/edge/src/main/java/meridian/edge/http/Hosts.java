@@ -2,7 +2,7 @@ package meridian.edge.http;
 
 import io.netty.util.NetUtil;
 
-/** Tells names and addresses of hosts from what only looks like them to some. */
+/** Strict validation of host names and addresses. */
 final class Hosts {
     private static final int PORT_DIGITS_MAX = 5;
     private static final boolean[] IN_NAMES = new boolean[128];
@@ -15,7 +15,7 @@ final class Hosts {
 
     private Hosts() {}
 
-    /** With or without a port. Nothing at all is valid too: it is said by who has no name for the host. */
+    /** With or without a port. Empty is valid too: a client sends that if it has no host name. */
     static boolean isValid(CharSequence authority) {
         if (!authority.isEmpty() && authority.charAt(0) == '[') {
             String text = authority.toString();

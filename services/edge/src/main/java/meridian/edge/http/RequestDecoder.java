@@ -13,7 +13,10 @@ import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.util.AsciiString;
 import java.util.List;
 
-/** Reads requests of HTTP/1.1 and refuses what Netty would put right, since somebody before us may have read it otherwise. */
+/**
+ * Strict HTTP/1.1 request decoder. It refuses what Netty would repair, since a proxy in front may have parsed it
+ * differently.
+ */
 public final class RequestDecoder extends HttpRequestDecoder {
     private static final String VERSION = "HTTP/1.";
     private static final int OLD_WEB_SOCKET_KEY = "sec-websocket-key1".length();
@@ -68,9 +71,9 @@ public final class RequestDecoder extends HttpRequestDecoder {
             return version;
         }
         if (!version.startsWith("HTTP/")) {
-            throw new IllegalArgumentException("it does not say that it is HTTP");
+            throw new IllegalArgumentException("its version is not HTTP");
         }
-        // Who speaks a later version of HTTP/1 understands this one too (RFC 9110, 2.5).
+        // A client of a later HTTP/1 version also understands this one (RFC 9110, 2.5).
         boolean isLater = version.length() == VERSION.length() + 1
                 && version.startsWith(VERSION)
                 && Character.isDigit(version.charAt(VERSION.length()));
@@ -79,15 +82,15 @@ public final class RequestDecoder extends HttpRequestDecoder {
 
     private int follow(byte[] line, int start, int length) {
         if (length > 0 && line[start - 1] != ' ') {
-            throw new IllegalArgumentException("its first line has other characters than a space between words");
+            throw new IllegalArgumentException("its request line has a separator other than a space");
         }
         return follow(start, length);
     }
 
-    /** One space and no more is between words (RFC 9112, 3). */
+    /** Exactly one space separates the parts (RFC 9112, 3). */
     private int follow(int start, int length) {
         if (length > 0 && start != wordEnd + 1) {
-            throw new IllegalArgumentException("its first line has too many spaces");
+            throw new IllegalArgumentException("its request line has too many spaces");
         }
         wordEnd = start + length;
         return start;
@@ -97,13 +100,13 @@ public final class RequestDecoder extends HttpRequestDecoder {
     protected AsciiString splitHeaderName(byte[] line, int start, int length) {
         AsciiString name = super.splitHeaderName(line, start, length);
         if (length == OLD_WEB_SOCKET_KEY && name.contentEqualsIgnoreCase("sec-websocket-key1")) {
-            // Netty takes the next bytes for a body of which no header tells, and the origin for another request.
-            throw new IllegalArgumentException("it wants a WebSocket of a kind that was given up");
+            // Netty would read the next bytes as an undeclared body, and the origin as another request.
+            throw new IllegalArgumentException("it requests an obsolete WebSocket version");
         }
         if (length == HttpHeaderNames.CONTENT_LENGTH.length()
                 && HttpHeaderNames.CONTENT_LENGTH.contentEqualsIgnoreCase(name)
                 && ++lengths > 1) {
-            throw new IllegalArgumentException("it tells its length more than once");
+            throw new IllegalArgumentException("it declares its length more than once");
         }
         return name;
     }

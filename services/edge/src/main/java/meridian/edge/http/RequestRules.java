@@ -14,13 +14,13 @@ import java.util.List;
 import meridian.edge.request.Reply;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses requests that two parties could understand in two ways (RFC 9112), beyond what the decoder refuses. */
+/** Refuses ambiguous requests (RFC 9112), beyond the decoder's checks. */
 public final class RequestRules {
     private static final String SCHEME_END = "://";
 
     private RequestRules() {}
 
-    /** Why it is refused, or null if all is well. After it the connection is not to be trusted any more. */
+    /** The refusal, or null if the request is valid. After a refusal the connection cannot be trusted. */
     public static @Nullable Reply refuse(HttpRequest request) {
         Throwable problem = request.decoderResult().cause();
         if (problem != null) {
@@ -28,7 +28,7 @@ public final class RequestRules {
         }
         HttpVersion version = request.protocolVersion();
         if (version.majorVersion() != 1) {
-            return Reply.of(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED, "This speaks HTTP/1.1 and HTTP/2.");
+            return Reply.of(HttpResponseStatus.HTTP_VERSION_NOT_SUPPORTED, "Only HTTP/1.1 and HTTP/2 are supported.");
         }
         String error = target(request);
         if (error == null) {
@@ -45,11 +45,11 @@ public final class RequestRules {
                 return "its target has a character that must be escaped";
             }
             if (character == '#') {
-                return "a fragment is not for servers";
+                return "its target has a fragment";
             }
         }
         return uri.equals("*") && !request.method().equals(HttpMethod.OPTIONS)
-                ? "only options are there for the whole server"
+                ? "only OPTIONS may have the target *"
                 : null;
     }
 
@@ -65,7 +65,7 @@ public final class RequestRules {
         }
         String uri = request.uri();
         if (uri.charAt(0) != '/' && uri.contains(SCHEME_END)) {
-            // What stands in the target counts, and the origin shall not see anything else (RFC 9112, 3.2.2).
+            // The target's authority takes precedence, and the origin must see no other (RFC 9112, 3.2.2).
             String authority = authority(uri);
             if (authority.isEmpty()) {
                 return "its target names no host";
@@ -75,7 +75,7 @@ public final class RequestRules {
             }
             host = authority;
         }
-        return host == null || Hosts.isValid(host) ? null : "its host is no name or address";
+        return host == null || Hosts.isValid(host) ? null : "its host is not a name or address";
     }
 
     private static String authority(String uri) {
@@ -97,14 +97,14 @@ public final class RequestRules {
             return null;
         }
         return last.endsWith(", chunked") && codings.stream().noneMatch(coding -> coding.startsWith("chunked"))
-                ? Reply.of(HttpResponseStatus.NOT_IMPLEMENTED, "Of all transfer encodings only chunked is known here.")
-                : bad("nobody can tell from its transfer encoding where it ends");
+                ? Reply.of(HttpResponseStatus.NOT_IMPLEMENTED, "Only the chunked transfer encoding is supported.")
+                : bad("its transfer encoding does not determine its length");
     }
 
     private static Reply unreadable(Throwable problem) {
         return switch (problem) {
             case TooLongHttpLineException _ ->
-                Reply.of(HttpResponseStatus.REQUEST_URI_TOO_LONG, "The first line of the request is too long.");
+                Reply.of(HttpResponseStatus.REQUEST_URI_TOO_LONG, "The request line is too long.");
             case TooLongHttpHeaderException _ ->
                 Reply.of(
                         HttpResponseStatus.REQUEST_HEADER_FIELDS_TOO_LARGE, "The headers of the request are too long.");

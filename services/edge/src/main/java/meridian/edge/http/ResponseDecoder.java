@@ -7,7 +7,7 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseDecoder;
 import io.netty.util.AsciiString;
 
-/** Reads answers of HTTP/1.1, whose end depends on what was asked. */
+/** HTTP/1.1 response decoder. Framing depends on the request. */
 public final class ResponseDecoder extends HttpResponseDecoder {
     private boolean isForHead;
     private int lengths;
@@ -20,7 +20,7 @@ public final class ResponseDecoder extends HttpResponseDecoder {
         isForHead = HttpMethod.HEAD.equals(method);
     }
 
-    /** Has more come than was made of it yet? */
+    /** Whether undecoded bytes remain. */
     public boolean hasMore() {
         return actualReadableBytes() > 0;
     }
@@ -31,7 +31,7 @@ public final class ResponseDecoder extends HttpResponseDecoder {
         return super.splitFirstWordInitialLine(line, start, length);
     }
 
-    /** Space before the colon is let pass and taken out (RFC 9112, 5.1), but nothing else is. */
+    /** Whitespace before the colon is tolerated and removed (RFC 9112, 5.1); nothing else is. */
     @Override
     protected AsciiString splitHeaderName(byte[] line, int start, int length) {
         int end = start + length;
@@ -43,7 +43,7 @@ public final class ResponseDecoder extends HttpResponseDecoder {
         }
         AsciiString name = super.splitHeaderName(line, start, length);
         if (HttpHeaderNames.CONTENT_LENGTH.contentEqualsIgnoreCase(name) && ++lengths > 1) {
-            throw new IllegalArgumentException("it tells its length more than once");
+            throw new IllegalArgumentException("it declares its length more than once");
         }
         return name;
     }

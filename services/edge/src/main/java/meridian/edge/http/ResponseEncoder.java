@@ -4,11 +4,11 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 
-/** Writes answers of HTTP/1.1, which have no body where only the head was asked for. */
+/** HTTP/1.1 response encoder. Responses to HEAD have no body. */
 public final class ResponseEncoder extends HttpResponseEncoder {
     private boolean isForHead;
 
-    public void answering(HttpMethod method) {
+    public void responding(HttpMethod method) {
         isForHead = HttpMethod.HEAD.equals(method);
     }
 

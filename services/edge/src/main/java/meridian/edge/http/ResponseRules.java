@@ -12,26 +12,26 @@ import io.netty.handler.codec.http2.HttpConversionUtil.ExtensionHeaderNames;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Refuses answers that a client could understand otherwise than we do, beyond what the decoder refuses. */
+/** Refuses responses that a client could parse differently, beyond the decoder's checks. */
 public final class ResponseRules {
     private ResponseRules() {}
 
-    /** What is wrong with it, or null if all is well. After it the connection is not to be trusted any more. */
-    public static @Nullable String refuse(HttpRequest asked, HttpResponse head) {
+    /** The error, or null if the response is valid. After an error the connection cannot be trusted. */
+    public static @Nullable String refuse(HttpRequest requested, HttpResponse head) {
         HttpVersion version = head.protocolVersion();
         if (!version.equals(HttpVersion.HTTP_1_1) && !version.equals(HttpVersion.HTTP_1_0)) {
             return "it speaks " + version;
         }
         if (head.status().codeClass() == HttpStatusClass.UNKNOWN) {
-            return "its status " + head.status().code() + " means nothing";
+            return "its status " + head.status().code() + " is invalid";
         }
         HttpHeaders headers = head.headers();
         if (head.status().equals(HttpResponseStatus.SWITCHING_PROTOCOLS)
-                && !asked.headers().contains(HttpHeaderNames.UPGRADE)) {
-            return "it goes on with another protocol, which nobody wanted";
+                && !requested.headers().contains(HttpHeaderNames.UPGRADE)) {
+            return "it switches protocols without being requested to";
         }
         return headers.contains(HttpHeaderNames.TRANSFER_ENCODING) && !isChunked(headers)
-                ? "its transfer encoding is not known here"
+                ? "its transfer encoding is not supported"
                 : null;
     }
 
@@ -40,7 +40,7 @@ public final class ResponseRules {
         return codings.size() == 1 && HttpHeaderValues.CHUNKED.contentEqualsIgnoreCase(codings.getFirst());
     }
 
-    /** Takes away what Netty adds to answers of HTTP/2. */
+    /** Removes the headers that Netty adds to HTTP/2 responses. */
     public static void clean(HttpHeaders headers) {
         headers.remove(ExtensionHeaderNames.STREAM_ID.text());
     }

@@ -7,7 +7,7 @@ import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.util.AsciiString;
 
-/** Refuses requests of HTTP/2 that say too little, or what HTTP/1.1 could not repeat (RFC 9113, 8.3.1 and 10.3). */
+/** Refuses HTTP/2 requests that are incomplete or cannot be expressed in HTTP/1.1 (RFC 9113, 8.3.1 and 10.3). */
 final class StreamHeads {
     private StreamHeads() {}
 

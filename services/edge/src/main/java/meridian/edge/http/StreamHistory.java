@@ -8,24 +8,24 @@ import io.netty.handler.codec.http2.Http2Stream;
 import java.time.Duration;
 import meridian.edge.proxy.Deadlines.Deadline;
 
-/** What is still to be known of a connection's streams once they are over, and whether there are any at all. */
+/** Tracks a connection's closed streams, and whether it has any open ones. */
 public final class StreamHistory extends Http2ConnectionAdapter {
     private final Http2Connection connection;
     private final Deadline unused;
     private final Duration unusedMax;
 
-    /** The last stream that we ended before the client did, or never took. He cannot have known, so more may come on it. */
+    /** The last stream that we closed first or refused. The client cannot know yet, so more frames may arrive on it. */
     private int cutOff;
 
-    /** The last stream that the client began, whether we took it or not. */
+    /** The last stream that the client opened, accepted or not. */
     private int last;
 
-    /** Numbers between these two were left out. */
+    /** Stream ids between these two were skipped. */
     private int skippedAfter;
 
     private int skippedBefore;
 
-    /** @param unused ends the connection when it has had no streams for too long */
+    /** @param unused closes the connection when it has had no streams for too long */
     public StreamHistory(Http2Connection connection, Deadline unused, Duration unusedMax) {
         this.connection = connection;
         this.unused = unused;
@@ -56,7 +56,7 @@ public final class StreamHistory extends Http2ConnectionAdapter {
         cutOff = Math.max(cutOff, id);
     }
 
-    /** Is it over for us while the client may still send what he had under way? */
+    /** Whether we have closed it while the client may still have frames in flight. */
     boolean isCutOff(int id) {
         return id <= cutOff && connection.stream(id) == null;
     }
@@ -65,7 +65,7 @@ public final class StreamHistory extends Http2ConnectionAdapter {
         return id <= last;
     }
 
-    /** A stream with a number that is higher than all before. */
+    /** Records a stream with a new highest id. */
     void begins(int id) {
         if (id - last > 2) {
             skippedAfter = last;
@@ -74,14 +74,14 @@ public final class StreamHistory extends Http2ConnectionAdapter {
         last = id;
     }
 
-    /** Headers came for a stream that is over, or that can never be. */
+    /** Handles headers for a closed or skipped stream. */
     void refuse(int id) throws Http2Exception {
         if (id > skippedAfter && id < skippedBefore) {
             throw Http2Exception.connectionError(
                     Http2Error.PROTOCOL_ERROR, "Stream %d begins after one with a higher number", id);
         }
         if (id > cutOff) {
-            throw Http2Exception.connectionError(Http2Error.STREAM_CLOSED, "Headers for stream %d, which is over", id);
+            throw Http2Exception.connectionError(Http2Error.STREAM_CLOSED, "Headers for closed stream %d", id);
         }
     }
 }

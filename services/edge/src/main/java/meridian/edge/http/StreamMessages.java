@@ -20,13 +20,13 @@ import java.util.Iterator;
 import java.util.Map;
 import java.util.Set;
 
-/** Says in HTTP/1.1 what came in HTTP/2, and the other way round. */
+/** Converts messages between HTTP/2 and HTTP/1.1. */
 public final class StreamMessages {
-    /** Values were checked when they were unpacked; names may still be none. */
+    /** Values were validated during HPACK decoding; names may still be invalid. */
     private static final HttpHeadersFactory HEADERS =
             DefaultHttpHeadersFactory.headersFactory().withValueValidation(false);
 
-    /** Of a connection, which HTTP/2 has other words for (RFC 9113, 8.2.2). */
+    /** Connection-specific headers, which HTTP/2 forbids (RFC 9113, 8.2.2). */
     private static final Set<AsciiString> OF_CONNECTIONS = Set.of(
             HttpHeaderNames.CONNECTION,
             HttpHeaderNames.TRANSFER_ENCODING,
@@ -55,7 +55,7 @@ public final class StreamMessages {
         for (Map.Entry<CharSequence, CharSequence> header : from) {
             CharSequence name = header.getKey();
             if (HttpHeaderNames.COOKIE.contentEquals(name)) {
-                // They may come in crumbs (RFC 9113, 8.2.3).
+                // Cookies may be split into several fields (RFC 9113, 8.2.3).
                 cookies = cookies == null ? new StringBuilder() : cookies.append("; ");
                 cookies.append(header.getValue());
             } else if (name.charAt(0) != ':') {
@@ -84,10 +84,10 @@ public final class StreamMessages {
 
     private static Http2Exception malformed(int stream, IllegalArgumentException why) {
         return Http2Exception.streamError(
-                stream, Http2Error.PROTOCOL_ERROR, why, "HTTP/1.1 cannot say this: %s", why.getMessage());
+                stream, Http2Error.PROTOCOL_ERROR, why, "Not representable in HTTP/1.1: %s", why.getMessage());
     }
 
-    public static Http2Headers answer(HttpResponse from) {
+    public static Http2Headers respond(HttpResponse from) {
         return ReadOnlyHttp2Headers.serverHeaders(false, from.status().codeAsText(), namesAndValues(from.headers()));
     }
 

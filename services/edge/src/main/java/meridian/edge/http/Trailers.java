@@ -5,9 +5,9 @@ import io.netty.handler.codec.http.LastHttpContent;
 import java.util.Locale;
 import java.util.Set;
 
-/** Headers behind a body. Some servers put them among those before it, where they could undo what was decided there. */
+/** Trailer filtering. Some servers merge trailers into the headers, where they could override decisions. */
 public final class Trailers {
-    /** Of what says where a message goes and ends, who sent it, and how to treat it (RFC 9110, 6.5.1). */
+    /** Fields for routing, framing, authentication and processing (RFC 9110, 6.5.1). */
     private static final Set<String> FORBIDDEN = Set.of(
             "authorization",
             "cache-control",
@@ -37,7 +37,7 @@ public final class Trailers {
 
     private Trailers() {}
 
-    /** Takes out what does not belong there. Most messages have none. */
+    /** Removes forbidden trailers. Most messages have none. */
     public static void clean(LastHttpContent end) {
         HttpHeaders trailers = end.trailingHeaders();
         if (!trailers.isEmpty()) {

@@ -1,6 +1,4 @@
-/**
- * HTTP/1.1 and HTTP/2 as they are on the wire, and the rules that keep two readers from understanding them differently.
- */
+/** HTTP/1.1 and HTTP/2 wire formats, and the rules that prevent request smuggling. */
 @NullMarked
 package meridian.edge.http;
 

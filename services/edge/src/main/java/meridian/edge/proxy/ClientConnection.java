@@ -23,14 +23,14 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import meridian.edge.http.ResponseEncoder;
 import meridian.edge.http.RequestRules;
+import meridian.edge.http.ResponseEncoder;
 import meridian.edge.http.Trailers;
 import meridian.edge.proxy.Deadlines.Deadline;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
-/** The end of a client's connection that speaks HTTP/1.1. It has one exchange after another. */
+/** A downstream HTTP/1.1 connection. It handles one exchange at a time. */
 final class ClientConnection extends ChannelInboundHandlerAdapter implements ClientSide {
     private final Channel channel;
     private final Sender sender;
@@ -38,7 +38,9 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     private final ResponseEncoder encoder = new ResponseEncoder();
     private final Deadline deadline;
 
-    /** What came while an earlier request was not answered yet. One read may bring many; no more is read then. */
+    /**
+     * Pipelined messages that arrived before the previous response. One read may bring many; reading is paused then.
+     */
     private final Deque<Object> waiting = new ArrayDeque<>(0);
 
     private @Nullable Exchange exchange;
@@ -46,7 +48,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     private boolean persistent = true;
     private boolean isTakingWaiting;
 
-    /** Was this client told that there is no further answer? */
+    /** Whether the client was told that the connection will close. */
     private boolean isLeaving;
 
     ClientConnection(Channel channel, Sender sender) {
@@ -57,7 +59,6 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         deadline.in(loop.snapshot().http().headIdle());
     }
 
-    /** Writes its answers. */
     ResponseEncoder encoder() {
         return encoder;
     }
@@ -74,12 +75,12 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         }
     }
 
-    /** One request is served after the other, and none as long as the answers before it are not read. */
+    /** Requests are served one at a time, and none while earlier responses are unread. */
     private boolean isBusy() {
         return requestEnded && (exchange != null || !channel.isWritable());
     }
 
-    /** What follows the last request that is answered (RFC 9112, 9.6). */
+    /** Discards anything after the last served request (RFC 9112, 9.6). */
     private void ignore(Object message) {
         ReferenceCountUtil.release(message);
         if (!requestEnded && message instanceof LastHttpContent) {
@@ -174,7 +175,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         channel.close();
     }
 
-    /** While requests wait here, no more come. */
+    /** Reading is paused while requests are queued. */
     @Override
     public void read(boolean on) {
         boolean more = on && waiting.isEmpty();
@@ -220,14 +221,14 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
     }
 
     @Override
-    public void answer(Request request, HttpResponse head) {
+    public void respond(Request request, HttpResponse head) {
         frame(request, head);
         send(head);
     }
 
-    /** Says where the answer ends, in a way that this client understands. */
+    /** Chooses a response framing that this client supports. */
     private void frame(Request request, HttpResponse head) {
-        encoder.answering(request.method());
+        encoder.responding(request.method());
         boolean isNew = request.message().protocolVersion().equals(HttpVersion.HTTP_1_1);
         HttpHeaders headers = head.headers();
         head.setProtocolVersion(HttpVersion.HTTP_1_1);
@@ -247,20 +248,19 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     @Override
     public void last(Request request, LastHttpContent part) {
-        // A head that is also the end was written as such.
-        answered(request, part instanceof HttpResponse ? null : part);
+        // A full response was already written with its headers.
+        responded(request, part instanceof HttpResponse ? null : part);
     }
 
     @Override
-    public void reply(Request request, FullHttpResponse answer) {
-        // Who was told before the end of his request may send the rest or not, so nobody knows where the next one
-        // begins.
+    public void reply(Request request, FullHttpResponse response) {
+        // After an early response the client may or may not send the rest, so the start of the next request is unknown.
         persistent &= isAllThere(request);
-        frame(request, answer);
-        answered(request, answer);
+        frame(request, response);
+        responded(request, response);
     }
 
-    /** The end of a request without a body may not have been taken yet, but it is there. */
+    /** The end of a request without a body may be unconsumed, but it has arrived. */
     private boolean isAllThere(Request request) {
         HttpHeaders headers = request.headers();
         return requestEnded
@@ -268,8 +268,8 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
                         && headers.get(HttpHeaderNames.CONTENT_LENGTH, "0").equals("0"));
     }
 
-    /** @param last the end of the answer, if that is still to be written */
-    private void answered(Request request, @Nullable Object last) {
+    /** @param last the end of the response, if it is still to be written */
+    private void responded(Request request, @Nullable Object last) {
         persistent &= isAllThere(request);
         if (last != null) {
             send(last);
@@ -291,7 +291,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
             closeWhenSent();
             return;
         }
-        // Who closes on unread bytes takes the answer away from the client, so the rest of the request is read first.
+        // Closing with unread bytes could destroy the response, so the rest of the request is read first.
         read(true);
         if (channel instanceof DuplexChannel duplex && channel.pipeline().get(SslHandler.class) == null) {
             channel.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> duplex.shutdownOutput());
@@ -323,7 +323,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
         channel.close();
     }
 
-    /** The connection is over, or goes on without HTTP. */
+    /** The connection was closed or upgraded. */
     @Override
     public void handlerRemoved(ChannelHandlerContext context) {
         deadline.stop();

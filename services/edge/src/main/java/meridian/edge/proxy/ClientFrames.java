@@ -24,18 +24,18 @@ import meridian.edge.http.StreamHistory;
 import meridian.edge.proxy.Deadlines.Deadline;
 import org.jspecify.annotations.Nullable;
 
-/** Makes what speaks HTTP/2 with clients, with our own rules between the bytes and Netty's. */
+/** Builds the downstream HTTP/2 handler, with our own validation in front of Netty's. */
 final class ClientFrames extends AbstractHttp2ConnectionHandlerBuilder<ClientStreams, ClientFrames> {
-    /** So much of a request may wait here until its origin takes it. */
+    /** Stream window: how much of a request may be buffered until its origin reads it. */
     private static final int WINDOW_BYTES = 1 << 20;
 
-    /** For all requests on a connection together, so that one that waits holds up no others. */
+    /** Connection window, larger so that one stalled request blocks no others. */
     private static final int SHARED_WINDOW_BYTES = 2 << 20;
 
-    /** Frames that continue headers and bring little of them. */
+    /** Limit on small CONTINUATION frames. */
     private static final int SMALL_CONTINUATIONS_MAX = 16;
 
-    /** Answers to pings and settings that a client may leave unread. */
+    /** PING and SETTINGS acknowledgements that a client may leave unread. */
     private static final int UNREAD_ACKNOWLEDGEMENTS_MAX = 1000;
 
     private final Sender sender;
@@ -55,19 +55,19 @@ final class ClientFrames extends AbstractHttp2ConnectionHandlerBuilder<ClientStr
         channel.closeFuture().addListener(_ -> unused.stop());
         return new ClientFrames(sender, config, unused)
                 .connection(newConnection())
-                // Streams that are open when the connection shall end have deadlines of their own.
+                // Streams that are open at shutdown have their own deadlines.
                 .gracefulShutdownTimeoutMillis(-1)
                 .initialSettings(Http2Settings.defaultSettings()
                         .maxConcurrentStreams(config.streamsMax())
                         .maxHeaderListSize(config.headersMax())
                         .initialWindowSize(WINDOW_BYTES))
                 .encoderEnforceMaxQueuedControlFrames(UNREAD_ACKNOWLEDGEMENTS_MAX)
-                // Who makes us reset his streams costs as much as who resets them himself (CVE-2025-8671).
+                // Provoked resets cost as much as the client's own (CVE-2025-8671).
                 .encoderEnforceMaxRstFramesPerWindow(config.resetsMax(), (int) FrameQuota.SPAN.toSeconds())
                 .build();
     }
 
-    /** All streams get their turn. */
+    /** Streams are scheduled fairly. */
     private static Http2Connection newConnection() {
         Http2Connection connection = new DefaultHttp2Connection(true);
         connection
@@ -77,14 +77,14 @@ final class ClientFrames extends AbstractHttp2ConnectionHandlerBuilder<ClientStr
         return connection;
     }
 
-    /** Takes what Netty would read with for a reader with our rules. */
+    /** Wraps Netty's frame reader with our validation. */
     @Override
     protected ClientStreams build(
             Http2ConnectionDecoder decoder, Http2ConnectionEncoder encoder, Http2Settings settings) {
         decoder.close();
         StreamHistory history = new StreamHistory(encoder.connection(), unused, config.keepAlive());
         FrameQuota quota = new FrameQuota(config, sender.loop().deadlines());
-        Http2ConnectionDecoder ours = new DefaultHttp2ConnectionDecoder(
+        Http2ConnectionDecoder local = new DefaultHttp2ConnectionDecoder(
                 encoder.connection(),
                 encoder,
                 new Reader(history, quota, config.headersMax()),
@@ -92,7 +92,7 @@ final class ClientFrames extends AbstractHttp2ConnectionHandlerBuilder<ClientStr
                 true,
                 true,
                 true);
-        return new ClientStreams(ours, encoder, settings, sender, SHARED_WINDOW_BYTES);
+        return new ClientStreams(local, encoder, settings, sender, SHARED_WINDOW_BYTES);
     }
 
     private static final class Reader implements Http2FrameReader {
@@ -109,7 +109,7 @@ final class ClientFrames extends AbstractHttp2ConnectionHandlerBuilder<ClientStr
             this.quota = quota;
         }
 
-        /** The codec listens with another ear once the first settings have come. */
+        /** The codec switches listeners after the first SETTINGS frame. */
         @Override
         public void readFrame(ChannelHandlerContext context, ByteBuf in, Http2FrameListener listener)
                 throws Http2Exception {

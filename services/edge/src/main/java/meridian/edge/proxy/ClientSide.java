@@ -7,40 +7,40 @@ import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.LastHttpContent;
 import meridian.edge.request.Request;
 
-/** Where the client of an exchange is, whatever he speaks. All of it is for the event loop of his connection. */
+/** The downstream side of an exchange, for any protocol. Confined to its connection's event loop. */
 interface ClientSide {
-    /** Says that a client should go as soon as nothing is under way with him. */
+    /** Event that closes a client connection as soon as it is idle. */
     enum Farewell {
         INSTANCE
     }
 
-    /** Says whether more of the request may come. */
+    /** Pauses or resumes reading the request. */
     void read(boolean on);
 
-    /** Is it the client's turn to send? */
+    /** Whether the gateway is waiting for the client to send. */
     boolean isReading();
 
     boolean isWritable();
 
-    /** A head before the one that counts (1xx). */
+    /** Writes an interim response (1xx). */
     void interim(Request request, HttpResponse head);
 
-    /** The head of an answer whose body follows. */
-    void answer(Request request, HttpResponse head);
+    /** Writes the headers of a response whose body follows. */
+    void respond(Request request, HttpResponse head);
 
-    /** A part of the answer, which is the client's then. */
+    /** Writes a part of the response, and takes ownership of it. */
     void write(HttpContent part);
 
     void flush();
 
     void last(Request request, LastHttpContent part);
 
-    /** A whole answer that the gateway gives by itself. */
-    void reply(Request request, FullHttpResponse answer);
+    /** Writes a complete local reply. */
+    void reply(Request request, FullHttpResponse response);
 
-    /** The answer cannot be brought to its end, and the client has to notice. */
+    /** Aborts an incomplete response, so that the client notices. */
     void abort();
 
-    /** What is his alone, and can go on with another protocol. */
+    /** The client's dedicated channel, for protocol upgrades. */
     Channel channel();
 }

@@ -21,7 +21,7 @@ import meridian.edge.proxy.Deadlines.Deadline;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
-/** A stream of HTTP/2: one request and its answer. */
+/** A downstream HTTP/2 stream: one request and its response. */
 final class ClientStream implements ClientSide {
     private final ClientStreams connection;
     private final Http2Stream stream;
@@ -29,10 +29,10 @@ final class ClientStream implements ClientSide {
     private boolean requestEnded;
     private boolean isReading = true;
 
-    /** Bytes of the request for which the client may not send others yet. */
+    /** Request bytes not yet returned to the flow control window. */
     private int withheld;
 
-    /** Until when the client has to take what is left of the answer. */
+    /** The deadline for the client to read the rest of the response. */
     private @Nullable Deadline leaving;
 
     ClientStream(ClientStreams connection, Http2Stream stream) {
@@ -50,7 +50,7 @@ final class ClientStream implements ClientSide {
         }
     }
 
-    /** @return for how many of the bytes the client may send others */
+    /** @return the bytes to return to the flow control window */
     int take(ByteBuf data, int padding, boolean isEnd) {
         requestEnded = isEnd;
         int bytes = data.readableBytes() + padding;
@@ -65,7 +65,7 @@ final class ClientStream implements ClientSide {
         return 0;
     }
 
-    /** They end the request. */
+    /** Trailers end the request. */
     void take(HttpHeaders trailers) {
         requestEnded = true;
         LastHttpContent last = new DefaultLastHttpContent(Unpooled.EMPTY_BUFFER, trailers);
@@ -81,7 +81,7 @@ final class ClientStream implements ClientSide {
         }
     }
 
-    /** No more of the request has come for the moment. */
+    /** No more request data is available for now. */
     void flushRequest() {
         if (exchange != null) {
             exchange.flushRequest();
@@ -127,15 +127,15 @@ final class ClientStream implements ClientSide {
 
     @Override
     public void interim(Request request, HttpResponse head) {
-        connection.write(stream, StreamMessages.answer(head), false);
+        connection.write(stream, StreamMessages.respond(head), false);
         flush();
     }
 
-    /** One that is also the end is written as such, when that is told. */
+    /** A full response is written with its last part. */
     @Override
-    public void answer(Request request, HttpResponse head) {
+    public void respond(Request request, HttpResponse head) {
         if (!(head instanceof LastHttpContent)) {
-            connection.write(stream, StreamMessages.answer(head), false);
+            connection.write(stream, StreamMessages.respond(head), false);
         }
     }
 
@@ -162,14 +162,14 @@ final class ClientStream implements ClientSide {
     }
 
     @Override
-    public void reply(Request request, FullHttpResponse answer) {
-        end(write(answer));
+    public void reply(Request request, FullHttpResponse response) {
+        end(write(response));
     }
 
-    /** Without a body the head ends the stream: only there clients of gRPC look for why a call failed at once. */
+    /** Without a body the headers end the stream: gRPC clients expect an immediate failure there (Trailers-Only). */
     private ChannelFuture write(FullHttpResponse whole) {
         boolean hasBody = whole.content().isReadable();
-        ChannelFuture sent = connection.write(stream, StreamMessages.answer(whole), !hasBody);
+        ChannelFuture sent = connection.write(stream, StreamMessages.respond(whole), !hasBody);
         if (hasBody) {
             return connection.write(stream, whole.content(), true);
         }
@@ -190,7 +190,10 @@ final class ClientStream implements ClientSide {
         }
     }
 
-    /** Who has his answer need not send the rest of the request (RFC 9113, 8.1), unless that has come meanwhile. */
+    /**
+     * After the response the client need not send the rest of the request (RFC 9113, 8.1), unless it has arrived
+     * meanwhile.
+     */
     private void declineRest() {
         if (!requestEnded) {
             reset(Http2Error.NO_ERROR);

@@ -24,20 +24,20 @@ import meridian.edge.http.StreamMessages;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The end of a client's connection that speaks HTTP/2. Its streams are plain objects, since channels of their own, as
- * Netty has them, take a good part of what a small request costs.
+ * A downstream HTTP/2 connection. Its streams are plain objects, since Netty's child channels are a large part of the
+ * cost of a small request.
  */
 final class ClientStreams extends Http2ConnectionHandler {
     private final Sender sender;
     private final int windowBytes;
     private final Http2Connection.PropertyKey key = connection().newKey();
 
-    /** Those that got a part of their request in this read, and will get more. */
+    /** Streams that received part of their request in this read, and expect more. */
     private final List<ClientStream> fed = new ArrayList<>();
 
     private @Nullable ChannelHandlerContext context;
 
-    /** @param windowBytes so much of all requests together may be under way */
+    /** @param windowBytes the connection window */
     ClientStreams(
             Http2ConnectionDecoder decoder,
             Http2ConnectionEncoder encoder,
@@ -48,7 +48,7 @@ final class ClientStreams extends Http2ConnectionHandler {
         this.sender = sender;
         this.windowBytes = windowBytes;
         decoder.frameListener(new Frames());
-        connection().addListener(new Ends());
+        connection().addListener(new StreamListener());
         encoder.flowController().listener(this::writabilityChanged);
     }
 
@@ -73,7 +73,7 @@ final class ClientStreams extends Http2ConnectionHandler {
     }
 
     private final class Frames extends Http2FrameAdapter {
-        /** The codec says it in this way only, with priorities that nobody set. */
+        /** The codec calls only this overload, with default priorities. */
         @Override
         public void onHeadersRead(
                 ChannelHandlerContext from,
@@ -110,8 +110,8 @@ final class ClientStreams extends Http2ConnectionHandler {
         }
     }
 
-    /** However a stream ends, it is told once. */
-    private final class Ends extends Http2ConnectionAdapter {
+    /** Reports the end of a stream once, however it ends. */
+    private final class StreamListener extends Http2ConnectionAdapter {
         @Override
         public void onStreamClosed(Http2Stream stream) {
             ClientStream closed = find(stream);
@@ -135,7 +135,10 @@ final class ClientStreams extends Http2ConnectionHandler {
         }
     }
 
-    /** Whoever is told to go opens no more streams, and closes when he has read all answers. If we did, he might lose some. */
+    /**
+     * After GOAWAY the client opens no more streams, and closes once it has read all responses. If we closed, it might
+     * lose some.
+     */
     @Override
     public void userEventTriggered(ChannelHandlerContext from, Object event) {
         if (event == ClientSide.Farewell.INSTANCE) {
@@ -160,7 +163,7 @@ final class ClientStreams extends Http2ConnectionHandler {
         return encoder().flowController().isWritable(stream);
     }
 
-    /** Is there still something of its answer that the client has not made room for? */
+    /** Whether flow control still holds back part of its response. */
     boolean hasUnsent(Http2Stream stream) {
         return encoder().flowController().hasFlowControlled(stream);
     }
@@ -180,7 +183,7 @@ final class ClientStreams extends Http2ConnectionHandler {
         flush(context());
     }
 
-    /** The client may send so many more bytes of this request. */
+    /** Returns bytes to the stream's flow control window. */
     void allow(Http2Stream stream, int bytes) {
         try {
             if (connection().local().flowController().consumeBytes(stream, bytes)) {
@@ -191,7 +194,7 @@ final class ClientStreams extends Http2ConnectionHandler {
         }
     }
 
-    /** Unless the stream is over. */
+    /** Unless the stream is closed. */
     void reset(Http2Stream stream, Http2Error error) {
         if (connection().stream(stream.id()) != null) {
             encoder()
@@ -202,6 +205,6 @@ final class ClientStreams extends Http2ConnectionHandler {
     }
 
     private ChannelHandlerContext context() {
-        return Objects.requireNonNull(context, "streams are there only on a connection");
+        return Objects.requireNonNull(context, "streams exist only on a connection");
     }
 }

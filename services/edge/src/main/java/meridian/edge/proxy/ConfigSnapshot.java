@@ -15,13 +15,12 @@ import meridian.server.trace.Tracer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that requests are handled by, as one configuration has it. A new configuration is a new plan; requests that are
- * under way keep theirs.
+ * Snapshot of one configuration for request handling. Requests in flight keep their snapshot after a reload.
  *
  * @param guard for all routes
  * @param guards for each route
- * @param services all that routes name
- * @param security for those services that are spoken to under TLS
+ * @param services all that routes refer to
+ * @param security for services with upstream TLS
  */
 public record ConfigSnapshot(
         HttpConfig http,

@@ -7,35 +7,35 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The waits of one event loop that have an end. Each request moves several of them, so moving one is only a field that
- * is written; all are looked at ten times a second, and none ends more precisely than that.
+ * The timeouts of one event loop. Each request moves several, so moving one is only a field write; all are polled ten
+ * times a second, which is their resolution.
  */
 public final class Deadlines {
     private static final Logger LOG = LoggerFactory.getLogger(Deadlines.class);
     static final Duration EVERY = Duration.ofMillis(100);
 
-    /** Whoever looks so late was held up himself, and has not read yet what came meanwhile. */
+    /** A poll this late means that the loop was stalled, and has not yet read what arrived meanwhile. */
     private static final long LATE_NANOS = 2 * EVERY.toNanos();
 
-    /** What an end is that never comes. */
+    /** Stands for no deadline. */
     private static final long NEVER_NANOS = Duration.ofDays(365).toNanos();
 
     private final Ticker ticker;
     private @Nullable Deadline first;
-    private long looked;
+    private long polled;
     private boolean isForgiving;
 
-    /** Whoever makes them lets them look, on their loop, that often. */
+    /** The creator must poll them on their loop at that interval. */
     Deadlines(Ticker ticker) {
         this.ticker = ticker;
-        this.looked = ticker.nanos();
+        this.polled = ticker.nanos();
     }
 
     public long now() {
         return ticker.nanos();
     }
 
-    /** A wait without an end as yet. Whoever asks for one stops it when it is of no use any more. */
+    /** A timeout without a deadline yet. The caller stops it when it is no longer needed. */
     Deadline begin(Runnable over) {
         Deadline deadline = new Deadline(over);
         deadline.next = first;
@@ -46,11 +46,11 @@ public final class Deadlines {
         return deadline;
     }
 
-    /** After a pause of ours the others get until the next look, but not after each of many. */
+    /** After a stall of the loop, peers get until the next poll, but not after each of many stalls. */
     void poll() {
         long now = now();
-        isForgiving = now - looked > LATE_NANOS && !isForgiving;
-        looked = now;
+        isForgiving = now - polled > LATE_NANOS && !isForgiving;
+        polled = now;
         if (!isForgiving) {
             endUntil(now);
         }
@@ -68,7 +68,7 @@ public final class Deadlines {
         }
     }
 
-    /** One that fails must not keep the others waiting for ever. */
+    /** A failing task must not keep the other timeouts from firing. */
     private static void end(Deadline deadline) {
         try {
             deadline.over.run();

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletionStage;
 import meridian.edge.guard.Guard;
 import meridian.edge.http.RequestRules;
 import meridian.edge.proxy.Deadlines.Deadline;
-import meridian.edge.proxy.RequestHandler.Asked;
+import meridian.edge.proxy.RequestHandler.Upstream;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import meridian.edge.route.Action;
@@ -30,7 +30,7 @@ import meridian.edge.telemetry.RequestSpans;
 import meridian.server.trace.Tracer;
 import org.jspecify.annotations.Nullable;
 
-/** One request and its answer: decides what becomes of the request, and sees that the client gets one answer. */
+/** One request and its response: routes the request, and ensures that the client gets exactly one response. */
 final class Exchange {
     private static final Reply UNDECIDED =
             Reply.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "The permission could not be checked.");
@@ -48,19 +48,19 @@ final class Exchange {
     private final @Nullable Reply problem;
     private boolean isOver;
 
-    /** Bytes that the body may have; 0 for any number. */
+    /** Maximum body size in bytes; 0 for no limit. */
     private long bodyMax;
 
-    /** When all must be over, by the ticker. */
+    /** The overall deadline, by the ticker. */
     private long end = NO_END;
 
     private int status;
-    private long answeredNanos;
-    private long answerBytes;
+    private long respondedNanos;
+    private long responseBytes;
 
     private Tracer.@Nullable Span span;
 
-    /** @param problem why the request cannot be understood */
+    /** @param problem why the request is malformed */
     Exchange(ClientSide client, LoopContext loop, ConfigSnapshot snapshot, Request request, @Nullable Reply problem) {
         this.client = client;
         this.loop = loop;
@@ -105,7 +105,7 @@ final class Exchange {
         }
         RouteMatch found = snapshot.find(request);
         if (found == null) {
-            reply(Reply.of(HttpResponseStatus.NOT_FOUND, "No route takes " + request.host() + request.path() + "."));
+            reply(Reply.of(HttpResponseStatus.NOT_FOUND, "No route matches " + request.host() + request.path() + "."));
             return;
         }
         match = found;
@@ -115,7 +115,7 @@ final class Exchange {
             reply(refusal);
             return;
         }
-        ask(snapshot.guard(), () -> ask(found.guard(), () -> act(found)));
+        query(snapshot.guard(), () -> query(found.guard(), () -> act(found)));
     }
 
     private void limits(RouteMatch taken) {
@@ -124,30 +124,30 @@ final class Exchange {
         config.timeout().ifPresent(this::endWithin);
     }
 
-    /** It ends so long after it began at the latest, unless that was said before: a route goes before its service. */
+    /** Sets the overall timeout unless it is already set: a route's takes precedence over its service's. */
     void endWithin(Duration whole) {
         if (end == NO_END) {
             end = request.begun() + whole.toNanos();
         }
     }
 
-    /** Is it past the end that was set for it? */
+    /** Whether the overall deadline has passed. */
     boolean isLate() {
         return end != NO_END && loop.deadlines().now() - end >= 0;
     }
 
     /** Most requests have nothing to wait for. */
-    private void ask(Guard guard, Runnable goOn) {
-        CompletionStage<Optional<Reply>> question = guard.ask(request);
+    private void query(Guard guard, Runnable goOn) {
+        CompletionStage<Optional<Reply>> question = guard.request(request);
         if (question == null) {
             goOn.run();
         } else {
             question.exceptionally(_ -> Optional.of(UNDECIDED))
-                    .thenAccept(refusal -> loop.execute(() -> heed(refusal, goOn)));
+                    .thenAccept(refusal -> loop.execute(() -> apply(refusal, goOn)));
         }
     }
 
-    private void heed(Optional<Reply> refusal, Runnable goOn) {
+    private void apply(Optional<Reply> refusal, Runnable goOn) {
         if (!isOver) {
             refusal.ifPresentOrElse(this::reply, goOn);
         }
@@ -157,7 +157,7 @@ final class Exchange {
         try {
             handle(taken);
         } catch (IllegalArgumentException e) {
-            // What the route makes of the request's target is none any more.
+            // The route's rewrite produced an invalid target.
             reply(RequestRules.bad(String.valueOf(e.getMessage())));
         }
     }
@@ -165,7 +165,7 @@ final class Exchange {
     private void handle(RouteMatch taken) {
         Route route = taken.route();
         switch (route.action(request)) {
-            case Action.Answer(Reply reply) -> reply(reply);
+            case Action.Respond(Reply reply) -> reply(reply);
             case Action.Files files -> {
                 FileSender sender = new FileSender(files, this, loop);
                 handling = sender;
@@ -179,7 +179,7 @@ final class Exchange {
         }
     }
 
-    /** Another part of the request came, which is ours now. */
+    /** Takes ownership of the next part of the request. */
     void content(HttpContent part) {
         if (isOver) {
             part.release();
@@ -199,7 +199,7 @@ final class Exchange {
         }
     }
 
-    /** No more of the request has come for the moment. */
+    /** No more request data is available for now. */
     void flushRequest() {
         if (handling != null) {
             handling.flush();
@@ -212,7 +212,7 @@ final class Exchange {
         }
     }
 
-    /** How long to wait for what comes next, whatever that is. */
+    /** Sets the timeout for the next event. */
     void setTimeout(Duration maxWait) {
         long due = loop.deadlines().now() + maxWait.toNanos();
         deadline.at(end == NO_END || due - end < 0 ? due : end);
@@ -222,18 +222,18 @@ final class Exchange {
         if (handling != null && (body.hasEnded() || !client.isReading())) {
             handling.timeUp();
         } else {
-            reply(Reply.of(HttpResponseStatus.REQUEST_TIMEOUT, "The rest of the request did not come in time."));
+            reply(Reply.of(HttpResponseStatus.REQUEST_TIMEOUT, "Timed out waiting for the rest of the request."));
         }
     }
 
-    /** The gateway answers by itself, whoever else was asked before. Nobody gets two answers. */
+    /** Sends a local reply, regardless of earlier attempts. A client never gets two responses. */
     void reply(Reply reply) {
         if (status != 0) {
             abort();
         } else if (!isOver) {
             leaveOrigin();
             note(reply.status());
-            answerBytes = reply.body().length();
+            responseBytes = reply.body().length();
             over(Result.COMPLETE);
             client.reply(request, message(reply));
         }
@@ -244,7 +244,7 @@ final class Exchange {
         complete(headers);
         headers.set(HttpHeaderNames.DATE, loop.date().now());
         boolean isForHead = request.method().equals(HttpMethod.HEAD);
-        // What GET would bring may be longer than what is here, and of what the client has already nothing is said.
+        // For HEAD the length may exceed this body's, and a 304 has none.
         if (!reply.status().equals(HttpResponseStatus.NOT_MODIFIED)
                 && !(isForHead && headers.contains(HttpHeaderNames.CONTENT_LENGTH))) {
             headers.set(HttpHeaderNames.CONTENT_LENGTH, reply.body().length());
@@ -259,38 +259,38 @@ final class Exchange {
                 EmptyHttpHeaders.INSTANCE);
     }
 
-    void answer(HttpResponse head) {
+    void respond(HttpResponse head) {
         note(head.status());
         complete(head.headers());
-        client.answer(request, head);
+        client.respond(request, head);
     }
 
-    private void note(HttpResponseStatus answer) {
-        status = answer.code();
-        answeredNanos = loop.deadlines().now() - request.begun();
+    private void note(HttpResponseStatus response) {
+        status = response.code();
+        respondedNanos = loop.deadlines().now() - request.begun();
     }
 
-    /** Adds what is owed to every answer, wherever it comes from. */
+    /** Adds the headers that every response gets, whatever its source. */
     private void complete(HttpHeaders headers) {
         if (match != null) {
             match.guard().complete(request, headers);
-            match.route().editAnswer(request, headers);
+            match.route().editResponse(request, headers);
         }
         snapshot.guard().complete(request, headers);
     }
 
-    void answer(HttpContent part) {
-        answerBytes += part.content().readableBytes();
+    void respond(HttpContent part) {
+        responseBytes += part.content().readableBytes();
         client.write(part);
     }
 
-    void answerOver(LastHttpContent part) {
-        answerBytes += part.content().readableBytes();
+    void responseEnded(LastHttpContent part) {
+        responseBytes += part.content().readableBytes();
         over(Result.COMPLETE);
         client.last(request, part);
     }
 
-    /** The answer has begun and cannot be brought to its end. */
+    /** Aborts a response that has started and cannot be completed. */
     void abort() {
         if (!isOver) {
             leaveOrigin();
@@ -321,17 +321,17 @@ final class Exchange {
         deadline.stop();
         body.release();
         long ended = loop.deadlines().now() - request.begun();
-        Asked asked = handling == null ? Asked.NOBODY : handling.asked();
+        Upstream requested = handling == null ? Upstream.NOBODY : handling.requested();
         RequestEntry entry = new RequestEntry(
                 request,
                 match == null ? "" : match.route().name(),
-                asked.service(),
-                asked.endpoint(),
-                asked.tries(),
+                requested.service(),
+                requested.endpoint(),
+                requested.tries(),
                 status,
                 body.bytes(),
-                answerBytes,
-                answeredNanos,
+                responseBytes,
+                respondedNanos,
                 ended,
                 result);
         snapshot.observer().ended(entry);

@@ -17,10 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Answers with a file, piece by piece as the client takes it. Disks let their readers wait, so that is done on threads
- * of their own.
- */
+/** Streams a file as fast as the client reads it. Disk reads block, so they run on separate threads. */
 final class FileSender implements RequestHandler {
     private static final int PIECE_MAX = 256 << 10;
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -45,7 +42,7 @@ final class FileSender implements RequestHandler {
         read(files::find, this::found);
     }
 
-    /** No file needs the request's body. */
+    /** The request body is ignored. */
     @Override
     public void feed() {
         exchange.body().release();
@@ -87,7 +84,7 @@ final class FileSender implements RequestHandler {
             return;
         }
         part = found.part().get();
-        exchange.answer(new DefaultHttpResponse(
+        exchange.respond(new DefaultHttpResponse(
                 HttpVersion.HTTP_1_1,
                 found.reply().status(),
                 found.reply().headers().copy()));
@@ -96,7 +93,7 @@ final class FileSender implements RequestHandler {
 
     private void sendMore(FileReply.Part wanted) {
         if (sent == wanted.length()) {
-            exchange.answerOver(LastHttpContent.EMPTY_LAST_CONTENT);
+            exchange.responseEnded(LastHttpContent.EMPTY_LAST_CONTENT);
             return;
         }
         int length = (int) Math.min(PIECE_MAX, wanted.length() - sent);
@@ -105,16 +102,16 @@ final class FileSender implements RequestHandler {
 
     private void send(byte[] piece) {
         if (piece.length == 0) {
-            // It is shorter than it was when we promised its length.
+            // The file is shorter than the announced length.
             exchange.abort();
             return;
         }
         sent += piece.length;
         exchange.setTimeout(TIMEOUT);
-        exchange.answer(new DefaultHttpContent(Unpooled.wrappedBuffer(piece)));
+        exchange.respond(new DefaultHttpContent(Unpooled.wrappedBuffer(piece)));
         exchange.client().flush();
         if (exchange.client().isWritable()) {
-            // He may have said so himself as this was sent, and then more is on its way.
+            // The client may have signalled writability during the write; then the next read is already in progress.
             clientWritable();
         }
     }

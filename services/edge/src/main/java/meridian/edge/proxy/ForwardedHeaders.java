@@ -21,10 +21,7 @@ import meridian.edge.request.OwnHeaders;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Where a request comes from: as proxies before us tell it, if they are trusted, and as we tell it to origins. What
- * anybody else says about it is taken away.
- */
+/** Forwarded headers: accepted from trusted proxies, removed from other clients, and added for origins. */
 public final class ForwardedHeaders {
     private static final AsciiString FOR = AsciiString.cached("x-forwarded-for");
     private static final AsciiString PROTO = AsciiString.cached("x-forwarded-proto");
@@ -36,7 +33,7 @@ public final class ForwardedHeaders {
     private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
     private static final HexFormat HEX = HexFormat.of();
 
-    /** The fraction of the golden ratio in 64 bits: steps of it come near no earlier one for long. */
+    /** The golden ratio's fractional part in 64 bits: its multiples stay far apart. */
     private static final long STEP = 0x9E3779B97F4A7C15L;
 
     private final ForwardedHeadersConfig config;
@@ -47,7 +44,7 @@ public final class ForwardedHeaders {
         this.ids = new AtomicLong(randomness.nextLong());
     }
 
-    /** Who sent the request: whoever connected, or the last one before the proxies that are trusted. */
+    /** The client: the peer, or the last address before the trusted proxies. */
     Client sender(Client connected, HttpHeaders headers) {
         InetAddress next = connected.address().getAddress();
         if (!isTrusted(next)) {
@@ -72,7 +69,7 @@ public final class ForwardedHeaders {
                 : new Client(new InetSocketAddress(sender, 0), isSecure(connected, headers), Optional.empty());
     }
 
-    /** Some proxies tell the port too; an address of the sixth version has brackets then. */
+    /** Some proxies include the port; an IPv6 address has brackets then. */
     private static @Nullable InetAddress address(String text) {
         int colon = text.lastIndexOf(':');
         boolean hasPort = colon > 0 && (text.indexOf(':') == colon || text.charAt(colon - 1) == ']');
@@ -92,8 +89,8 @@ public final class ForwardedHeaders {
         return headers.contains(PROTO) ? headers.containsValue(PROTO, "https", true) : connected.secure();
     }
 
-    /** Tells the origin. */
-    void tell(Request request, HttpHeaders toOrigin) {
+    /** Adds the headers for the origin. */
+    void report(Request request, HttpHeaders toOrigin) {
         Client client = request.client();
         String scheme = client.secure() ? "https" : "http";
         String host = toOrigin.get(HttpHeaderNames.HOST, "");
@@ -119,13 +116,13 @@ public final class ForwardedHeaders {
         }
     }
 
-    /** RFC 7239, section 6: an address of the sixth version stands in brackets and quotes. */
+    /** RFC 7239, section 6: an IPv6 address is bracketed and quoted. */
     private static String node(Client client) {
         InetAddress address = client.address().getAddress();
         return address instanceof Inet6Address ? "\"[" + address.getHostAddress() + "]\"" : address.getHostAddress();
     }
 
-    /** Sixteen digits that nobody else uses; they are no secret. The mixing is that of SplitMix64. */
+    /** A unique, non-secret id of sixteen digits, mixed as in SplitMix64. */
     private String id() {
         long mixed = ids.addAndGet(STEP);
         mixed = (mixed ^ (mixed >>> 30)) * 0xBF58476D1CE4E5B9L;

@@ -7,15 +7,15 @@ import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /**
- * What is told and believed about where requests come from.
+ * Settings for forwarded headers.
  *
- * @param trusted proxies before us that are believed
- * @param style the headers that tell origins
- * @param requestId does each request get an id?
- * @param trace does each request without a trace begin one?
+ * @param trusted proxies in front of the gateway
+ * @param style the headers sent to origins
+ * @param requestId whether each request gets an id
+ * @param trace whether a request without a trace starts one
  */
 public record ForwardedHeadersConfig(List<Network> trusted, Style style, boolean requestId, boolean trace) {
-    /** Which headers tell where a request comes from. */
+    /** Which forwarded headers are sent. */
     public enum Style {
         /** X-Forwarded-For, -Proto and -Host. */
         X_FORWARDED,
@@ -34,18 +34,17 @@ public record ForwardedHeadersConfig(List<Network> trusted, Style style, boolean
                 fields.values(
                         "trusted",
                         Kinds.NETWORK,
-                        "Proxies before this one: what they say about the client in X-Forwarded-For is believed."),
+                        "Trusted proxies in front of this one, whose X-Forwarded-For is accepted."),
                 fields.value(
                         "headers",
                         Kind.oneOf(Style.class),
                         "x-forwarded",
-                        "Which headers tell endpoints about the client: X-Forwarded-For, -Proto and -Host, Forwarded (RFC 7239),"
-                                + " both or none."),
+                        "The forwarded headers sent to endpoints: X-Forwarded-For, -Proto and -Host, Forwarded (RFC 7239), both or none."),
                 fields.value("request-id", Kinds.YES_OR_NO, "true", "Gives each request an X-Request-Id."),
                 fields.value(
                         "trace",
                         Kinds.YES_OR_NO,
                         "false",
-                        "Begins a trace (W3C traceparent) for requests that belong to none."));
+                        "Starts a trace (W3C traceparent) for requests without one."));
     }
 }

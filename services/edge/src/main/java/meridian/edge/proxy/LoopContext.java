@@ -10,11 +10,11 @@ import meridian.base.Disk;
 import meridian.edge.http.HttpDate;
 
 /**
- * What all connections of one event loop share.
+ * State shared by all connections of one event loop.
  *
- * @param plans gives the newest; a request keeps the one it began with
- * @param underWay requests on all loops
- * @param draining true once clients should go elsewhere with their next request
+ * @param plans supplies the latest snapshot; a request keeps the one it started with
+ * @param underWay requests in flight on all loops
+ * @param draining true once clients should send their next request elsewhere
  */
 record LoopContext(
         EventLoop events,

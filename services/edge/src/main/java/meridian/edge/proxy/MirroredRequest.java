@@ -12,7 +12,7 @@ import meridian.edge.service.Attempt;
 import meridian.edge.service.AttemptOutcome;
 import org.jspecify.annotations.Nullable;
 
-/** A request that a second service gets too, to see how it fares. Nobody waits for its answer. */
+/** A request mirrored to a second service. Its response is ignored. */
 final class MirroredRequest implements OriginUser, OriginPool.Taker {
     private final HttpRequest head;
     private final List<HttpContent> body;
@@ -23,8 +23,8 @@ final class MirroredRequest implements OriginUser, OriginPool.Taker {
     private boolean isOver;
 
     /**
-     * @param body taken over
-     * @param timeout for all of it
+     * @param body ownership is transferred
+     * @param timeout for the whole exchange
      */
     MirroredRequest(HttpRequest head, List<HttpContent> body, Attempt attempt, LoopContext loop, Duration timeout) {
         this.head = new DefaultHttpRequest(
@@ -44,7 +44,7 @@ final class MirroredRequest implements OriginUser, OriginPool.Taker {
             body.forEach(HttpContent::release);
             end(AttemptOutcome.CONNECT_FAILED);
         } else {
-            origin.giveUp();
+            origin.abort();
             end(AttemptOutcome.TIMED_OUT);
         }
     }
@@ -79,8 +79,8 @@ final class MirroredRequest implements OriginUser, OriginPool.Taker {
     public void interim(HttpResponse interim) {}
 
     @Override
-    public void head(HttpResponse answer) {
-        attempt.answered(answer.status().code());
+    public void head(HttpResponse response) {
+        attempt.responded(response.status().code());
     }
 
     @Override

@@ -17,7 +17,7 @@ import meridian.edge.service.Service;
 import meridian.edge.socket.OriginTls;
 import org.jspecify.annotations.Nullable;
 
-/** Opens connections to origins, ready for the protocol that is spoken on them. */
+/** Opens connections to origins, and sets up their protocol. */
 final class OriginDialer {
     private final Bootstrap bootstrap;
     private final Supplier<ConfigSnapshot> plans;
@@ -27,9 +27,9 @@ final class OriginDialer {
         this.plans = plans;
     }
 
-    /** What becomes of a connection. One of the last two is called, later and on the event loop. */
+    /** Connection callbacks. One of the last two is called later, on the event loop. */
     interface Caller {
-        /** Adds what speaks the protocol. */
+        /** Adds the protocol handlers. */
         void prepare(Channel channel);
 
         void connected(Channel channel);
@@ -81,7 +81,7 @@ final class OriginDialer {
         });
     }
 
-    /** Names are looked up by the bootstrap, which does not keep the event loop waiting for that. */
+    /** The bootstrap resolves names without blocking the event loop. */
     private static InetSocketAddress socketAddress(Address address) {
         InetAddress literal = NetUtil.createInetAddressFromIpAddressString(address.host());
         return literal == null

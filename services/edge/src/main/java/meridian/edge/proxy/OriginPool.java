@@ -12,7 +12,7 @@ import meridian.edge.http.ResponseDecoder;
 import meridian.edge.service.Service;
 import org.jspecify.annotations.Nullable;
 
-/** The connections of one event loop to origins, while nobody uses them. */
+/** One event loop's pool of idle connections to origins. */
 final class OriginPool {
     private static final int LINE_MAX = 16 << 10;
     private static final int HEADERS_MAX = 128 << 10;
@@ -29,9 +29,9 @@ final class OriginPool {
         this.deadlines = deadlines;
     }
 
-    /** Whoever wants a connection. One of these is called, now or later, on the event loop. */
+    /** Callbacks for acquiring a connection. One is called, now or later, on the event loop. */
     interface Taker {
-        /** False if it is not wanted any more. */
+        /** False if the connection is no longer needed. */
         boolean take(OriginSide side);
 
         void unreachable(String why);
@@ -44,7 +44,7 @@ final class OriginPool {
         }
     }
 
-    /** The connection used last comes first, so that those there are too many of get old and go. */
+    /** Most recently used first, so that surplus connections idle out. */
     private void takeUnused(Service service, Endpoint endpoint, Taker taker) {
         OriginSide side = poll(endpoint);
         while (side != null && !side.isOpen()) {
@@ -95,13 +95,13 @@ final class OriginPool {
 
     private void hand(@Nullable OriginSide side, Taker taker) {
         if (side == null || !side.isOpen()) {
-            taker.unreachable("the connection closed as soon as it stood");
+            taker.unreachable("the connection closed immediately after connecting");
         } else if (!taker.take(side)) {
             keep(side);
         }
     }
 
-    /** Takes back a connection whose last answer is over. */
+    /** Returns a connection to the pool after its response has completed. */
     void give(OriginSide side) {
         if (side.isPersistent()) {
             keep(side);
@@ -115,12 +115,12 @@ final class OriginPool {
         unused.computeIfAbsent(side.endpoint(), _ -> new ArrayDeque<>()).add(side);
     }
 
-    /** What other requests have under way on the same connection goes on, but no more are sent there. */
+    /** Requests in flight on the same connection continue, but it gets no new ones. */
     void distrust(OriginSide side) {
         streams.retire(side.endpoint(), side.channel().parent());
     }
 
-    /** Forgets a connection that closed while it lay here. */
+    /** Removes an idle connection that has closed. */
     void forget(OriginSide side) {
         Deque<OriginSide> sides = unused.get(side.endpoint());
         if (sides != null && sides.remove(side) && sides.isEmpty()) {

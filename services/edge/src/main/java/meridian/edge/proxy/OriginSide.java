@@ -25,9 +25,9 @@ import meridian.edge.http.Trailers;
 import meridian.edge.proxy.Deadlines.Deadline;
 import org.jspecify.annotations.Nullable;
 
-/** The end of a connection to an origin, or of one of its streams. It serves one exchange after another. */
+/** An upstream connection or stream. It serves one exchange at a time. */
 final class OriginSide extends ChannelInboundHandlerAdapter {
-    /** Heads before the one that counts. */
+    /** Limit on interim responses (1xx). */
     private static final int INTERIMS_MAX = 16;
 
     private final Channel channel;
@@ -40,16 +40,16 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
     private boolean persistent;
     private boolean hasServed;
 
-    /** Why nothing can be sent any more. */
+    /** Why it is no longer usable. */
     private @Nullable String error;
 
     private boolean isInterim;
     private int interims;
-    private @Nullable HttpRequest asked;
+    private @Nullable HttpRequest requested;
 
     /**
-     * @param restMax so long it stays when nobody needs it
-     * @param decoder knows which answers have no body; none where the protocol says so itself
+     * @param restMax the idle timeout
+     * @param decoder knows which responses have no body; absent if the protocol signals that itself
      */
     OriginSide(
             Channel channel,
@@ -70,7 +70,7 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
         return endpoint;
     }
 
-    /** Nobody needs it for now. */
+    /** Marks it idle. */
     void rest() {
         read(true);
         deadline.in(restMax);
@@ -84,14 +84,14 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
         return channel;
     }
 
-    /** Answered it a request before this one? Then it may have been about to close as this one was sent. */
+    /** Whether it was reused. Then the origin may have been closing it as this request was sent. */
     boolean hasServed() {
         return hasServed;
     }
 
     void serve(OriginUser next, HttpRequest head) {
         user = next;
-        asked = head;
+        requested = head;
         interims = 0;
         persistent = false;
         if (decoder != null) {
@@ -108,7 +108,7 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
         channel.flush();
     }
 
-    /** Once it is closed it may take a moment until everybody has heard of that. */
+    /** The close event may arrive a moment after the close. */
     boolean isOpen() {
         return channel.isActive();
     }
@@ -123,19 +123,19 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Nobody waits for the rest of what it has to say. */
+    /** Discards the rest of the response. */
     void abandon() {
         user = null;
         channel.close();
     }
 
-    /** It did not answer in time: perhaps the connection is dead, and nobody else shall wait to find out. */
-    void giveUp() {
+    /** After a timeout: the connection may be dead, so no other request should use it. */
+    void abort() {
         abandon();
         home.distrust(this);
     }
 
-    /** Can it serve another request? Asked when an answer is over. What has come after it nobody has asked for. */
+    /** Whether it is reusable after a response. Any further data is unsolicited. */
     boolean isPersistent() {
         return persistent && error == null && channel.isActive() && decoder != null && !decoder.hasMore();
     }
@@ -144,12 +144,12 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
     public void channelRead(ChannelHandlerContext context, Object message) {
         OriginUser current = user;
         if (error != null && !channel.isActive()) {
-            // An answer without a length seems to end where its connection breaks.
+            // A response without a length appears to end where its connection breaks.
             ReferenceCountUtil.release(message);
             return;
         }
         if (current == null) {
-            // Who answers without being asked would answer the next request wrongly.
+            // An unsolicited response would be taken for that of the next request.
             ReferenceCountUtil.release(message);
             channel.close();
             return;
@@ -158,14 +158,14 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
                 message instanceof HttpObject part ? part.decoderResult().cause() : null;
         if (problem != null) {
             ReferenceCountUtil.release(message);
-            fail("its answer is no HTTP: " + problem.getMessage());
+            fail("its response is not HTTP: " + problem.getMessage());
             return;
         }
         if (message instanceof HttpResponse head) {
             String refusal = refuse(head);
             if (refusal != null) {
                 ReferenceCountUtil.release(message);
-                fail("its answer cannot be trusted: " + refusal);
+                fail("its response is invalid: " + refusal);
                 return;
             }
             head(current, head);
@@ -180,9 +180,9 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
             ResponseRules.clean(head.headers());
         }
         if (head.status().codeClass() == HttpStatusClass.INFORMATIONAL && ++interims > INTERIMS_MAX) {
-            return "more than " + INTERIMS_MAX + " heads came before it";
+            return "more than " + INTERIMS_MAX + " interim responses preceded it";
         }
-        return asked == null ? null : ResponseRules.refuse(asked, head);
+        return requested == null ? null : ResponseRules.refuse(requested, head);
     }
 
     private void head(OriginUser current, HttpResponse head) {
@@ -241,19 +241,20 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         String why = String.valueOf(cause.getMessage());
         if (decoder != null && cause instanceof IOException && channel.isActive()) {
-            // Who takes no more of a request may have answered it. Once that is read the connection ends by itself.
+            // An origin that stops reading a request may have responded. Once that is read the connection closes by
+            // itself.
             error = why;
         } else {
             fail(why);
         }
     }
 
-    /** On a stream the origin can say that it did nothing, and will not (RFC 9113, 8.7). */
+    /** On a stream the origin can signal that it has not processed the request (RFC 9113, 8.7). */
     @Override
     public void userEventTriggered(ChannelHandlerContext context, Object event) {
         if (event instanceof Http2GoAwayFrame
                 || (event instanceof Http2ResetFrame reset && reset.errorCode() == Http2Error.REFUSED_STREAM.code())) {
-            leave(refused -> refused.refused("it took no more requests on this connection"));
+            leave(refused -> refused.refused("it accepted no more requests on this connection"));
         }
         context.fireUserEventTriggered(event);
     }
@@ -267,7 +268,7 @@ final class OriginSide extends ChannelInboundHandlerAdapter {
         user = null;
         channel.close();
         if (left != null) {
-            // Not at once: it may show while he writes, and then he is in the midst of something.
+            // Deferred: the failure may surface during the caller's write, which is not reentrant.
             channel.eventLoop().execute(() -> explanation.accept(left));
         }
     }

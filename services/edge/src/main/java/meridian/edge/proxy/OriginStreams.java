@@ -26,15 +26,15 @@ import meridian.edge.proxy.Deadlines.Deadline;
 import meridian.edge.proxy.OriginPool.Taker;
 import meridian.edge.service.Service;
 
-/** The connections of one event loop to origins that speak HTTP/2: each carries many requests at once. */
+/** One event loop's multiplexed HTTP/2 connections to origins. */
 final class OriginStreams {
-    /** So much of one answer may wait here until its client takes it. */
+    /** Stream window: how much of a response may be buffered until its client reads it. */
     private static final int WINDOW_BYTES = 256 << 10;
 
-    /** For all answers on a connection together: so much that those that wait hold up no others. */
+    /** Connection window, large enough that stalled responses block no others. */
     private static final int SHARED_WINDOW_BYTES = 1 << 30;
 
-    /** On one connection, unless the origin says how many it takes: no origin should take less (RFC 9113, 6.5.2). */
+    /** Per connection, until the origin announces its limit: the recommended minimum (RFC 9113, 6.5.2). */
     private static final int STREAMS_MAX = 100;
 
     private final Map<Endpoint, Links> links = new HashMap<>();
@@ -48,7 +48,7 @@ final class OriginStreams {
         this.deadlines = deadlines;
     }
 
-    /** What there is to one endpoint. While a connection is being made, whoever needs it waits. */
+    /** The connections to one endpoint. Requests wait while one is being established. */
     private static final class Links {
         private final List<Channel> open = new ArrayList<>(1);
         private final Deque<Taker> waiting = new ArrayDeque<>();
@@ -57,7 +57,7 @@ final class OriginStreams {
     void open(Service service, Endpoint endpoint, Taker taker) {
         Links there = links.computeIfAbsent(endpoint, _ -> new Links());
         for (Channel link : there.open) {
-            if (hasRoom(link)) {
+            if (hasCapacity(link)) {
                 openStream(service, endpoint, link, taker);
                 return;
             }
@@ -68,7 +68,7 @@ final class OriginStreams {
         }
     }
 
-    private static boolean hasRoom(Channel link) {
+    private static boolean hasCapacity(Channel link) {
         Http2FrameCodec codec = link.pipeline().get(Http2FrameCodec.class);
         if (!link.isActive() || codec == null) {
             return false;
@@ -86,8 +86,8 @@ final class OriginStreams {
 
             @Override
             public void connected(Channel link) {
-                if (!hasRoom(link)) {
-                    unreachable("the connection closed as soon as it stood");
+                if (!hasCapacity(link)) {
+                    unreachable("the connection closed immediately after connecting");
                     return;
                 }
                 link.write(new DefaultHttp2WindowUpdateFrame(SHARED_WINDOW_BYTES - Http2CodecUtil.DEFAULT_WINDOW_SIZE));
@@ -141,7 +141,7 @@ final class OriginStreams {
         served.forEach(taker -> open(service, endpoint, taker));
     }
 
-    /** Nobody is offered this connection any more, so it closes once it has been unused for a while. */
+    /** The connection gets no new requests, so it closes after the idle timeout. */
     void retire(Endpoint endpoint, Channel link) {
         Links there = links.get(endpoint);
         if (there != null) {

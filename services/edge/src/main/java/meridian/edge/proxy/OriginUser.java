@@ -4,27 +4,27 @@ import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.LastHttpContent;
 
-/** Whoever asked an origin something. What is passed on here belongs to it, and is released by it. */
+/** Receiver of an origin's response. It owns and releases the messages passed to it. */
 interface OriginUser {
-    /** A head that another one follows, such as {@code 100 Continue}. */
+    /** An interim response, such as {@code 100 Continue}. */
     void interim(HttpResponse head);
 
     void head(HttpResponse head);
 
     void content(HttpContent part);
 
-    /** The answer is over, and the origin's end is free again. */
+    /** The response is complete, and the upstream side is free again. */
     void last(LastHttpContent part);
 
-    /** No more has come for the moment. */
+    /** No more data is available for now. */
     void pause();
 
-    /** The origin takes more again. */
+    /** The origin is writable again. */
     void writable();
 
-    /** No more will come, though the answer is not over. */
+    /** The response ended prematurely. */
     void broken(String why);
 
-    /** The origin says that it has not looked at what it was asked. */
+    /** The origin refused the request without processing it. */
     void refused(String why);
 }

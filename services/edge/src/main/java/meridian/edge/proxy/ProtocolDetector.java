@@ -7,20 +7,20 @@ import io.netty.handler.codec.http2.Http2CodecUtil;
 import java.util.List;
 import meridian.edge.proxy.Deadlines.Deadline;
 
-/** Tells HTTP/2 from HTTP/1.1 by how a connection begins (RFC 9113, 3.4), and leaves. */
+/** Detects HTTP/2 or HTTP/1.1 by the connection preface (RFC 9113, 3.4), and removes itself. */
 final class ProtocolDetector extends ByteToMessageDecoder {
     private final Deadline deadline;
     private final ProtocolChoice choice;
 
-    /** @param deadline for these bytes; it is stopped once they are there */
+    /** @param deadline for the first bytes; stopped once they arrive */
     ProtocolDetector(Deadline deadline, ProtocolChoice choice) {
         this.deadline = deadline;
         this.choice = choice;
     }
 
-    /** Puts what speaks the protocol into the pipeline. */
+    /** Adds the protocol handlers to the pipeline. */
     interface ProtocolChoice {
-        void made(boolean isHttp2);
+        void created(boolean isHttp2);
     }
 
     @Override
@@ -29,12 +29,12 @@ final class ProtocolDetector extends ByteToMessageDecoder {
         int seen = Math.min(in.readableBytes(), preface.readableBytes());
         boolean isAlike = io.netty.buffer.ByteBufUtil.equals(in, in.readerIndex(), preface, 0, seen);
         if (!isAlike || seen == preface.readableBytes()) {
-            choice.made(isAlike);
+            choice.created(isAlike);
             context.pipeline().remove(this);
         }
     }
 
-    /** Whoever only looks whether somebody listens may break off, and that is no trouble. */
+    /** TCP health checks and port scans may reset the connection, which is no error. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         context.close();

@@ -32,7 +32,7 @@ import meridian.edge.socket.Loops;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Serves HTTP on connections of clients. What comes on an event loop goes on to origins, and back, on the same one. */
+/** Serves HTTP on client connections. A request and its upstream connection stay on one event loop. */
 public final class Proxy {
     private static final Logger LOG = LoggerFactory.getLogger(Proxy.class);
     private static final int PIECE_MAX = 64 << 10;
@@ -43,7 +43,7 @@ public final class Proxy {
     private final Map<EventLoop, LoopContext> contexts = new HashMap<>();
 
     /**
-     * @param plans gives the newest plan
+     * @param plans supplies the latest snapshot
      * @param draining true once clients should go elsewhere
      */
     public Proxy(
@@ -64,21 +64,21 @@ public final class Proxy {
         }
     }
 
-    /** How many requests are under way. */
+    /** The number of requests in flight. */
     public long underWay() {
         return underWay.sum();
     }
 
-    /** Ends connections as soon as nothing is under way on them. */
+    /** Closes connections as soon as they are idle. */
     public void drain() {
-        clients.forEach(Proxy::sayGoodbye);
+        clients.forEach(Proxy::sendGoAway);
     }
 
-    private static void sayGoodbye(Channel client) {
+    private static void sendGoAway(Channel client) {
         client.pipeline().fireUserEventTriggered(ClientSide.Farewell.INSTANCE);
     }
 
-    /** Lets clients read the answers that are still on their way to them, and leave. */
+    /** Waits for clients to read pending responses and disconnect. */
     public void seeOff(Duration timeout) {
         clients.newCloseFuture().awaitUninterruptibly(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
@@ -87,7 +87,7 @@ public final class Proxy {
         return Objects.requireNonNull(contexts.get(channel.eventLoop()), "the connection is on one of our loops");
     }
 
-    /** Serves the connections that it is put into, once per listener. Under TLS the protocol is agreed on with the keys. */
+    /** Creates a listener's connection handler. With TLS the protocol is negotiated in the handshake. */
     public ChannelHandler newHost(String listener) {
         return new Host(listener);
     }
@@ -112,7 +112,7 @@ public final class Proxy {
                     serve(channel, protocol.equals(ApplicationProtocolNames.HTTP_2));
                 }
 
-                // Netty would warn with a long stack, and so anybody could fill the disk who can connect.
+                // Netty would log a warning with a stack trace, so any client could fill the disk.
                 @Override
                 public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
                     LOG.debug("TLS handshake with {} failed", channel.remoteAddress(), cause);
@@ -131,7 +131,7 @@ public final class Proxy {
         private void serve(Channel channel, boolean isHttp2) {
             Sender sender = new Sender(Clients.of(channel), listener, contextOf(channel));
             clients.add(channel);
-            Clients.asked(channel);
+            Clients.requested(channel);
             if (isHttp2) {
                 serveHttp2(channel, sender);
             } else {
@@ -156,11 +156,11 @@ public final class Proxy {
     private static void serveHttp2(Channel channel, Sender sender) {
         channel.pipeline()
                 .addLast(
-                        // Answers of many streams that come at once leave at once.
+                        // Coalesces the flushes of concurrent streams.
                         new FlushConsolidationHandler(FLUSHES_MAX, true), ClientFrames.streams(channel, sender));
         if (sender.loop().isDraining()) {
-            // It came before, and was still agreeing on keys when the others were told.
-            sayGoodbye(channel);
+            // It connected earlier, and was still in the TLS handshake when the drain started.
+            sendGoAway(channel);
         }
     }
 }

@@ -18,8 +18,8 @@ import meridian.edge.http.HopByHopHeaders;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import meridian.edge.service.Attempt;
-import meridian.edge.service.Choice;
 import meridian.edge.service.AttemptOutcome;
+import meridian.edge.service.Choice;
 import meridian.edge.service.RetryConfig.Hedge;
 import meridian.edge.service.Service;
 import meridian.edge.service.ServiceConfig;
@@ -27,11 +27,11 @@ import meridian.edge.telemetry.Entry.Result;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings a request to a service: lets its endpoints try to answer until one answer will do. They try one after the other,
- * or several at once where the first takes long and the service wants that (a hedge).
+ * Proxies a request to a service, with retries until a response is acceptable. Attempts are sequential, or concurrent
+ * if the first is slow and the service hedges.
  */
 final class Relay implements RequestHandler {
-    /** What may be done twice without harm (RFC 9110, 9.2.2). */
+    /** Idempotent methods (RFC 9110, 9.2.2). */
     private static final Set<HttpMethod> IDEMPOTENT = Set.of(
             HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS, HttpMethod.TRACE, HttpMethod.PUT, HttpMethod.DELETE);
 
@@ -45,11 +45,11 @@ final class Relay implements RequestHandler {
     private final List<Endpoint> tried = new ArrayList<>(1);
     private int attempts;
 
-    /** Who is asked at the moment. They are only several once the whole request is there. */
-    private final List<UpstreamAttempt> asked = new ArrayList<>(1);
+    /** Attempts in flight. There are several only once the whole request has arrived. */
+    private final List<UpstreamAttempt> requested = new ArrayList<>(1);
 
-    /** Who gave the answer that the client gets. */
-    private @Nullable UpstreamAttempt answering;
+    /** The attempt whose response the client gets. */
+    private @Nullable UpstreamAttempt responding;
 
     private boolean hasSwitched;
     private boolean isCopied;
@@ -64,12 +64,12 @@ final class Relay implements RequestHandler {
         this.head = head(exchange.request());
     }
 
-    /** What the origin gets to see. From here on the headers of the request are those that go on. */
+    /** The upstream request. From here on the request's headers are the upstream ones. */
     private HttpRequest head(Request request) {
         HttpHeaders headers = request.headers();
         String uri = match.route().uri(request);
         HopByHopHeaders.remove(headers, isUpgrade);
-        snapshot.forwarded().tell(request, headers);
+        snapshot.forwarded().report(request, headers);
         snapshot.guard().introduce(request, headers);
         match.guard().introduce(request, headers);
         match.route().editRequest(request, headers);
@@ -81,8 +81,8 @@ final class Relay implements RequestHandler {
     }
 
     @Override
-    public Asked asked() {
-        return new Asked(service.name(), tried.isEmpty() ? null : tried.getLast(), attempts);
+    public Upstream requested() {
+        return new Upstream(service.name(), tried.isEmpty() ? null : tried.getLast(), attempts);
     }
 
     private ServiceConfig config() {
@@ -92,13 +92,13 @@ final class Relay implements RequestHandler {
     void begin() {
         config().timeouts().whole().ifPresent(exchange::endWithin);
         config().retries().hedge().filter(_ -> isRepeatable()).ifPresent(this::hedgeLater);
-        ask();
+        request();
     }
 
-    private void ask() {
+    private void request() {
         switch (service.choose(exchange.request(), tried)) {
             case Choice.None(Reply reply) -> {
-                if (asked.isEmpty()) {
+                if (requested.isEmpty()) {
                     exchange.reply(reply);
                 }
             }
@@ -106,8 +106,8 @@ final class Relay implements RequestHandler {
                 attempts++;
                 tried.add(attempt.endpoint());
                 UpstreamAttempt next = new UpstreamAttempt(this, attempt);
-                asked.add(next);
-                if (asked.size() == 1) {
+                requested.add(next);
+                if (requested.size() == 1) {
                     exchange.setTimeout(config().timeouts().connect());
                 }
                 loop.origins().take(service, attempt.endpoint(), next);
@@ -117,8 +117,8 @@ final class Relay implements RequestHandler {
 
     private void hedgeLater(Hedge hedge) {
         loop.schedule(hedge.after(), () -> {
-            if (answering == null && !exchange.isOver() && exchange.body().hasEnded() && mayAskAnother()) {
-                ask();
+            if (responding == null && !exchange.isOver() && exchange.body().hasEnded() && mayRetry()) {
+                request();
                 if (attempts <= hedge.extraMax()) {
                     hedgeLater(hedge);
                 }
@@ -126,9 +126,9 @@ final class Relay implements RequestHandler {
         });
     }
 
-    /** Another try is ready for the request. */
+    /** An attempt has connected. */
     void connected(OriginSide origin) {
-        if (asked.size() == 1) {
+        if (requested.size() == 1) {
             exchange.body().rewind();
             feed();
         } else {
@@ -139,13 +139,13 @@ final class Relay implements RequestHandler {
     }
 
     private @Nullable OriginSide origin() {
-        if (answering != null) {
-            return answering.origin();
+        if (responding != null) {
+            return responding.origin();
         }
-        return asked.isEmpty() ? null : asked.getFirst().origin();
+        return requested.isEmpty() ? null : requested.getFirst().origin();
     }
 
-    /** Gives the origin what there is of the body, and lets the client send no more than the origin takes. */
+    /** Sends the available body to the origin, with back-pressure on the client. */
     @Override
     public void feed() {
         RequestBody body = exchange.body();
@@ -160,26 +160,26 @@ final class Relay implements RequestHandler {
             origin.flush();
             sent();
         } else {
-            // Once it is answered, each side may wait for the other to say something.
+            // Once the response has started, either side may wait for the other.
             exchange.setTimeout(
-                    answering == null
+                    responding == null
                             ? snapshot.http().bodyIdle()
                             : config().timeouts().idle());
         }
     }
 
-    /** An origin has the whole request. */
+    /** An origin has received the whole request. */
     private void sent() {
-        exchange.setTimeout(config().timeouts().answer());
+        exchange.setTimeout(config().timeouts().response());
         match.route().mirror(exchange.request()).ifPresent(this::copyTo);
     }
 
-    /** Not of a request for another protocol: nobody could speak that with whoever gets the copy. */
+    /** Upgrade requests are not mirrored: no client could speak the new protocol with the mirror. */
     private void copyTo(String mirror) {
         if (!isCopied && !isUpgrade && exchange.body().isWhole()) {
             isCopied = true;
             Service other = snapshot.service(mirror);
-            Duration timeout = other.config().timeouts().answer();
+            Duration timeout = other.config().timeouts().response();
             if (other.choose(exchange.request(), List.of()) instanceof Attempt attempt) {
                 loop.origins()
                         .take(
@@ -215,48 +215,49 @@ final class Relay implements RequestHandler {
         exchange.client().interim(exchange.request(), interim);
     }
 
-    /** An origin answers. Unless another one may do better, the client gets this. */
-    void answered(UpstreamAttempt by, HttpResponse answer) {
-        boolean isPoor = config().retries().statuses().contains(answer.status().code());
-        if (isPoor && isRepeatable() && (asked.size() > 1 || mayAskAnother())) {
+    /** An origin responded. The client gets this response unless the request is retried. */
+    void responded(UpstreamAttempt by, HttpResponse response) {
+        boolean isPoor =
+                config().retries().statuses().contains(response.status().code());
+        if (isPoor && isRepeatable() && (requested.size() > 1 || mayRetry())) {
             by.abandon(AttemptOutcome.COMPLETE);
-            asked.remove(by);
-            askIfNobodyIs();
+            requested.remove(by);
+            connectIfIdle();
             return;
         }
-        answering = by;
-        asked.remove(by);
-        asked.forEach(rival -> rival.abandon(AttemptOutcome.CLIENT_LEFT));
-        asked.clear();
+        responding = by;
+        requested.remove(by);
+        requested.forEach(rival -> rival.abandon(AttemptOutcome.CLIENT_LEFT));
+        requested.clear();
         exchange.setTimeout(config().timeouts().idle());
-        hasSwitched = isUpgrade && answer.status().equals(HttpResponseStatus.SWITCHING_PROTOCOLS);
-        HopByHopHeaders.remove(answer.headers(), hasSwitched);
-        exchange.answer(answer);
+        hasSwitched = isUpgrade && response.status().equals(HttpResponseStatus.SWITCHING_PROTOCOLS);
+        HopByHopHeaders.remove(response.headers(), hasSwitched);
+        exchange.respond(response);
     }
 
-    /** May the origin do what is asked though another one may have done it? */
+    /** Whether the request is safe to repeat although an origin may have processed it. */
     private boolean isRepeatable() {
         return IDEMPOTENT.contains(exchange.request().method())
                 && match.route().config().retries();
     }
 
-    private boolean mayAskAnother() {
+    private boolean mayRetry() {
         return exchange.body().isWhole()
                 && !exchange.isLate()
                 && attempts < config().retries().attemptsMax()
                 && service.mayRetry();
     }
 
-    private void askIfNobodyIs() {
-        if (asked.isEmpty()) {
-            // Now, as what was sent already is not kept if too much comes before the next one is connected.
+    private void connectIfIdle() {
+        if (requested.isEmpty()) {
+            // Rewind now: sent parts are dropped if too much arrives before the next attempt connects.
             exchange.body().rewind();
-            ask();
+            request();
         }
     }
 
-    void answer(HttpContent part) {
-        exchange.answer(part);
+    void respond(HttpContent part) {
+        exchange.respond(part);
         exchange.setTimeout(config().timeouts().idle());
         OriginSide origin = origin();
         if (origin != null && !exchange.client().isWritable()) {
@@ -264,28 +265,28 @@ final class Relay implements RequestHandler {
         }
     }
 
-    void flushAnswer() {
+    void flushResponse() {
         exchange.client().flush();
     }
 
-    /** @param origin free for another request, if this one was sent to its end */
-    void answerOver(LastHttpContent part, OriginSide origin) {
+    /** @param origin reusable if this request was sent completely */
+    void responseEnded(LastHttpContent part, OriginSide origin) {
         if (exchange.body().hasEnded()) {
             loop.origins().give(origin);
         } else {
             origin.abandon();
         }
-        exchange.answerOver(part);
+        exchange.responseEnded(part);
     }
 
-    /** After the last head both sides speak something else on their connections. */
+    /** Whether the final response switched protocols. */
     boolean hasSwitched() {
         return hasSwitched;
     }
 
     void tunnel(UpstreamAttempt by, OriginSide origin) {
         exchange.client().flush();
-        Tunnel.dig(
+        Tunnel.open(
                 exchange.client().channel(),
                 origin.channel(),
                 () -> exchange.setTimeout(config().timeouts().idle()),
@@ -295,24 +296,24 @@ final class Relay implements RequestHandler {
                 });
     }
 
-    /** @param isStale had the origin answered others on this connection? Then it may just have closed it for its age. */
+    /** @param isStale whether the connection was reused; the origin may just have closed it as idle */
     void broken(UpstreamAttempt by, String why, boolean isStale) {
-        if (isStale && answering == null && isRepeatable() && exchange.body().isWhole()) {
+        if (isStale && responding == null && isRepeatable() && exchange.body().isWhole()) {
             attempts--;
         }
         failed(by, AttemptOutcome.BROKEN, why);
     }
 
     void failed(UpstreamAttempt by, AttemptOutcome ending, String why) {
-        asked.remove(by);
-        if (answering != null) {
+        requested.remove(by);
+        if (responding != null) {
             exchange.abort();
             return;
         }
-        // Nobody can have acted where nobody could be reached.
+        // A request cannot have been processed if the connect failed.
         boolean mayBeRepeated = ending == AttemptOutcome.CONNECT_FAILED || isRepeatable();
-        if (!asked.isEmpty() || (mayBeRepeated && mayAskAnother())) {
-            askIfNobodyIs();
+        if (!requested.isEmpty() || (mayBeRepeated && mayRetry())) {
+            connectIfIdle();
         } else {
             exchange.reply(Reply.of(
                     ending == AttemptOutcome.TIMED_OUT || exchange.isLate()
@@ -324,25 +325,25 @@ final class Relay implements RequestHandler {
 
     @Override
     public void timeUp() {
-        if (answering != null) {
+        if (responding != null) {
             exchange.abort();
             return;
         }
-        List<UpstreamAttempt> late = List.copyOf(asked);
+        List<UpstreamAttempt> late = List.copyOf(requested);
         boolean isSent = late.stream().anyMatch(each -> each.origin() != null);
         AttemptOutcome ending = isSent ? AttemptOutcome.TIMED_OUT : AttemptOutcome.CONNECT_FAILED;
         late.forEach(each -> each.abandon(ending));
-        asked.clear();
-        failed(late.getLast(), ending, "its time was up");
+        requested.clear();
+        failed(late.getLast(), ending, "it timed out");
     }
 
-    /** The client needs no answer from there any more. */
+    /** The client no longer needs a response. */
     @Override
     public void leave() {
-        if (answering != null) {
-            answering.abandon(AttemptOutcome.CLIENT_LEFT);
+        if (responding != null) {
+            responding.abandon(AttemptOutcome.CLIENT_LEFT);
         }
-        asked.forEach(each -> each.abandon(AttemptOutcome.CLIENT_LEFT));
-        asked.clear();
+        requested.forEach(each -> each.abandon(AttemptOutcome.CLIENT_LEFT));
+        requested.clear();
     }
 }

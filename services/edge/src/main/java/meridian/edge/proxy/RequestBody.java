@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * What came of a request's body. Parts wait here until an origin takes them, and as long as there is little of it the
- * sent ones are kept too, so that another origin can get the whole.
+ * Buffer for a request body. Parts wait here until an origin reads them; for a small body the sent parts are kept too,
+ * for retries.
  */
 final class RequestBody {
     private final long keptMax;
@@ -20,12 +20,12 @@ final class RequestBody {
     private boolean whole = true;
     private boolean ended;
 
-    /** @param keptMax so many bytes at most are kept for another try */
+    /** @param keptMax the maximum bytes kept for a retry */
     RequestBody(long keptMax) {
         this.keptMax = keptMax;
     }
 
-    /** Takes the part over. */
+    /** Takes ownership of the part. */
     void add(HttpContent part) {
         bytes += part.content().readableBytes();
         ended = part instanceof LastHttpContent;
@@ -48,7 +48,7 @@ final class RequestBody {
         }
     }
 
-    /** Begins anew with another origin; only while all of it is there. */
+    /** Restarts for another origin; only while the whole body is still buffered. */
     void rewind() {
         for (int i = sent.size() - 1; i >= 0; i--) {
             unsent.addFirst(sent.get(i));
@@ -56,7 +56,7 @@ final class RequestBody {
         sent.clear();
     }
 
-    /** All of it once more, for another origin at the same time. Whoever asks releases it. */
+    /** A copy for a concurrent attempt. The caller releases it. */
     List<HttpContent> copy() {
         return Stream.concat(sent.stream(), unsent.stream())
                 .map(HttpContent::retainedDuplicate)

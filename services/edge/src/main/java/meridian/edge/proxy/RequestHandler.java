@@ -3,29 +3,29 @@ package meridian.edge.proxy;
 import meridian.edge.balance.Endpoint;
 import org.jspecify.annotations.Nullable;
 
-/** What goes on behind a request until it is answered. It hears what happens at the client's side. */
+/** Produces the response to a request, and receives downstream events. */
 interface RequestHandler {
-    /** More of the request's body is there. */
+    /** More of the request body is available. */
     default void feed() {}
 
-    /** No more of it has come for the moment. */
+    /** No more of it is available for now. */
     default void flush() {}
 
-    /** The client takes more of the answer again. */
+    /** The client is writable again. */
     default void clientWritable() {}
 
-    /** Nothing has happened for as long as the exchange has patience. */
+    /** The exchange's timeout has expired. */
     void timeUp();
 
-    /** Nobody needs the answer any more. */
+    /** The response is no longer needed. */
     default void leave() {}
 
-    default Asked asked() {
-        return Asked.NOBODY;
+    default Upstream requested() {
+        return Upstream.NOBODY;
     }
 
-    /** Who was asked for an answer, for the journal. */
-    record Asked(String service, @Nullable Endpoint endpoint, int tries) {
-        static final Asked NOBODY = new Asked("", null, 0);
+    /** The upstream of a request, for the access log. */
+    record Upstream(String service, @Nullable Endpoint endpoint, int tries) {
+        static final Upstream NOBODY = new Upstream("", null, 0);
     }
 }

@@ -3,5 +3,5 @@ package meridian.edge.proxy;
 import meridian.edge.guard.Guard;
 import meridian.edge.route.Route;
 
-/** A route with who guards it. */
+/** A route and its guard. */
 public record RouteMatch(Route route, Guard guard) {}

@@ -9,12 +9,12 @@ import meridian.edge.request.Request;
 import meridian.edge.request.Target;
 
 /**
- * Who sends requests on a connection.
+ * The client of a connection.
  *
- * @param listener the name of the listener where he came in
+ * @param listener the name of the listener that accepted it
  */
 record Sender(Client client, String listener, LoopContext loop) {
-    /** Understands a request as far as that is possible. */
+    /** Parses a request as far as possible. */
     Exchange exchange(ClientSide side, HttpRequest head) {
         ConfigSnapshot snapshot = loop.snapshot();
         Reply problem = RequestRules.refuse(head);
@@ -26,7 +26,7 @@ record Sender(Client client, String listener, LoopContext loop) {
                         head.headers().get(HttpHeaderNames.HOST, ""),
                         snapshot.http().slashes());
                 if (!snapshot.http().pathParameters() && target.path().indexOf(';') >= 0) {
-                    throw new IllegalArgumentException("the path has parameters, and none are taken here");
+                    throw new IllegalArgumentException("the path has parameters, which are not allowed");
                 }
             } catch (IllegalArgumentException e) {
                 problem = RequestRules.bad(String.valueOf(e.getMessage()));

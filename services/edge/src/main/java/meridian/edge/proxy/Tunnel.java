@@ -10,11 +10,11 @@ import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpRequestEncoder;
 import io.netty.util.ReferenceCountUtil;
 import java.util.List;
+import meridian.edge.http.RequestDecoder;
 import meridian.edge.http.ResponseDecoder;
 import meridian.edge.http.ResponseEncoder;
-import meridian.edge.http.RequestDecoder;
 
-/** Two connections that have left HTTP behind: what comes on one goes out on the other. Who reads slowly slows down who writes (back-pressure). */
+/** Tunnel between two upgraded connections, with back-pressure in both directions. */
 final class Tunnel extends ChannelInboundHandlerAdapter {
     private final Channel other;
     private final Runnable alive;
@@ -27,10 +27,10 @@ final class Tunnel extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * @param alive called whenever something passes
-     * @param over called when either end has closed, once for each
+     * @param alive called whenever data passes
+     * @param over called once for each end when it closes
      */
-    static void dig(Channel client, Channel origin, Runnable alive, Runnable over) {
+    static void open(Channel client, Channel origin, Runnable alive, Runnable over) {
         leaveHttp(
                 client.pipeline().addLast(new Tunnel(origin, alive, over)),
                 List.of(ClientConnection.class, ResponseEncoder.class, RequestDecoder.class));
@@ -41,7 +41,7 @@ final class Tunnel extends ChannelInboundHandlerAdapter {
         origin.config().setAutoRead(true);
     }
 
-    /** The decoder goes last and hands on what it has not decoded yet. */
+    /** The decoder is removed last, and passes on its undecoded bytes. */
     private static void leaveHttp(ChannelPipeline pipeline, List<Class<? extends ChannelHandler>> handlers) {
         handlers.forEach(pipeline::remove);
     }

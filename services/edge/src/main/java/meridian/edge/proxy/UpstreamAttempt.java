@@ -8,7 +8,7 @@ import meridian.edge.service.Attempt;
 import meridian.edge.service.AttemptOutcome;
 import org.jspecify.annotations.Nullable;
 
-/** One origin's chance to answer a request. */
+/** One attempt to get a response from an origin. */
 final class UpstreamAttempt implements OriginUser, OriginPool.Taker {
     private final Relay relay;
     private final Attempt attempt;
@@ -20,7 +20,7 @@ final class UpstreamAttempt implements OriginUser, OriginPool.Taker {
         this.attempt = attempt;
     }
 
-    /** Nothing before it is connected. */
+    /** Available only once it is connected. */
     @Nullable
     OriginSide origin() {
         return origin;
@@ -44,7 +44,7 @@ final class UpstreamAttempt implements OriginUser, OriginPool.Taker {
         }
     }
 
-    /** As good as not reached: nobody can have acted. */
+    /** Treated as a connect failure: the request was not processed. */
     @Override
     public void refused(String why) {
         unreachable(why);
@@ -57,22 +57,22 @@ final class UpstreamAttempt implements OriginUser, OriginPool.Taker {
 
     @Override
     public void head(HttpResponse head) {
-        attempt.answered(head.status().code());
-        relay.answered(this, head);
+        attempt.responded(head.status().code());
+        relay.responded(this, head);
     }
 
     @Override
     public void content(HttpContent part) {
-        relay.answer(part);
+        relay.respond(part);
     }
 
     @Override
     public void last(LastHttpContent part) {
-        OriginSide side = Objects.requireNonNull(origin, "who answers is connected");
+        OriginSide side = Objects.requireNonNull(origin, "a responding origin is connected");
         if (relay.hasSwitched()) {
             relay.tunnel(this, side);
         } else if (end(AttemptOutcome.COMPLETE)) {
-            relay.answerOver(part, side);
+            relay.responseEnded(part, side);
         } else {
             part.release();
         }
@@ -80,7 +80,7 @@ final class UpstreamAttempt implements OriginUser, OriginPool.Taker {
 
     @Override
     public void pause() {
-        relay.flushAnswer();
+        relay.flushResponse();
     }
 
     @Override
@@ -96,7 +96,7 @@ final class UpstreamAttempt implements OriginUser, OriginPool.Taker {
         }
     }
 
-    /** Says once what came of it; false if that was said before. */
+    /** Records the outcome once; false if it was already recorded. */
     boolean end(AttemptOutcome ending) {
         if (over) {
             return false;
@@ -106,11 +106,11 @@ final class UpstreamAttempt implements OriginUser, OriginPool.Taker {
         return true;
     }
 
-    /** Gives up on this origin, whatever it may still say. */
+    /** Abandons this origin, and ignores anything that it still sends. */
     void abandon(AttemptOutcome ending) {
         if (end(ending) && origin != null) {
             if (ending == AttemptOutcome.TIMED_OUT) {
-                origin.giveUp();
+                origin.abort();
             } else {
                 origin.abandon();
             }

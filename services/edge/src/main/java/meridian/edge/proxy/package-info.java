@@ -1,6 +1,6 @@
 /**
- * Carries requests to origins and answers back. One event loop carries both ends of an exchange, so nothing here needs a
- * lock, and nothing may wait.
+ * Proxies requests to origins and responses back. One event loop handles both ends of an exchange, so nothing here
+ * needs a lock, and nothing may block.
  */
 @NullMarked
 package meridian.edge.proxy;

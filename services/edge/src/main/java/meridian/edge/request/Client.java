@@ -4,10 +4,10 @@ import java.net.InetSocketAddress;
 import java.util.Optional;
 
 /**
- * Who sent a request.
+ * The client of a request.
  *
- * @param address where it comes from; behind a proxy that says so (PROXY protocol, trusted headers) not who connected
- * @param secure did it come over TLS?
- * @param certificate the subject of the certificate that the client showed, if any
+ * @param address its source; behind a trusted proxy (PROXY protocol, forwarded headers) not the peer address
+ * @param secure whether it used TLS
+ * @param certificate the subject of the client certificate, if any
  */
 public record Client(InetSocketAddress address, boolean secure, Optional<String> certificate) {}

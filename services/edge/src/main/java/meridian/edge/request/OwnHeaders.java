@@ -9,13 +9,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Headers of which only the gateway may say to origins what they are. They are also found with underscores for dashes: many
- * origins, such as those behind CGI, cannot tell these apart.
+ * Headers that only the gateway may set for origins. They also match with underscores for dashes, which many origins,
+ * such as CGI, cannot distinguish.
  */
 public final class OwnHeaders {
     private final List<AsciiString> names;
 
-    /** Has a bit for each length that they have. By that alone most others can be told from them. */
+    /** A bit for each name length, which rules out most other headers cheaply. */
     private final long lengths;
 
     public OwnHeaders(Collection<? extends CharSequence> names) {
@@ -28,12 +28,12 @@ public final class OwnHeaders {
         return 1L << length;
     }
 
-    /** Takes them out in all spellings. */
+    /** Removes them in all spellings. */
     public void removeFrom(HttpHeaders headers) {
         remove(headers, true);
     }
 
-    /** Takes out only what is spelled otherwise. */
+    /** Removes only the alternative spellings. */
     public void removeLookalikesFrom(HttpHeaders headers) {
         remove(headers, false);
     }

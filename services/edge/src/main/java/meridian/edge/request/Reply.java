@@ -6,9 +6,9 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import meridian.base.Bytes;
 
-/** An answer that the gateway gives by itself. It may be given more than once, so nobody changes it. */
+/** A local reply of the gateway. It may be reused, so it must not be modified. */
 public record Reply(HttpResponseStatus status, HttpHeaders headers, Bytes body) {
-    /** A sentence for people: what happened, and what to do about it. */
+    /** A human-readable message: what happened, and what to do about it. */
     public static Reply of(HttpResponseStatus status, String text) {
         HttpHeaders headers = new DefaultHttpHeaders().set(HttpHeaderNames.CONTENT_TYPE, "text/plain; charset=utf-8");
         return new Reply(status, headers, Bytes.utf8(text + "\n"));

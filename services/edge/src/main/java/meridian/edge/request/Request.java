@@ -5,11 +5,11 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 
 /**
- * A request without its body: what routes, guards and balancers decide by. It lives on one event loop.
+ * A request without its body: the input of routes, guards and balancers. Confined to one event loop.
  *
- * @param message as it came; whoever changes headers for the origin does so when it goes on, not before
- * @param listener the name of the listener where it came in
- * @param begun when it came, by the ticker
+ * @param message as received; headers are edited only when it is forwarded
+ * @param listener the name of the listener that received it
+ * @param begun its arrival time, by the ticker
  */
 public record Request(HttpRequest message, Target target, Client client, String listener, long begun) {
     public HttpMethod method() {

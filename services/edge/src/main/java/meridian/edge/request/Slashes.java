@@ -1,13 +1,13 @@
 package meridian.edge.request;
 
-/** What becomes of slashes in a path that could be written otherwise. */
+/** Normalization of slashes in a path. */
 public enum Slashes {
     /**
-     * Several in a row are one, and so is an escaped one: routes see what the origin will make of the path. Backslashes,
-     * which some origins take for slashes, are refused.
+     * Repeated and escaped slashes are merged, so that routes see the path as the origin will. Backslashes, which some
+     * origins treat as slashes, are refused.
      */
     MERGE,
 
-    /** All go on as they came, for origins that tell them apart. */
+    /** Slashes are forwarded unchanged, for origins that distinguish them. */
     KEEP
 }

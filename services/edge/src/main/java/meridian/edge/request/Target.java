@@ -7,15 +7,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * What a request asks for, in the one spelling by which it is routed and with which it goes on, so that no two parties
- * see different things in it.
+ * The normalized request target, used for both routing and forwarding, so that gateway and origin see the same.
  *
- * @param host in small letters and without its port; empty if the request names none
- * @param path without dot segments; characters that need no escaping are not escaped
- * @param query what stands behind the question mark, as it came, or nothing if there is none
+ * @param host lowercase and without port; empty if the request has none
+ * @param path without dot segments or unnecessary escapes
+ * @param query the raw query, or empty if there is none
  */
 public record Target(String host, String path, Optional<String> query) {
-    /** Of a request that cannot be understood. */
+    /** For a malformed request. */
     public static final Target NONE = new Target("", "", Optional.empty());
 
     private static final String SCHEME_END = "://";
@@ -24,11 +23,11 @@ public record Target(String host, String path, Optional<String> query) {
     private static final int HEX = 16;
     private static final int ASCII_END = 0x80;
 
-    /** @throws IllegalArgumentException when the request names nothing that can be asked for */
+    /** @throws IllegalArgumentException if the target is invalid */
     public static Target of(HttpRequest request, String authority, Slashes slashes) {
         String uri = request.uri();
         if (request.method().equals(HttpMethod.CONNECT)) {
-            throw new IllegalArgumentException("this is no tunnel: CONNECT is not served");
+            throw new IllegalArgumentException("CONNECT is not supported");
         }
         if (uri.equals("*")) {
             return new Target(hostOf(authority), "*", Optional.empty());
@@ -39,11 +38,11 @@ public record Target(String host, String path, Optional<String> query) {
         return relative(hostOf(authority), uri, slashes);
     }
 
-    /** The form that clients send to proxies. What stands there counts more than the Host header (RFC 9112, 3.2.2). */
+    /** The absolute form, which clients send to proxies. It overrides the Host header (RFC 9112, 3.2.2). */
     private static Target absolute(String uri, Slashes slashes) {
         int scheme = uri.indexOf(SCHEME_END);
         if (scheme < 0 || !uri.substring(0, scheme).toLowerCase(Locale.ROOT).matches("https?")) {
-            throw new IllegalArgumentException("the target is neither a path nor an address of HTTP");
+            throw new IllegalArgumentException("the target is neither a path nor an HTTP URL");
         }
         int host = scheme + SCHEME_END.length();
         int end = host;
@@ -56,7 +55,7 @@ public record Target(String host, String path, Optional<String> query) {
 
     private static Target relative(String host, String uri, Slashes slashes) {
         if (uri.indexOf('#') >= 0) {
-            throw new IllegalArgumentException("a fragment is not for servers");
+            throw new IllegalArgumentException("the target has a fragment");
         }
         int question = uri.indexOf('?');
         String path = question < 0 ? uri : uri.substring(0, question);
@@ -65,23 +64,23 @@ public record Target(String host, String path, Optional<String> query) {
     }
 
     /**
-     * Another path at the same host, in its one spelling; the query stays unless the new path brings its own.
+     * Another normalized path on the same host; the query stays unless the new path has its own.
      *
-     * @throws IllegalArgumentException when that is no path
+     * @throws IllegalArgumentException if it is not a path
      */
     public Target at(String uri) {
         Target other = relative(host, uri, Slashes.KEEP);
         return other.query.isPresent() ? other : new Target(host, other.path, query);
     }
 
-    /** The form that goes on to an origin. */
+    /** The form that is sent to an origin. */
     public String uri() {
         return query.isEmpty() ? path : path + "?" + query.get();
     }
 
     private static String hostOf(String authority) {
         if (authority.indexOf('@') >= 0) {
-            throw new IllegalArgumentException("the host has a user's name in it");
+            throw new IllegalArgumentException("the host contains a user name");
         }
         int colon = authority.lastIndexOf(':');
         boolean hasPort = colon > authority.lastIndexOf(']');
@@ -99,7 +98,7 @@ public record Target(String host, String path, Optional<String> query) {
         return plain.contains("/.") ? withoutDots(plain) : plain;
     }
 
-    /** Only what means the same without (RFC 3986, 6.2.2.2), and slashes where they are merged. */
+    /** Decodes only unreserved characters (RFC 3986, 6.2.2.2), and slashes if they are merged. */
     private static String unescaped(String path, Slashes slashes) {
         StringBuilder plain = new StringBuilder(path.length());
         for (int i = 0; i < path.length(); i++) {
@@ -131,7 +130,7 @@ public record Target(String host, String path, Optional<String> query) {
         int high = at + 2 < path.length() ? Character.digit(path.charAt(at + 1), HEX) : -1;
         int low = high < 0 ? -1 : Character.digit(path.charAt(at + 2), HEX);
         if (low < 0) {
-            throw new IllegalArgumentException("the path has a % without two hexadecimal digits behind it");
+            throw new IllegalArgumentException("the path has a % without two hexadecimal digits after it");
         }
         int escaped = high * HEX + low;
         if (escaped == 0) {
@@ -140,7 +139,7 @@ public record Target(String host, String path, Optional<String> query) {
         return escaped;
     }
 
-    /** RFC 3986, 5.2.4; nobody gets above the root. */
+    /** RFC 3986, 5.2.4; a path cannot escape the root. */
     private static String withoutDots(String path) {
         StringBuilder out = new StringBuilder(path.length());
         int at = 0;

@@ -1,4 +1,4 @@
-/** A request without its body, as all who decide about it see it, and the answers that the gateway gives by itself. */
+/** The request model for routes, guards and balancers, and the gateway's local replies. */
 @NullMarked
 package meridian.edge.request;
 

@@ -4,27 +4,27 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Which part of a file is asked for (RFC 9110, 14). Who asks for several parts at once gets the whole, as allowed. */
+/** The requested byte range of a file (RFC 9110, 14). A request for several ranges gets the whole file, as allowed. */
 sealed interface ByteRange {
     ByteRange ALL = new Whole();
 
     Pattern SINGLE = Pattern.compile("(?i:bytes)=\\s*(\\d*)-(\\d*)\\s*");
 
-    /** More than the size of any file has, and still a long. */
+    /** More digits than any file size has, and still a long. */
     int DIGITS_MAX = 18;
 
-    /** All of it. */
+    /** The whole file. */
     record Whole() implements ByteRange {}
 
-    /** @param to the first byte behind it */
+    /** @param to exclusive */
     record Part(long from, long to) implements ByteRange {}
 
-    /** Nothing that the file has. */
+    /** An unsatisfiable range. */
     record Outside() implements ByteRange {}
 
     static ByteRange of(@Nullable String header, long size) {
         Matcher range = SINGLE.matcher(header == null ? "" : header);
-        // An empty file has no part, so the whole of it is the best answer.
+        // An empty file has no ranges, so it is sent whole.
         if (size == 0 || !range.matches()) {
             return ALL;
         }

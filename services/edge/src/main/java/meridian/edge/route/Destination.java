@@ -12,7 +12,7 @@ import meridian.edge.request.Reply;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
-/** Where a route leads, as it stands in the file. */
+/** A route's configured destination. */
 sealed interface Destination {
     /** One service, or several by weight. */
     record Services(List<Share> shares) implements Destination {
@@ -24,7 +24,7 @@ sealed interface Destination {
         }
     }
 
-    /** A part of the requests. */
+    /** A service and its weight. */
     record Share(String service, int weight) {
         private static final int WEIGHT_MAX = 1_000_000;
 
@@ -37,12 +37,12 @@ sealed interface Destination {
 
         static Share read(Fields fields) {
             return new Share(
-                    fields.required("service", Kinds.SERVICE, "Who answers."),
+                    fields.required("service", Kinds.SERVICE, "The service that handles the request."),
                     fields.value("weight", Kinds.COUNT_OR_NONE, "1", "Weight relative to the others."));
         }
     }
 
-    /** Somewhere else. */
+    /** A redirect. */
     record Redirect(Template to, HttpResponseStatus status) implements Destination {
         private static final String TO_TLS = "https://{host}{path}";
         private static final List<Integer> STATUSES = List.of(301, 302, 303, 307, 308);
@@ -50,11 +50,11 @@ sealed interface Destination {
         public Redirect {
             if (!STATUSES.contains(status.code())) {
                 throw new IllegalArgumentException("redirect: status " + status.code()
-                        + " redirects nobody: take 307 for now, 308 for ever, or 301, 302, 303");
+                        + " is not a redirect: use 307 (temporary), 308 (permanent), or 301, 302, 303");
             }
         }
 
-        /** Would a client get the address that it asked for? */
+        /** Whether a client would be redirected to the URL that it requested. */
         boolean leadsBack(Match match) {
             return to.text().equals(TO_TLS)
                     && match.scheme().isEmpty()
@@ -67,21 +67,20 @@ sealed interface Destination {
                             "to",
                             Template.KIND,
                             TO_TLS,
-                            "Where to, with {host}, {path} and what the route's path captures; the query goes along"
-                                    + " unless there is one here."),
+                            "The location, with {host}, {path} and the captures of the route's path; the query is kept unless this has one."),
                     HttpResponseStatus.valueOf(fields.value(
-                            "status", Kinds.STATUS, "307", "307 for now, 308 for ever; both keep the method.")));
+                            "status", Kinds.STATUS, "307", "307 temporary, 308 permanent; both keep the method.")));
         }
     }
 
-    /** Always the same answer. */
+    /** A fixed response. */
     record Fixed(Reply reply) implements Destination {
         static Fixed read(Fields fields) {
-            int status = fields.value("status", Kinds.STATUS, "200", "The answer's status.");
-            String type = fields.value("type", Kinds.TEXT, "text/plain; charset=utf-8", "What kind of text it is.");
-            String text = fields.value("text", Kinds.TEXT, "", "What it says.");
+            int status = fields.value("status", Kinds.STATUS, "200", "The response status.");
+            String type = fields.value("type", Kinds.TEXT, "text/plain; charset=utf-8", "The content type.");
+            String text = fields.value("text", Kinds.TEXT, "", "The response body.");
             if (status < HttpResponseStatus.OK.code()) {
-                throw new IllegalArgumentException("status " + status + " ends no request: take one from 200");
+                throw new IllegalArgumentException("status " + status + " is not a final status: use 200 or above");
             }
             HttpHeaders headers = new DefaultHttpHeaders();
             if (!text.isEmpty()) {
@@ -94,24 +93,24 @@ sealed interface Destination {
     /**
      * Static files.
      *
-     * @param index what stands for a folder: the first of these that is there
-     * @param fallback what is sent where nothing is, as applications want it that do their own routing
+     * @param index index files of a folder; the first that exists is used
+     * @param fallback served if no file matches, for applications with client-side routing
      */
     record Folder(
             Path folder, List<String> index, Optional<String> fallback, String cacheControl, boolean precompressed)
             implements Destination {
         static Folder read(Fields fields) {
             List<String> index = fields.values(
-                    "index", Kinds.TEXT, "Files that stand for their folder, in this order; else index.html.");
+                    "index", Kinds.TEXT, "Index files of a folder, in this order; by default index.html.");
             return new Folder(
                     fields.folder()
                             .resolve(fields.required(
                                     "folder",
                                     Kinds.FILE,
-                                    "Where the files lie; the route's rewrite says what is below.")),
+                                    "The root folder; the route's rewrite gives the path below it.")),
                     index.isEmpty() ? List.of("index.html") : index,
-                    fields.optional("fallback", Kinds.TEXT, "A file in the folder that is sent where there is none."),
-                    fields.value("cache-control", Kinds.TEXT, "no-cache", "How long others may keep copies."),
+                    fields.optional("fallback", Kinds.TEXT, "A file in the folder that is served if no file matches."),
+                    fields.value("cache-control", Kinds.TEXT, "no-cache", "How long responses may be cached."),
                     fields.value(
                             "precompressed",
                             Kinds.YES_OR_NO,

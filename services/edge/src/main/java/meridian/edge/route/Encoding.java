@@ -4,7 +4,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Locale;
 
-/** How a file's smaller neighbour is packed, best first. */
+/** Content codings of precompressed files, best first. */
 enum Encoding {
     BR(".br"),
     GZIP(".gz");
@@ -19,7 +19,7 @@ enum Encoding {
         return suffix;
     }
 
-    /** As it stands in headers. */
+    /** Its name in headers. */
     String coding() {
         return name().toLowerCase(Locale.ROOT);
     }

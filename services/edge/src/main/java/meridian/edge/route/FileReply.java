@@ -5,12 +5,12 @@ import java.util.Optional;
 import meridian.edge.request.Reply;
 
 /**
- * An answer from static files.
+ * A static file response.
  *
- * @param reply its headers are complete with Content-Length, which after a HEAD is not that of the body
- * @param part what is sent behind the headers in place of the reply's own body, which is empty then
+ * @param reply with complete headers, including Content-Length, which for HEAD differs from the body's
+ * @param part sent after the headers instead of the reply's own body, which is then empty
  */
 public record FileReply(Reply reply, Optional<Part> part) {
-    /** A stretch of a file; nothing that is reached through links lies outside the folder that was configured. */
+    /** A range of a file. Even with links resolved, it is inside the configured folder. */
     public record Part(Path file, long offset, long length) {}
 }

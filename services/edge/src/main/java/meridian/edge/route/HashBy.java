@@ -5,7 +5,7 @@ import java.util.List;
 import meridian.edge.request.Request;
 import meridian.server.config.Kind;
 
-/** What requests that belong together have in common. */
+/** The hash key for sticky traffic splits. */
 sealed interface HashBy {
     Kind<HashBy> KIND =
             Kind.of("one of source, path, header NAME or cookie NAME, such as cookie session", "source", HashBy::parse);
@@ -21,7 +21,7 @@ sealed interface HashBy {
         };
     }
 
-    /** Equal for what belongs together; requests without such a header or cookie go by their source. */
+    /** Requests without the header or cookie are hashed by source address. */
     int of(Request request);
 
     /** The client's address. */
@@ -83,7 +83,7 @@ sealed interface HashBy {
         }
     }
 
-    /** Spreads neighbours over all numbers (the finalizer of MurmurHash3). */
+    /** The finalizer of MurmurHash3. */
     static int mixed(int hash) {
         int mixed = (hash ^ (hash >>> 16)) * 0x85ebca6b;
         mixed = (mixed ^ (mixed >>> 13)) * 0xc2b2ae35;

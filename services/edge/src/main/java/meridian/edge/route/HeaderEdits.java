@@ -12,10 +12,10 @@ import meridian.edge.request.Request;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
-/** Changes of headers: first some go, then others are set, then further ones are added. */
+/** Header edits, applied in the order remove, set, add. */
 record HeaderEdits(List<String> remove, List<Edit> set, List<Edit> add) {
     private static final Pattern TOKEN = Pattern.compile("[!#$%&'*+.^_`|~0-9a-zA-Z-]+");
-    /** They say where a message ends and what the connection is for. Who edits them lets others smuggle requests. */
+    /** Framing and connection headers. Editing them would allow request smuggling. */
     private static final Set<String> OF_THE_CONNECTION = Set.of(
             "connection",
             "content-length",
@@ -39,9 +39,9 @@ record HeaderEdits(List<String> remove, List<Edit> set, List<Edit> add) {
 
     static HeaderEdits read(Fields fields) {
         return new HeaderEdits(
-                fields.values("remove", Kinds.TEXT, "Names of headers that go."),
-                edits(fields.namedValues("set", Template.KIND, "Headers that have this value alone, by name.")),
-                edits(fields.namedValues("add", Template.KIND, "Headers that have this value too, by name.")));
+                fields.values("remove", Kinds.TEXT, "Headers to remove."),
+                edits(fields.namedValues("set", Template.KIND, "Headers to set, replacing existing values, by name.")),
+                edits(fields.namedValues("add", Template.KIND, "Headers to add to existing values, by name.")));
     }
 
     private static List<Edit> edits(Map<String, Template> values) {
@@ -66,8 +66,8 @@ record HeaderEdits(List<String> remove, List<Edit> set, List<Edit> add) {
     }
 
     /**
-     * What others must not say with underscores either. Who writes an underscore here means that header alone: to take out
-     * Content_Length must not take the length from the body.
+     * Headers whose underscore spellings clients may not send either. A name configured with an underscore means only
+     * that header: removing Content_Length must not remove the body's length.
      */
     OwnHeaders own() {
         return new OwnHeaders(Stream.concat(remove.stream(), set.stream().map(Edit::name))

@@ -4,10 +4,10 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * Which hosts a route takes.
+ * The hosts that a route matches.
  *
- * @param name in small letters; behind the star if there is one, and then with the dot that follows it
- * @param open may more stand before it? With an empty name that is any host
+ * @param name lowercase; for a wildcard, the suffix including its leading dot
+ * @param open whether it is a wildcard; with an empty name it matches any host
  */
 record HostPattern(String name, boolean open) {
     static final HostPattern ANY = new HostPattern("", true);

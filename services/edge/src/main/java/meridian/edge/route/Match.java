@@ -13,7 +13,7 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
-/** Which requests a route takes: those that meet all that is said here. An empty list or map says nothing. */
+/** A route's match conditions, all of which must hold. An empty list or map matches everything. */
 record Match(
         List<HostPattern> hosts,
         List<PathPattern> paths,
@@ -36,7 +36,7 @@ record Match(
         listeners = List.copyOf(listeners);
     }
 
-    /** How the client came; behind a proxy that says so, how it came there. */
+    /** The client's scheme; behind a trusted proxy, the one reported by it. */
     enum Scheme {
         HTTP,
         HTTPS
@@ -44,7 +44,9 @@ record Match(
 
     static Match read(Fields fields) {
         return new Match(
-                fields.values("host", Kinds.TEXT, "example.org, *.example.org for all below it, or * for any.").stream()
+                fields
+                        .values("host", Kinds.TEXT, "example.org, *.example.org for its subdomains, or * for any.")
+                        .stream()
                         .map(HostPattern::parse)
                         .toList(),
                 fields
@@ -56,13 +58,13 @@ record Match(
                         .stream()
                         .map(PathPattern::parse)
                         .toList(),
-                fields.values("methods", METHOD, "Where GET is, HEAD is too."),
+                fields.values("methods", METHOD, "GET also matches HEAD."),
                 rules(fields.namedValues(
                         "headers", Kinds.TEXT, "By name: a value, * for any, or ~ and a regular expression.")),
                 rules(fields.namedValues(
                         "query", Kinds.TEXT, "Parameters by name: a value, * for any, or ~ and a regular expression.")),
-                fields.values("listener", Kinds.NAME, "Where requests come in."),
-                fields.optional("scheme", Kind.oneOf(Scheme.class), "How clients come."));
+                fields.values("listener", Kinds.NAME, "The listeners that the request may arrive on."),
+                fields.optional("scheme", Kind.oneOf(Scheme.class), "The client's scheme."));
     }
 
     private static Map<String, ValueRule> rules(Map<String, String> texts) {
@@ -80,7 +82,7 @@ record Match(
                 + paths.getFirst().text();
     }
 
-    /** All but host and path. */
+    /** Checks all conditions but host and path. */
     boolean allows(Request request) {
         return (methods.isEmpty() || allows(request.method()))
                 && (listeners.isEmpty() || listeners.contains(request.listener()))
@@ -116,11 +118,11 @@ record Match(
         try {
             return new QueryStringDecoder(query, false).parameters();
         } catch (IllegalArgumentException _) {
-            return Map.of(); // Not every query is a list of parameters, and then it has none.
+            return Map.of(); // A query that is not a parameter list has no parameters.
         }
     }
 
-    /** Does the other allow all that this allows, as far as that can be told? */
+    /** Whether the other provably matches everything that this matches. */
     boolean isNarrowerThan(Match other) {
         return (other.methods.isEmpty()
                         || (!methods.isEmpty() && methods.stream().allMatch(other::allows)))
@@ -136,13 +138,13 @@ record Match(
                         .anyMatch(rule -> other.getValue().covers(rule)));
     }
 
-    /** The path by which it takes a request. */
+    /** The pattern that matches a path. */
     PathPattern path(String path) {
         for (PathPattern pattern : paths) {
             if (pattern.takes(path)) {
                 return pattern;
             }
         }
-        throw new IllegalArgumentException("the route does not take " + path);
+        throw new IllegalArgumentException("the route does not match " + path);
     }
 }

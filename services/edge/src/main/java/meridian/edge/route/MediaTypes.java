@@ -3,7 +3,7 @@ package meridian.edge.route;
 import java.util.Locale;
 import java.util.Map;
 
-/** What kind of content a file has, by the end of its name. */
+/** Media types by file extension. */
 final class MediaTypes {
     private static final String UNKNOWN = "application/octet-stream";
 

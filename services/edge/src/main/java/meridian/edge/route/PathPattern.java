@@ -14,14 +14,14 @@ import java.util.stream.IntStream;
 import meridian.edge.request.Target;
 
 /**
- * Which paths a route takes: {@code /a}, {@code /a/*} (also {@code /a} itself), {@code /users/{id}/posts}, or a regular
- * expression behind a {@code ~} that the whole path matches.
+ * The paths that a route matches: {@code /a}, {@code /a/*} (also {@code /a} itself), {@code /users/{id}/posts}, or
+ * {@code ~} and a regular expression for the whole path.
  *
- * @param segments what stands between slashes; a name in braces stands for any text that is not empty
- * @param open may more follow?
+ * @param segments the path segments; a name in braces matches any non-empty text
+ * @param open whether more segments may follow
  */
 record PathPattern(String text, List<String> segments, boolean open, Optional<Pattern> regex) {
-    /** What stands for the star, without the slash before it. */
+    /** The capture name of the wildcard, without its leading slash. */
     static final String REST = "rest";
 
     private static final String OPEN_END = "/*";
@@ -33,7 +33,7 @@ record PathPattern(String text, List<String> segments, boolean open, Optional<Pa
 
     static PathPattern parse(String text) {
         if (text.startsWith("~ ")) {
-            // As nginx wants it.
+            // As in nginx.
             return parse("~" + text.substring(1).strip());
         }
         if (text.startsWith("~")) {
@@ -71,11 +71,12 @@ record PathPattern(String text, List<String> segments, boolean open, Optional<Pa
             return regex;
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException(
-                    "path '" + text + "' is no regular expression: " + e.getDescription() + " at " + e.getIndex(), e);
+                    "path '" + text + "' is not a regular expression: " + e.getDescription() + " at " + e.getIndex(),
+                    e);
         }
     }
 
-    /** In the spelling that paths of requests have. */
+    /** Normalized like request paths. */
     private static String segment(String segment, String text) {
         if (PARAMETER.matcher(segment).matches()) {
             return segment;
@@ -106,7 +107,7 @@ record PathPattern(String text, List<String> segments, boolean open, Optional<Pa
         return end(path) >= 0;
     }
 
-    /** Where the segments end in the path, or -1 if it is another path. */
+    /** Where the segments end in the path, or -1 if it does not match. */
     private int end(String path) {
         int at = 0;
         for (String segment : segments) {
@@ -127,7 +128,7 @@ record PathPattern(String text, List<String> segments, boolean open, Optional<Pa
         return slash < 0 ? path.length() : slash;
     }
 
-    /** What {@link #captured} can be asked for. */
+    /** The names that {@link #captured} accepts. */
     Set<String> names() {
         Set<String> names = new LinkedHashSet<>();
         if (regex.isPresent()) {
@@ -147,7 +148,7 @@ record PathPattern(String text, List<String> segments, boolean open, Optional<Pa
         return parameter.substring(1, parameter.length() - 1);
     }
 
-    /** The part of a path that a name stands for; the pattern must take the path. */
+    /** The value of a capture; the pattern must match the path. */
     String captured(String path, String name) {
         if (regex.isPresent()) {
             return group(regex.get().matcher(path), name);

@@ -9,15 +9,15 @@ import java.util.function.Predicate;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
-/** The routes of one host by the segments of their paths, so that few of them are looked at for one request. */
+/** Trie of one host's routes by path segment, so that a request is compared with few of them. */
 final class PathTree {
-    /** Of those that end here, and of those that take all below too: in the order of the file. */
+    /** Exact and prefix routes that end here, in configuration order. */
     private final Place[] closed;
 
     private final Place[] open;
     private final Words<PathTree> below;
     private final @Nullable PathTree parameter;
-    /** The first in the order of the file, of all in this tree. */
+    /** The lowest configuration position in this subtree. */
     private final int first;
 
     private PathTree(Draft draft) {
@@ -30,7 +30,7 @@ final class PathTree {
         this.first = draft.first;
     }
 
-    /** A route, one of its paths, and where it stands in the file. */
+    /** A route, one of its paths, and its position in the configuration. */
     record Place(int order, Route route, PathPattern path) {
         boolean takes(Request request) {
             return (path.regex().isEmpty() || path.takes(request.path()))
@@ -38,7 +38,7 @@ final class PathTree {
         }
     }
 
-    /** @param best what was found elsewhere; what stands behind it in the file is of no interest */
+    /** @param best the best match so far; later routes are irrelevant */
     @Nullable
     Place find(Request request, @Nullable Place best) {
         return first < order(best) ? find(request, 0, best) : best;
@@ -78,7 +78,7 @@ final class PathTree {
         return best;
     }
 
-    /** Is there a place that takes all paths which the pattern takes? Where only trying could tell, the answer is no. */
+    /** Whether one entry matches all paths of the pattern. False if that cannot be decided statically. */
     boolean covers(PathPattern path, Predicate<Place> accepted) {
         return covers(path, 0, accepted);
     }
@@ -106,7 +106,7 @@ final class PathTree {
         return place == null ? Integer.MAX_VALUE : place.order;
     }
 
-    /** A tree that still grows; places must come in the order of the file. */
+    /** Builder of a tree; entries must be added in configuration order. */
     static final class Draft {
         private final List<Place> closed = new ArrayList<>();
         private final List<Place> open = new ArrayList<>();

@@ -10,19 +10,19 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a request demands of the file that it would get (RFC 9110, 13).
+ * The preconditions of a file request (RFC 9110, 13).
  *
- * @param tag of the file, with its quotes, between which there is neither a quote nor a comma
+ * @param tag the file's ETag with its quotes; it contains no other quote and no comma
  */
 record Preconditions(HttpHeaders headers, String tag, Instant modified) {
     private static final String WEAK = "W/";
 
-    /** What follows from them. */
+    /** The result of the evaluation. */
     enum Verdict {
         SEND,
-        /** The client has it already. */
+        /** Not modified. */
         KNOWN,
-        /** It is not what the client wants to go on with. */
+        /** Precondition failed. */
         FAILED
     }
 
@@ -41,8 +41,8 @@ record Preconditions(HttpHeaders headers, String tag, Instant modified) {
     }
 
     /**
-     * May a part be sent? A date is never enough: whoever got a tag, as everybody does here, must show that (RFC 9110,
-     * 13.1.5).
+     * Whether a range may be sent. A date is never enough: a client that got an ETag, as all do here, must send that
+     * (RFC 9110, 13.1.5).
      */
     boolean allowRange() {
         String condition = headers.get(HttpHeaderNames.IF_RANGE);
@@ -57,10 +57,10 @@ record Preconditions(HttpHeaders headers, String tag, Instant modified) {
                 .anyMatch(it -> it.equals("*") || it.equals(tag) || (weakly && it.equals(WEAK + tag)));
     }
 
-    /** @param otherwise the answer when there is no such header or no date in it */
+    /** @param otherwise the result if the header is absent or not a date */
     private boolean isNewerThan(AsciiString header, boolean otherwise) {
         OptionalLong date = date(headers.get(header));
-        // Headers know no parts of seconds.
+        // HTTP dates have whole seconds.
         return date.isEmpty() ? otherwise : modified.getEpochSecond() > date.getAsLong() / 1_000;
     }
 

@@ -20,10 +20,10 @@ import meridian.edge.route.Destination.Folder;
 import meridian.edge.route.Destination.Redirect;
 import meridian.edge.route.Destination.Services;
 
-/** A way that requests take. All event loops use it at once. */
+/** A route, shared by all event loops. */
 public final class Route {
     private static final int PERCENT = 100;
-    /** Browsers take what begins with two slashes, also backward ones, for another host. */
+    /** Browsers treat a leading pair of slashes or backslashes as another host. */
     private static final Pattern SLASHES = Pattern.compile("^[/\\\\]{2,}");
 
     private final RouteConfig config;
@@ -39,8 +39,8 @@ public final class Route {
         this.dice = new AtomicInteger((int) randomness.nextLong());
         this.leads = switch (config.destination()) {
             case Services(var shares) -> split(shares);
-            case Redirect redirect -> request -> new Action.Answer(reply(redirect, request));
-            case Fixed(var reply) -> always(new Action.Answer(reply));
+            case Redirect redirect -> request -> new Action.Respond(reply(redirect, request));
+            case Fixed(var reply) -> always(new Action.Respond(reply));
             case Folder folder -> files(new StaticFiles(folder, disk));
         };
     }
@@ -58,7 +58,7 @@ public final class Route {
             return always(new Action.ToService(shares.getFirst().service()));
         }
         Split split = new Split(shares);
-        // Mixed once more, or each service would see only a part of the hashes if it balances by the same ones.
+        // Mixed again, or a service that balances by the same hash would see only part of its range.
         return config.hashBy()
                 .<Leads>map(by -> request -> split.at(HashBy.mixed(by.of(request) + 1)))
                 .orElse(_ -> split.at(roll()));
@@ -68,7 +68,7 @@ public final class Route {
         return request -> new Action.Files(files, request, target(request).path());
     }
 
-    /** Cheap, and guessed by whoever sees some of them: nothing secret depends on it. */
+    /** Cheap and predictable: nothing secret depends on it. */
     private int roll() {
         return HashBy.mixed(dice.getAndIncrement());
     }
@@ -77,7 +77,7 @@ public final class Route {
         return config.name();
     }
 
-    /** With what this route does differently: timeout, longest body, retries. */
+    /** Includes the route's overrides: timeout, maximum body size, retries. */
     public RouteConfig config() {
         return config;
     }
@@ -87,9 +87,9 @@ public final class Route {
     }
 
     /**
-     * Ask once per request: a split without a hash to go by throws the dice each time.
+     * Call once per request: a split without a hash key is random each time.
      *
-     * @throws IllegalArgumentException as {@link #uri}, where files are behind a rewrite
+     * @throws IllegalArgumentException as {@link #uri}, for files behind a rewrite
      */
     public Action action(Request request) {
         return leads.action(request);
@@ -110,7 +110,7 @@ public final class Route {
         return new Reply(status, headers, Bytes.EMPTY);
     }
 
-    /** The service that gets a copy of this request and whose answer nobody waits for. Ask once per request. */
+    /** The service that this request is mirrored to. Call once per request. */
     public Optional<String> mirror(Request request) {
         if (mirror.isEmpty()) {
             return mirror;
@@ -120,9 +120,9 @@ public final class Route {
     }
 
     /**
-     * What the origin is asked for: path and query in their one spelling.
+     * The normalized path and query for the origin.
      *
-     * @throws IllegalArgumentException when a rewrite makes no path of what it captured; the request is a bad one then
+     * @throws IllegalArgumentException if the rewrite yields an invalid path; it is a bad request then
      */
     public String uri(Request request) {
         return target(request).uri();
@@ -135,14 +135,14 @@ public final class Route {
         return request.target().at(config.rewrite().get().fill(request, match(), request.headers()));
     }
 
-    /** @param toOrigin already with what the gateway itself adds, such as X-Request-Id */
+    /** @param toOrigin already with the gateway's own headers, such as X-Request-Id */
     public void editRequest(Request request, HttpHeaders toOrigin) {
         own.removeLookalikesFrom(toOrigin);
         config.requestHeaders().apply(request, match(), toOrigin);
     }
 
-    /** For answers of origins, of files, and those that the gateway gives by itself; not for shared headers. */
-    public void editAnswer(Request request, HttpHeaders answer) {
-        config.responseHeaders().apply(request, match(), answer);
+    /** For origin responses, files and local replies; not for shared headers. */
+    public void editResponse(Request request, HttpHeaders response) {
+        config.responseHeaders().apply(request, match(), response);
     }
 }

@@ -9,12 +9,12 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /**
- * One route as it stands in the file. What only the router needs is for this package alone.
+ * Configuration of one route. What only the router needs is package-private.
  *
- * @param timeout in place of the service's: from the head of the request to the end of the answer
- * @param bodyMax in bytes, in place of what holds for all routes
- * @param guard besides the one for all routes
- * @param retries may requests be sent again, as far as the service allows it?
+ * @param timeout overrides the service's: from the request headers to the end of the response
+ * @param bodyMax in bytes; overrides the global limit
+ * @param guard in addition to the global one
+ * @param retries whether requests may be retried, as far as the service allows
  */
 public record RouteConfig(
         String name,
@@ -43,36 +43,34 @@ public record RouteConfig(
     }
 
     public static RouteConfig read(Fields fields) {
-        Match match = fields.group("match", Match::read, "Which requests come here; without it, all.");
+        Match match = fields.group("match", Match::read, "The requests that the route matches; all if absent.");
         return new RouteConfig(
-                fields.optional("name", Kinds.TEXT, "What logs and metrics call it; else what it matches.")
+                fields.optional("name", Kinds.TEXT, "Its name in logs and metrics; by default its match.")
                         .orElseGet(match::toString),
                 match,
                 destination(fields),
                 fields.optional(
                         "rewrite", Template.KIND, "The path for the origin or below the folder, such as /v2/{rest}."),
-                fields.group("request-headers", HeaderEdits::read, "Changes of what the origin gets."),
-                fields.group("response-headers", HeaderEdits::read, "Changes of what the client gets."),
-                fields.optionalGroup("mirror", Mirror::read, "Sends copies of requests to another service."),
+                fields.group("request-headers", HeaderEdits::read, "Edits of the request headers."),
+                fields.group("response-headers", HeaderEdits::read, "Edits of the response headers."),
+                fields.optionalGroup("mirror", Mirror::read, "Mirrors requests to another service."),
                 fields.optional(
-                        "hash-by",
-                        HashBy.KIND,
-                        "Of a split, what requests have in common that always go the same way."),
-                fields.optional("timeout", Kinds.DURATION, "How long a request may take, in place of the service's."),
-                fields.optional("body-max", Kinds.BYTES, "How long a request's body may be, in place of the general."),
-                fields.value("retries", Kinds.YES_OR_NO, "true", "May requests be sent again where that is safe?"),
+                        "hash-by", HashBy.KIND, "For a split, the hash key that keeps requests on the same service."),
+                fields.optional("timeout", Kinds.DURATION, "The request timeout; overrides the service's."),
+                fields.optional("body-max", Kinds.BYTES, "The maximum request body size; overrides the global one."),
+                fields.value("retries", Kinds.YES_OR_NO, "true", "Whether requests are retried where that is safe."),
                 fields.optionalGroup("guard", GuardConfig::read, "Access rules and rate limits."));
     }
 
     private static Destination destination(Fields fields) {
         List<Destination.Share> split =
                 fields.groups("split", Destination.Share::read, "Several services that share the requests.");
-        Optional<String> service = fields.optional("service", Kinds.SERVICE, "The service that answers.");
+        Optional<String> service = fields.optional("service", Kinds.SERVICE, "The target service.");
         List<Destination> given = Stream.of(
                         service.map(it -> new Destination.Services(List.of(new Destination.Share(it, 1)))),
                         split.isEmpty() ? Optional.<Destination>empty() : Optional.of(new Destination.Services(split)),
-                        fields.optionalGroup("redirect", Destination.Redirect::read, "Sends clients elsewhere."),
-                        fields.optionalGroup("answer", Destination.Fixed::read, "The gateway's own answer."),
+                        fields.optionalGroup("redirect", Destination.Redirect::read, "Redirects clients."),
+                        fields.optionalGroup("answer", Destination.Fixed::read, "A fixed response from the gateway."),
                         fields.optionalGroup("files", Destination.Folder::read, "Static files."))
                 .<Destination>flatMap(Optional::stream)
                 .toList();

@@ -13,10 +13,10 @@ import meridian.base.Randomness;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the way that a request takes. All event loops use it at once. */
+/** Finds the route of a request. Shared by all event loops. */
 public final class Router {
     private final List<Route> routes;
-    /** By whole names, and by what stands behind a star. */
+    /** By exact name, and by wildcard suffix. */
     private final Words<PathTree> hosts;
 
     private final Words<PathTree> domains;
@@ -24,8 +24,8 @@ public final class Router {
     private final PathTree anywhere;
 
     /**
-     * @param disk where static files lie
-     * @param randomness asked only now, for seeds
+     * @param disk for static files
+     * @param randomness used only here, for seeds
      */
     public Router(List<RouteConfig> configs, Disk disk, Randomness randomness) {
         routes = configs.stream()
@@ -58,12 +58,12 @@ public final class Router {
         return new Words<>(trees);
     }
 
-    /** All of them, in the order of the file. */
+    /** In configuration order. */
     public List<Route> routes() {
         return routes;
     }
 
-    /** The first route in the order of the file that takes the request, or null if none does. */
+    /** The first matching route in configuration order, or null. */
     public @Nullable Route find(Request request) {
         String host = request.host();
         PathTree.@Nullable Place found = anywhere.find(request, null);
@@ -81,7 +81,7 @@ public final class Router {
         return tree == null ? best : tree.find(request, best);
     }
 
-    /** Sentences about routes that work but can hardly be meant so, such as one that no request ever reaches. */
+    /** Warnings about valid but probably unintended routes, such as unreachable ones. */
     public List<String> warnings() {
         List<String> warnings = new ArrayList<>();
         Set<String> names = new HashSet<>();
@@ -105,7 +105,7 @@ public final class Router {
         return warnings;
     }
 
-    /** Is there nothing left of what a route takes after the earlier ones took theirs? */
+    /** Whether earlier routes shadow this one completely. */
     private boolean isTakenBefore(int order, Match match) {
         Predicate<PathTree.Place> accepted = place ->
                 place.order() < order && match.isNarrowerThan(place.route().match());
@@ -115,7 +115,7 @@ public final class Router {
                         .allMatch(path -> trees.stream().anyMatch(tree -> tree.covers(path, accepted))));
     }
 
-    /** The routes of all hosts among which those of the pattern are. */
+    /** The trees of all host patterns that cover this one. */
     private List<PathTree> treesFor(HostPattern host) {
         String name = host.name();
         List<@Nullable PathTree> trees = new ArrayList<>();

@@ -14,23 +14,22 @@ import meridian.base.Disk.Found;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 
-/** A file that was chosen for a request: what is sent of it, by the conditions and ranges of RFC 9110. */
+/** The file selected for a request. Applies the preconditions and ranges of RFC 9110. */
 record Selected(Found file, String type, Optional<Encoding> encoding, Destination.Folder config) {
     FileReply reply(Request request) {
-        HttpHeaders asked = request.headers();
-        Preconditions conditions = new Preconditions(asked, tag(), file.modified());
+        HttpHeaders requested = request.headers();
+        Preconditions conditions = new Preconditions(requested, tag(), file.modified());
         return switch (conditions.verdict()) {
             case FAILED ->
                 new FileReply(
-                        Reply.of(
-                                HttpResponseStatus.PRECONDITION_FAILED,
-                                "The file has changed: ask again without If-*."),
+                        Reply.of(HttpResponseStatus.PRECONDITION_FAILED, "The file has changed: retry without If-*."),
                         Optional.empty());
             case KNOWN -> whole(HttpResponseStatus.NOT_MODIFIED, validators(), 0);
             case SEND -> {
                 boolean partly = request.method().equals(HttpMethod.GET) && conditions.allowRange();
                 yield send(
-                        request, partly ? ByteRange.of(asked.get(HttpHeaderNames.RANGE), file.size()) : ByteRange.ALL);
+                        request,
+                        partly ? ByteRange.of(requested.get(HttpHeaderNames.RANGE), file.size()) : ByteRange.ALL);
             }
         };
     }
@@ -54,7 +53,7 @@ record Selected(Found file, String type, Optional<Encoding> encoding, Destinatio
                 new FileReply(
                         Reply.of(
                                         HttpResponseStatus.REQUESTED_RANGE_NOT_SATISFIABLE,
-                                        "The file has " + file.size() + " bytes: ask for some of these.")
+                                        "The file has " + file.size() + " bytes: request a range within it.")
                                 .with(HttpHeaderNames.CONTENT_RANGE, "bytes */" + file.size()),
                         Optional.empty());
         };
@@ -70,7 +69,7 @@ record Selected(Found file, String type, Optional<Encoding> encoding, Destinatio
                 reply, length == 0 ? Optional.empty() : Optional.of(new FileReply.Part(file.real(), offset, length)));
     }
 
-    /** What a client needs to ask again, and caches to know for whom this is. */
+    /** The validators and caching headers. */
     private HttpHeaders validators() {
         HttpHeaders headers = new DefaultHttpHeaders()
                 .set(HttpHeaderNames.ETAG, tag())

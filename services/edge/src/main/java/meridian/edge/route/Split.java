@@ -2,10 +2,10 @@ package meridian.edge.route;
 
 import java.util.List;
 
-/** Gives each service its share of all numbers. */
+/** Weighted traffic split: gives each service a share of the hash range. */
 final class Split {
     private final Action[] actions;
-    /** Where the share of each one ends. */
+    /** The end of each service's share. */
     private final long[] ends;
 
     Split(List<Destination.Share> shares) {

@@ -12,13 +12,13 @@ import meridian.base.Disk.Found;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 
-/** The files of one folder. Nothing outside of it is ever sent, whatever is asked for and wherever links lead. */
+/** Serves the files of one folder. Nothing outside it is ever served, regardless of request paths and links. */
 final class StaticFiles {
-    /** The one name with a dot in front that is meant for everybody (RFC 8615). */
+    /** The only public name with a leading dot (RFC 8615). */
     private static final String WELL_KNOWN = ".well-known";
 
     private static final FileReply METHOD_REFUSED = new FileReply(
-            Reply.of(HttpResponseStatus.METHOD_NOT_ALLOWED, "Files can only be read: ask with GET or HEAD.")
+            Reply.of(HttpResponseStatus.METHOD_NOT_ALLOWED, "Files are read-only: use GET or HEAD.")
                     .with(HttpHeaderNames.ALLOW, "GET, HEAD"),
             Optional.empty());
     private static final FileReply NOTHING_THERE = new FileReply(
@@ -36,7 +36,7 @@ final class StaticFiles {
         if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
             return METHOD_REFUSED;
         }
-        // Asked for each time, because a new release is often another link.
+        // Resolved each time, because a deployment often switches a link.
         Optional<Path> root = disk.find(config.folder()).map(Found::real);
         return root.flatMap(it -> reply(request, it, path)).orElse(NOTHING_THERE);
     }
@@ -55,7 +55,7 @@ final class StaticFiles {
         return name.or(() -> config.fallback().map(Path::of)).flatMap(it -> send(request, root, it));
     }
 
-    /** Without the slash, the links on the page would lead to its folder's neighbours. */
+    /** Without the slash, the page's relative links would resolve against the parent folder. */
     private static FileReply toFolder(Request request) {
         String query = request.target().query().map(it -> "?" + it).orElse("");
         Reply moved = Route.moved(HttpResponseStatus.PERMANENT_REDIRECT, request.path() + "/" + query);
@@ -73,7 +73,7 @@ final class StaticFiles {
         return disk.find(root.resolve(name)).filter(it -> it.real().startsWith(root));
     }
 
-    /** What a path means below the folder; nothing if no file for everybody can be called so. */
+    /** Resolves a path below the folder; empty if it cannot name a public file. */
     private static Optional<Path> name(String path) {
         Path name = Path.of("");
         int at = 1;

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import meridian.edge.request.Request;
 import meridian.server.config.Kind;
 
-/** A text with names in braces that stand for parts of a request. Braces around anything else are only braces. */
+/** A template whose names in braces stand for parts of a request. Other braces are literal. */
 record Template(String text, List<Part> parts) {
     private static final Pattern NAME = Pattern.compile("\\{([a-zA-Z0-9][a-zA-Z0-9-]*)}");
 
@@ -45,7 +45,7 @@ record Template(String text, List<Part> parts) {
         return new Template(text, List.copyOf(parts));
     }
 
-    /** @param where for whoever wrote it */
+    /** @param where the location for error messages */
     void check(String where, List<PathPattern> paths) {
         for (Part part : parts) {
             for (PathPattern path : paths) {
@@ -59,7 +59,7 @@ record Template(String text, List<Part> parts) {
         }
     }
 
-    /** @param headers that are being edited, where the request's id is looked for first */
+    /** @param headers the headers being edited, where the request id is looked up first */
     String fill(Request request, Match match, HttpHeaders headers) {
         if (parts.size() == 1 && parts.getFirst() instanceof Plain) {
             return text;

@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
 
 /**
- * What a header or a parameter must say: {@code *} for anything, a regular expression behind a {@code ~} that the whole
- * value matches, or the value itself.
+ * Matcher for a header or parameter value: {@code *} for anything, {@code ~} and a regular expression for the whole
+ * value, or the exact value.
  */
 record ValueRule(String text, Optional<Pattern> regex) {
     private static final String ANY = "*";
@@ -20,11 +20,11 @@ record ValueRule(String text, Optional<Pattern> regex) {
             return new ValueRule(text, Optional.of(Pattern.compile(text.substring(1))));
         } catch (PatternSyntaxException e) {
             throw new IllegalArgumentException(
-                    "'" + text + "' is no regular expression: " + e.getDescription() + " at " + e.getIndex(), e);
+                    "'" + text + "' is not a regular expression: " + e.getDescription() + " at " + e.getIndex(), e);
         }
     }
 
-    /** Patterns are only equal to themselves, but their texts say all. */
+    /** Patterns have identity equality, so their texts are compared. */
     @Override
     public boolean equals(Object other) {
         return other instanceof ValueRule rule && text.equals(rule.text);

@@ -8,7 +8,7 @@ import java.util.Optional;
 import meridian.edge.request.Request;
 import meridian.server.config.Kind;
 
-/** What templates can say about any request. */
+/** Template variables available for every request. */
 enum Variable {
     CLIENT,
     HOST,

@@ -3,14 +3,14 @@ package meridian.edge.route;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Finds what belongs to a word that is a part of a longer text, without cutting it out. */
+/** A map that looks up substrings without allocating them. */
 final class Words<T> {
     private static final int FACTOR = 31;
 
     private final @Nullable Slot<T>[] slots;
 
     Words(Map<String, T> values) {
-        // Never more than half full, so that a word which is not there is soon known not to be.
+        // At most half full, so that misses are fast.
         slots = slots(Integer.highestOneBit(Math.max(1, values.size())) * 4);
         values.forEach((word, value) -> {
             int at = hash(word, 0, word.length()) & (slots.length - 1);

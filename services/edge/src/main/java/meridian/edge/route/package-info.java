@@ -1,4 +1,4 @@
-/** Which way a request takes, and what is done to it there. Nothing here talks to origins. */
+/** Routing and request rewriting. Nothing here connects to origins. */
 @NullMarked
 package meridian.edge.route;
 

@@ -8,11 +8,11 @@ import meridian.edge.balance.Balancer;
 import meridian.edge.balance.Endpoint;
 import org.jspecify.annotations.Nullable;
 
-/** Who may be asked at the moment. It never changes; another one takes its place. */
+/** Immutable snapshot of the endpoints that may receive requests. */
 final class ActiveEndpoints {
     static final ActiveEndpoints EMPTY = new ActiveEndpoints(List.of(), null);
 
-    /** So often the balancer is asked for another one before the least busy is taken. */
+    /** How often the balancer is consulted before the least busy endpoint is taken. */
     private static final int ASKS = 3;
 
     private final List<ServiceEndpoint> serving;
@@ -34,7 +34,7 @@ final class ActiveEndpoints {
         return serving;
     }
 
-    /** Takes a place at an endpoint, at one that was tried only if no other has room; null if none has. */
+    /** Reserves a request slot at an endpoint, at a tried one only if all others are full; null if all are full. */
     @Nullable
     ServiceEndpoint enter(int hash, List<Endpoint> tried, int requestsMax) {
         if (balancer == null) {

@@ -4,8 +4,8 @@ import meridian.base.Invariant;
 import meridian.edge.balance.Endpoint;
 
 /**
- * A place at an endpoint, held from its choice until {@link #ended} is called, once and in any case. It stays on one event
- * loop.
+ * A request slot at an endpoint, held until {@link #ended} is called, which must happen exactly once. Confined to one
+ * event loop.
  */
 public final class Attempt implements Choice {
     private static final int FAILED_FROM = 500;
@@ -31,30 +31,30 @@ public final class Attempt implements Choice {
         return member.endpoint();
     }
 
-    /** The head of the answer came; not for interim ones (1xx). */
-    public void answered(int newStatus) {
+    /** The response headers arrived; not for interim responses (1xx). */
+    public void responded(int newStatus) {
         long now = service.nanos();
         status = newStatus;
         latencyNanos = now - begun;
-        service.answered(now, latencyNanos);
+        service.responded(now, latencyNanos);
     }
 
     public void ended(AttemptOutcome ending) {
         Invariant.check(!over, "an attempt ended twice");
         over = true;
-        boolean isAnswered = status != 0;
+        boolean hasResponse = status != 0;
         boolean isBroken =
                 switch (ending) {
                     case COMPLETE, CLIENT_LEFT -> false;
                     case CONNECT_FAILED, TIMED_OUT, BROKEN -> true;
                 };
-        if (!isAnswered && !isBroken) {
+        if (!hasResponse && !isBroken) {
             member.endpoint().ended();
             service.left(retry);
             return;
         }
         long now = service.nanos();
-        long latency = isAnswered ? latencyNanos : now - begun;
+        long latency = hasResponse ? latencyNanos : now - begun;
         boolean isUnanswered = isBroken || (status >= BAD_GATEWAY && status <= GATEWAY_TIMEOUT);
         boolean isFailed = isBroken || status >= FAILED_FROM;
         member.endpoint().ended(now, latency, isFailed);

@@ -1,13 +1,13 @@
 package meridian.edge.service;
 
-/** How an attempt ended, and so what it says about the endpoint. */
+/** The outcome of an attempt, and what it implies about the endpoint. */
 public enum AttemptOutcome {
-    /** The whole answer came. */
+    /** The whole response arrived. */
     COMPLETE,
-    /** The client went away, or somebody else answered first: nothing was learned about the endpoint. */
+    /** The client disconnected, or another attempt won: nothing was learned about the endpoint. */
     CLIENT_LEFT,
     CONNECT_FAILED,
     TIMED_OUT,
-    /** The connection broke, or what came was no answer. */
+    /** The connection broke, or the response was invalid. */
     BROKEN
 }

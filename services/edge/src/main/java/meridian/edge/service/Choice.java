@@ -2,8 +2,8 @@ package meridian.edge.service;
 
 import meridian.edge.request.Reply;
 
-/** What a service says to a request. */
+/** The result of choosing an endpoint for a request. */
 public sealed interface Choice permits Choice.None, Attempt {
-    /** Nobody can take it now. */
+    /** No endpoint is available. */
     record None(Reply reply) implements Choice {}
 }

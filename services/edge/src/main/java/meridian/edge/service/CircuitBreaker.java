@@ -8,7 +8,7 @@ import meridian.base.Ticker;
 import meridian.edge.request.Reply;
 import org.jspecify.annotations.Nullable;
 
-/** How much is under way at a whole service, and whether more may come. */
+/** Circuit breaker for a service: limits its requests in flight. */
 final class CircuitBreaker {
     private static final int ALL = 100;
 
@@ -46,10 +46,10 @@ final class CircuitBreaker {
                 most,
                 config.retries(),
                 concurrency,
-                refusal("The service " + service + " has as many requests under way as breaker.requests-max allows ("
+                refusal("The service " + service + " has as many requests in flight as breaker.requests-max allows ("
                         + most + "): try again soon."),
                 refusal("The service " + service
-                        + " answers more slowly than it can, so its concurrency limit was lowered: try again soon."));
+                        + " responds more slowly than it can, so its concurrency limit was lowered: try again soon."));
     }
 
     static Reply refusal(String text) {
@@ -57,9 +57,9 @@ final class CircuitBreaker {
     }
 
     /**
-     * Counts a request in, or says why not.
+     * Admits a request, or returns the refusal.
      *
-     * @param share the part of the limits that is open to it, in percent
+     * @param share the percentage of the limits available to it
      */
     @Nullable
     Reply enter(int share, boolean isRetry) {
@@ -86,14 +86,14 @@ final class CircuitBreaker {
         }
     }
 
-    void answered(long now, long latencyNanos) {
+    void responded(long now, long latencyNanos) {
         ConcurrencyLimit concurrency = bounds.concurrency;
         if (concurrency != null) {
-            concurrency.answered(now, latencyNanos, active.get());
+            concurrency.responded(now, latencyNanos, active.get());
         }
     }
 
-    /** With a budget of 100 %, always: who asks is not active now, but will be both active and a retry. */
+    /** Always true with a budget of 100 %: the caller is not active now, but will be both active and a retry. */
     boolean mayRetry() {
         RetryConfig config = bounds.retries;
         long share = (active.get() + 1L) * config.budgetPercent() / ALL;
@@ -108,7 +108,7 @@ final class CircuitBreaker {
         return retries.get();
     }
 
-    /** The lower one of the limit that is set and the one that finds itself. */
+    /** The lower of the configured and the adaptive limit. */
     int limit() {
         Bounds now = bounds;
         return now.concurrency == null ? now.requestsMax : Math.min(now.requestsMax, now.concurrency.current());

@@ -5,10 +5,10 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /**
- * A limit on requests under way that finds itself: it falls when answers take longer than they must.
+ * Adaptive concurrency limit: it falls when latency rises.
  *
- * @param window how long latencies are gathered until the limit moves
- * @param tolerance how much longer than the fastest answers may take until the limit falls
+ * @param window how long latencies are sampled before the limit is updated
+ * @param tolerance the multiple of the lowest latency above which the limit falls
  */
 public record ConcurrencyConfig(int limitMin, int limitMax, Duration window, double tolerance) {
     public ConcurrencyConfig {
@@ -17,8 +17,8 @@ public record ConcurrencyConfig(int limitMin, int limitMax, Duration window, dou
                     + ": lower the first or raise the second");
         }
         if (tolerance < 1) {
-            throw new IllegalArgumentException("tolerance " + tolerance
-                    + " asks answers to be faster than the fastest: choose 1 or more, such as 1.5");
+            throw new IllegalArgumentException(
+                    "tolerance " + tolerance + " is below the lowest latency: choose 1 or more, such as 1.5");
         }
     }
 
@@ -27,7 +27,10 @@ public record ConcurrencyConfig(int limitMin, int limitMax, Duration window, dou
                 fields.value("limit-min", Kinds.COUNT, "10", "The limit never falls below this."),
                 fields.value("limit-max", Kinds.COUNT, "1000", "The limit never rises above this."),
                 fields.value(
-                        "window", Kinds.DURATION, "200ms", "How long latencies are gathered until the limit moves."),
+                        "window",
+                        Kinds.DURATION,
+                        "200ms",
+                        "How long latencies are sampled before the limit is updated."),
                 fields.value(
                         "tolerance",
                         Kinds.FACTOR,

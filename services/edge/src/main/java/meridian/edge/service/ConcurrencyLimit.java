@@ -6,11 +6,12 @@ import java.util.concurrent.atomic.LongAdder;
 import meridian.base.Ticker;
 
 /**
- * A limit that falls by the gradient between the fastest and the latest answers, and rises slowly while it is used (after
- * the gradient algorithm of Netflix' concurrency-limits). Fastest is the lowest mean of a window, not one lucky request.
+ * Adaptive concurrency limit. It falls by the gradient between the minimum and the current latency, and rises slowly
+ * while it is used (after the gradient algorithm of Netflix's concurrency-limits). The minimum is the lowest mean of a
+ * window, not of a single request.
  */
 final class ConcurrencyLimit {
-    /** How long a fastest time is believed; twice that at most. */
+    /** How long a minimum latency stays valid; twice that at most. */
     private static final Duration BELIEF = Duration.ofSeconds(30);
 
     private static final int SAMPLES_MIN = 10;
@@ -47,8 +48,8 @@ final class ConcurrencyLimit {
         return current;
     }
 
-    /** @param active how many requests are under way */
-    void answered(long now, long latencyNanos, int active) {
+    /** @param active the number of requests in flight */
+    void responded(long now, long latencyNanos, int active) {
         samples.increment();
         nanos.add(latencyNanos);
         long end = windowEnd.get();
@@ -80,7 +81,7 @@ final class ConcurrencyLimit {
         current = (int) limit;
     }
 
-    /** For one window the queue is let run dry: otherwise the time spent in it would slowly pass for the fastest. */
+    /** Drains the queue for one window; otherwise queueing time would creep into the minimum latency. */
     private void pollAgain(long now) {
         believedSince = now;
         fastestBefore = fastest;

@@ -6,15 +6,15 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 
 /**
- * Where endpoints are found that the file does not list.
+ * Service discovery settings.
  *
- * @param name for DNS a host with its port, or a service record such as {@code _http._tcp.example.org}
+ * @param name for DNS a host and port, or an SRV record such as {@code _http._tcp.example.org}
  */
 public record Discovery(By by, String name) {
     private static final Kind<String> NAME =
             Kind.of("a name; for dns with a port, such as api.example.org:80", "api.example.org:80", text -> text);
 
-    /** Who knows. */
+    /** The discovery source. */
     public enum By {
         DNS,
         /** The replicated store, for gateways inside a node. */
@@ -27,7 +27,7 @@ public record Discovery(By by, String name) {
         }
     }
 
-    /** The name for which the endpoints found there have certificates: their addresses have none. */
+    /** The name in the certificates of discovered endpoints, which do not cover their addresses. */
     Optional<String> host() {
         return by == By.DNS && DnsName.parse(name) instanceof DnsName.Host(Address address)
                 ? Optional.of(address.host())
@@ -38,8 +38,6 @@ public record Discovery(By by, String name) {
         return new Discovery(
                 fields.value("by", Kind.oneOf(By.class), "dns", "Service discovery."),
                 fields.required(
-                        "name",
-                        NAME,
-                        "For dns: a host with its port, or a service record such as _http._tcp.example.org."));
+                        "name", NAME, "For dns: a host and port, or an SRV record such as _http._tcp.example.org."));
     }
 }

@@ -7,11 +7,11 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /**
- * How names are looked up.
+ * DNS resolver settings.
  *
- * @param servers whom to ask; those of the machine if there are none
- * @param refreshMin names are asked for no more often, whatever their time to live, and again after this when it failed
- * @param refreshMax names are asked for no less often
+ * @param servers the name servers; the system's if empty
+ * @param refreshMin the minimum refresh interval regardless of TTL, and the retry delay
+ * @param refreshMax the maximum refresh interval
  */
 public record DnsConfig(List<Address> servers, Duration timeout, Duration refreshMin, Duration refreshMax) {
     public DnsConfig {
@@ -25,9 +25,9 @@ public record DnsConfig(List<Address> servers, Duration timeout, Duration refres
     public static DnsConfig read(Fields fields) {
         return new DnsConfig(
                 fields.values("servers", Kinds.ADDRESS, "Name servers with their ports; the machine's own if absent."),
-                fields.value("timeout", Kinds.DURATION, "2s", "How long a name server may take."),
-                fields.value("refresh-min", Kinds.DURATION, "1s", "Names are looked up no more often than this."),
-                fields.value("refresh-max", Kinds.DURATION, "1m", "Names are looked up at least this often."));
+                fields.value("timeout", Kinds.DURATION, "2s", "Timeout of a DNS query."),
+                fields.value("refresh-min", Kinds.DURATION, "1s", "The minimum interval between lookups of a name."),
+                fields.value("refresh-max", Kinds.DURATION, "1m", "The maximum interval between lookups of a name."));
     }
 
     Duration refresh(long timeToLiveSeconds) {

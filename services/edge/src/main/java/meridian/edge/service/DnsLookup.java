@@ -18,7 +18,7 @@ import java.util.function.Function;
 import meridian.base.Address;
 import meridian.edge.balance.Place;
 
-/** Asks once for a name, and waits for the answer. */
+/** One blocking DNS lookup. */
 final class DnsLookup {
     private static final int WEIGHT_MAX = 1_000;
 
@@ -28,10 +28,10 @@ final class DnsLookup {
         this.resolver = resolver;
     }
 
-    /** @param places in one order, whatever the order of the answer */
-    record Answer(List<Place> places, long timeToLiveSeconds) {}
+    /** @param places sorted, regardless of the order in the response */
+    record Response(List<Place> places, long timeToLiveSeconds) {}
 
-    /** Nothing is known: an error, or no such name. */
+    /** The lookup failed, or the name does not exist. */
     static final class NotFound extends Exception {
         NotFound(String message) {
             super(message);
@@ -42,41 +42,41 @@ final class DnsLookup {
 
     private record Found<T>(List<T> values, long timeToLiveSeconds) {}
 
-    Answer find(DnsName name) throws NotFound, InterruptedException {
+    Response find(DnsName name) throws NotFound, InterruptedException {
         return switch (name) {
             case DnsName.Host(Address address) -> hosts(address.host(), address.port(), 1);
             case DnsName.Srv(String service) -> servers(service);
         };
     }
 
-    /** Only the servers of the best priority count; health checks and outliers say who of them is well. */
-    private Answer servers(String service) throws NotFound, InterruptedException {
-        Found<Server> found = ask(service, DnsRecordType.SRV, DnsLookup::server);
+    /** Only the targets with the best priority are used; health checks and outlier detection choose among them. */
+    private Response servers(String service) throws NotFound, InterruptedException {
+        Found<Server> found = request(service, DnsRecordType.SRV, DnsLookup::server);
         int best = found.values().stream().mapToInt(Server::priority).min().orElseThrow();
         List<Place> places = new ArrayList<>();
         long timeToLive = found.timeToLiveSeconds();
         for (Server server : found.values()) {
             if (server.priority() == best) {
-                Answer hosts = hosts(server.host(), server.port(), Math.clamp(server.weight(), 1, WEIGHT_MAX));
+                Response hosts = hosts(server.host(), server.port(), Math.clamp(server.weight(), 1, WEIGHT_MAX));
                 places.addAll(hosts.places());
                 timeToLive = Math.min(timeToLive, hosts.timeToLiveSeconds());
             }
         }
-        return new Answer(sorted(places), timeToLive);
+        return new Response(sorted(places), timeToLive);
     }
 
-    /** By IPv4 if the host has it, else by IPv6: who has both is still one endpoint. */
-    private Answer hosts(String host, int port, int weight) throws NotFound, InterruptedException {
+    /** IPv4 if the host has it, else IPv6: a dual-stack host is still one endpoint. */
+    private Response hosts(String host, int port, int weight) throws NotFound, InterruptedException {
         Found<String> found;
         try {
-            found = ask(host, DnsRecordType.A, DnsLookup::host);
+            found = request(host, DnsRecordType.A, DnsLookup::host);
         } catch (NotFound _) {
-            found = ask(host, DnsRecordType.AAAA, DnsLookup::host);
+            found = request(host, DnsRecordType.AAAA, DnsLookup::host);
         }
         List<Place> places = found.values().stream()
                 .map(one -> new Place(new Address(one, port), weight, ""))
                 .toList();
-        return new Answer(sorted(places), found.timeToLiveSeconds());
+        return new Response(sorted(places), found.timeToLiveSeconds());
     }
 
     private static List<Place> sorted(List<Place> places) {
@@ -86,7 +86,7 @@ final class DnsLookup {
                 .toList();
     }
 
-    private <T> Found<T> ask(String name, DnsRecordType type, Function<ByteBuf, T> reader)
+    private <T> Found<T> request(String name, DnsRecordType type, Function<ByteBuf, T> reader)
             throws NotFound, InterruptedException {
         List<DnsRecord> records;
         try {
@@ -96,19 +96,19 @@ final class DnsLookup {
             throw new NotFound(String.valueOf(cause.getMessage()));
         }
         try {
-            List<DnsRawRecord> answers = records.stream()
+            List<DnsRawRecord> responses = records.stream()
                     .filter(record -> record.type().equals(type))
                     .filter(DnsRawRecord.class::isInstance)
                     .map(DnsRawRecord.class::cast)
                     .toList();
-            if (answers.isEmpty()) {
+            if (responses.isEmpty()) {
                 throw new NotFound(name + " has no " + type.name() + " records");
             }
             long timeToLive =
-                    answers.stream().mapToLong(DnsRecord::timeToLive).min().orElseThrow();
+                    responses.stream().mapToLong(DnsRecord::timeToLive).min().orElseThrow();
             return new Found<>(
-                    answers.stream()
-                            .map(answer -> reader.apply(answer.content()))
+                    responses.stream()
+                            .map(response -> reader.apply(response.content()))
                             .toList(),
                     timeToLive);
         } catch (IndexOutOfBoundsException e) {

@@ -2,12 +2,12 @@ package meridian.edge.service;
 
 import meridian.base.Address;
 
-/** What DNS is asked for. */
+/** The name in a DNS query. */
 sealed interface DnsName {
     /** The addresses of a host, all with one port. */
     record Host(Address address) implements DnsName {}
 
-    /** A service record, which says ports and weights too (RFC 2782). */
+    /** An SRV record, which also has ports and weights (RFC 2782). */
     record Srv(String name) implements DnsName {}
 
     static DnsName parse(String text) {

@@ -12,7 +12,7 @@ import meridian.edge.balance.Place;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Looks names up in DNS, again and again as their time to live says. */
+/** Resolves names by DNS, and refreshes them according to their TTL. */
 public final class DnsResolver implements EndpointResolver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DnsResolver.class);
 
@@ -20,7 +20,7 @@ public final class DnsResolver implements EndpointResolver, AutoCloseable {
     private final DnsNameResolver resolver;
     private final DnsLookup lookup;
 
-    /** @param builder for what asks name servers */
+    /** @param builder for the DNS client */
     public DnsResolver(DnsConfig config, DnsNameResolverBuilder builder) {
         this.config = config;
         builder.queryTimeoutMillis(config.timeout().toMillis());
@@ -47,17 +47,17 @@ public final class DnsResolver implements EndpointResolver, AutoCloseable {
             while (true) {
                 Duration pause = config.refreshMin();
                 try {
-                    DnsLookup.Answer answer = lookup.find(parsed);
-                    pause = config.refresh(answer.timeToLiveSeconds());
+                    DnsLookup.Response response = lookup.find(parsed);
+                    pause = config.refresh(response.timeToLiveSeconds());
                     isFailing = false;
-                    if (!answer.places().equals(known)) {
-                        known = answer.places();
+                    if (!response.places().equals(known)) {
+                        known = response.places();
                         listener.accept(known);
                     }
                 } catch (DnsLookup.NotFound e) {
                     if (!isFailing) {
                         LOG.warn(
-                                "Cannot look up {}, so its {} known endpoints stay: {}",
+                                "Failed to resolve {}; keeping its {} known endpoints: {}",
                                 name,
                                 known.size(),
                                 e.getMessage());
@@ -67,7 +67,7 @@ public final class DnsResolver implements EndpointResolver, AutoCloseable {
                 TimeUnit.NANOSECONDS.sleep(pause.toNanos());
             }
         } catch (InterruptedException _) {
-            // Nobody wants to know any more.
+            // The watch was closed.
         }
     }
 

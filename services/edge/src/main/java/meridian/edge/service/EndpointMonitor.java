@@ -13,7 +13,7 @@ import meridian.edge.balance.Place;
 import meridian.server.config.Kind;
 import org.jspecify.annotations.Nullable;
 
-/** Looks after the endpoints of a service on a thread of its own: who there is, who is well, who is left alone. */
+/** Background thread for a service's endpoints: discovery, health checks and outlier detection. */
 final class EndpointMonitor implements AutoCloseable {
     private static final Executor VIRTUAL_THREADS =
             task -> Thread.ofVirtual().name("health-check").start(task);
@@ -31,7 +31,8 @@ final class EndpointMonitor implements AutoCloseable {
     private volatile @Nullable Thread thread;
     private volatile boolean closed;
 
-    EndpointMonitor(String service, ServiceConfig config, ServiceEndpoints members, Ticker ticker, Randomness randomness) {
+    EndpointMonitor(
+            String service, ServiceConfig config, ServiceEndpoints members, Ticker ticker, Randomness randomness) {
         this.service = service;
         this.config = config;
         this.members = members;
@@ -53,7 +54,7 @@ final class EndpointMonitor implements AutoCloseable {
         HealthChecks newCheckups = isStarted ? healthChecks(newConfig) : null;
         boolean isElsewhere = !newConfig.discovery().equals(config.discovery());
         if (isElsewhere) {
-            // Requests need somebody to go to until the directory has answered.
+            // Requests need endpoints until discovery has responded.
             found = endpointResolver == null ? List.of() : places();
         }
         config = newConfig;
@@ -126,7 +127,7 @@ final class EndpointMonitor implements AutoCloseable {
         }
     }
 
-    /** @return when there is something to do again */
+    /** @return the time of the next run */
     long maintain(long now) {
         long next = members.maintain(now);
         HealthChecks current = healthChecks;

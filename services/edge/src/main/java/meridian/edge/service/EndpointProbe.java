@@ -11,7 +11,7 @@ import meridian.base.Bytes;
 import meridian.base.Ticker;
 import org.jspecify.annotations.Nullable;
 
-/** Asks in the way that the configuration says. */
+/** Runs the configured kind of health check. */
 final class EndpointProbe implements Probe {
     private final HealthConfig health;
     private final ServiceConfig config;
@@ -27,16 +27,16 @@ final class EndpointProbe implements Probe {
 
     private @Nullable SslContext tls() {
         return config.tls()
-                .map(settings -> settings.context(speaksHttp2() ? Protocol.HTTP2 : Protocol.HTTP1))
+                .map(settings -> settings.context(usesHttp2() ? Protocol.HTTP2 : Protocol.HTTP1))
                 .orElse(null);
     }
 
-    private boolean speaksHttp2() {
+    private boolean usesHttp2() {
         return health.by() == HealthConfig.By.GRPC || config.protocol() == Protocol.HTTP2;
     }
 
     @Override
-    public void ask(Address endpoint, Duration timeout) throws IOException {
+    public void request(Address endpoint, Duration timeout) throws IOException {
         Address address =
                 health.port().map(port -> new Address(endpoint.host(), port)).orElse(endpoint);
         try (ProbeConnection conversation = new ProbeConnection(address, timeout, ticker)) {
@@ -64,12 +64,12 @@ final class EndpointProbe implements Probe {
         }
     }
 
-    /** Perhaps the endpoint is well, and only the certificates have been renewed since they were read. */
+    /** The endpoint may be healthy, and the certificates renewed since they were loaded. */
     private void readFilesAgain() {
         try {
             tls = tls();
         } catch (IllegalArgumentException _) {
-            // They are just being replaced. The next check that fails comes here again.
+            // They are being replaced. The next failed check retries.
         }
     }
 
@@ -77,20 +77,20 @@ final class EndpointProbe implements Probe {
         int bodyMax = health.text().isPresent() ? ProbeRequest.BODY_MAX : 0;
         ProbeRequest question = new ProbeRequest(
                 HttpMethod.GET, health.path(), host(address), EmptyHttpHeaders.INSTANCE, Bytes.EMPTY, bodyMax);
-        ProbeRequest.Answer answer =
-                speaksHttp2() ? Http2Probe.ask(conversation, question, tls != null) : question.ask(conversation);
-        if (!health.accepts(answer.status())) {
-            throw new IOException("it answered " + answer.status() + " to " + health.path());
+        ProbeRequest.Response response =
+                usesHttp2() ? Http2Probe.request(conversation, question, tls != null) : question.request(conversation);
+        if (!health.accepts(response.status())) {
+            throw new IOException("it answered " + response.status() + " to " + health.path());
         }
         Optional<String> text = health.text();
-        if (text.isPresent() && !answer.body().toUtf8().contains(text.get())) {
+        if (text.isPresent() && !response.body().toUtf8().contains(text.get())) {
             throw new IOException("its answer to " + health.path() + " has no '" + text.get() + "' in it");
         }
     }
 
     private void grpc(ProbeConnection conversation, Address address) throws IOException {
         ProbeRequest question = GrpcHealth.question(health.grpcService(), host(address));
-        GrpcHealth.check(Http2Probe.ask(conversation, question, tls != null));
+        GrpcHealth.check(Http2Probe.request(conversation, question, tls != null));
     }
 
     private String host(Address address) {

@@ -4,17 +4,16 @@ import java.util.List;
 import java.util.function.Consumer;
 import meridian.edge.balance.Place;
 
-/** Knows where the endpoints of a name are, and hears when that changes. */
+/** Endpoint discovery: resolves a name and watches it for changes. */
 public interface EndpointResolver {
     /**
-     * Never waits. What cannot be found out changes nothing: the listener hears only what is certain.
+     * Never blocks. A failed lookup changes nothing: the listener gets only definite results.
      *
-     * @param listener gets all places there are, first as soon as they are known, then when they change; never on an event
-     *     loop and never two lists at once
+     * @param listener gets all endpoints, initially and on each change; never on an event loop and never concurrently
      */
     Watch watch(String name, Consumer<List<Place>> listener);
 
-    /** Somebody's interest in a name. */
+    /** A subscription to a name. */
     interface Watch extends AutoCloseable {
         @Override
         void close();

@@ -3,7 +3,7 @@ package meridian.edge.service;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
-/** How an endpoint answered: what all event loops count, and what was made of it when it was last judged. */
+/** Outlier statistics of an endpoint: counters shared by all event loops, and the result of the last evaluation. */
 final class EndpointStats {
     private final LongAdder ended = new LongAdder();
     private final LongAdder failed = new LongAdder();
@@ -17,13 +17,13 @@ final class EndpointStats {
     private volatile double errorRate;
     private volatile double meanNanos;
 
-    /** @return how many requests in a row had no useful answer */
+    /** @return the number of consecutive requests without a usable response */
     int add(long latency, boolean isFailed, boolean isUnanswered) {
         ended.increment();
         if (isFailed) {
             failed.increment();
         } else {
-            // Who fails at once is not fast, and must not make the others look slow.
+            // An endpoint that fails immediately is not fast, and must not make the others look slow.
             latencyNanos.add(latency);
         }
         if (isUnanswered) {
@@ -36,11 +36,11 @@ final class EndpointStats {
     }
 
     /**
-     * Looks at what came since the last time; to be called by one thread at a time.
+     * Evaluates the requests since the last call; one thread at a time.
      *
-     * @return were there enough requests to say something?
+     * @return whether there were enough requests
      */
-    boolean judge(int requestsMin) {
+    boolean check(int requestsMin) {
         long endedNow = ended.sum();
         long since = endedNow - endedBefore;
         if (since < requestsMin) {
@@ -48,9 +48,9 @@ final class EndpointStats {
         }
         long failedNow = failed.sum();
         long latencyNow = latencyNanos.sum();
-        long answered = since - (failedNow - failedBefore);
+        long responded = since - (failedNow - failedBefore);
         errorRate = since == 0 ? 0 : (double) (failedNow - failedBefore) / since;
-        meanNanos = answered == 0 ? 0 : (double) (latencyNow - latencyBefore) / answered;
+        meanNanos = responded == 0 ? 0 : (double) (latencyNow - latencyBefore) / responded;
         known = true;
         endedBefore = endedNow;
         failedBefore = failedNow;
@@ -58,16 +58,16 @@ final class EndpointStats {
         return true;
     }
 
-    /** After a time in which nobody asked it, only what comes from now on counts. */
-    void forgive() {
+    /** Resets the statistics after a period without requests. */
+    void resetFailures() {
         unansweredInRow.set(0);
-        judge(0);
+        check(0);
         known = false;
         errorRate = 0;
         meanNanos = 0;
     }
 
-    /** Was it ever judged, or since it was forgiven? */
+    /** Whether it has been evaluated since the start or the last reset. */
     boolean isKnown() {
         return known;
     }
@@ -81,7 +81,7 @@ final class EndpointStats {
         return errorRate;
     }
 
-    /** Of useful answers; 0 if there were none. */
+    /** Of successful responses; 0 if there were none. */
     double meanNanos() {
         return meanNanos;
     }

@@ -10,7 +10,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import meridian.base.Bytes;
 
-/** The question and the answer of {@code grpc.health.v1.Health/Check}: one field each, so no library is needed. */
+/** Request and response of {@code grpc.health.v1.Health/Check}: one field each, so no library is needed. */
 final class GrpcHealth {
     private static final String PATH = "/grpc.health.v1.Health/Check";
     private static final String STATUS = "grpc-status";
@@ -46,7 +46,7 @@ final class GrpcHealth {
         return out.toByteArray();
     }
 
-    /** A byte that says it is not compressed, and the length. */
+    /** Prefixes the compression flag (off) and the length. */
     private static Bytes framed(byte[] message) {
         return Bytes.wrap(ByteBuffer.allocate(PREFIX + message.length)
                 .put((byte) 0)
@@ -55,13 +55,13 @@ final class GrpcHealth {
                 .array());
     }
 
-    static void check(ProbeRequest.Answer answer) throws IOException {
-        String status = answer.headers().get(STATUS);
+    static void check(ProbeRequest.Response response) throws IOException {
+        String status = response.headers().get(STATUS);
         if (!"0".equals(status)) {
             throw new IOException(
-                    "it answered HTTP " + answer.status() + " and gRPC status " + (status == null ? "none" : status));
+                    "it answered HTTP " + response.status() + " and gRPC status " + (status == null ? "none" : status));
         }
-        Bytes body = answer.body();
+        Bytes body = response.body();
         boolean hasStatus = body.length() >= PREFIX + 2 && body.at(PREFIX) == STATUS_FIELD;
         int serving = hasStatus ? body.at(PREFIX + 1) : 0;
         if (serving != SERVING) {

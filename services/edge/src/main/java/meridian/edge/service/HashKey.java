@@ -11,13 +11,12 @@ import meridian.server.config.Kind;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which requests belong together, for balancers that send these to the same endpoint. A request without the header or
- * cookie counts by its client.
+ * The hash key for consistent hashing. A request without the header or cookie is hashed by its client.
  *
- * @param name of the header or cookie; empty for the others
+ * @param name of the header or cookie; empty for other kinds
  */
 public record HashKey(By by, String name) {
-    /** What they have in common. */
+    /** The kind of key. */
     public enum By {
         CLIENT,
         HOST,
@@ -72,12 +71,12 @@ public record HashKey(By by, String name) {
         return null;
     }
 
-    /** Without the port, which is another one for each connection. */
+    /** Without the port, which differs per connection. */
     private static int client(Request request) {
         return request.client().address().getAddress().hashCode();
     }
 
-    /** Spreads what is close together over all numbers, and finds the next choice for the same request. */
+    /** Mixes a hash; also derives the next choice for the same request. */
     static int mix(int hash) {
         int mixed = (hash ^ (hash >>> 16)) * 0x85ebca6b;
         mixed = (mixed ^ (mixed >>> 13)) * 0xc2b2ae35;

@@ -8,11 +8,11 @@ import java.util.concurrent.Executor;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
 
-/** Asks the endpoints of a service whether they are well, each at its own times and not too many at once. */
+/** Active health checks of a service's endpoints, individually scheduled and with limited concurrency. */
 final class HealthChecks {
     private static final double PERCENT = 100;
 
-    /** When all places for checks are taken it looks again after this. */
+    /** The polling interval while the concurrency limit is reached. */
     private static final long FULL_PAUSE_NANOS = 10_000_000;
 
     private final HealthConfig config;
@@ -41,9 +41,9 @@ final class HealthChecks {
     }
 
     /**
-     * Begins the checks whose time has come.
+     * Starts the checks that are due.
      *
-     * @return when it wants to be called again
+     * @return the time of the next call
      */
     long maintain(long now) {
         List<ServiceEndpoint> ready = new ArrayList<>();
@@ -60,7 +60,7 @@ final class HealthChecks {
             long time = due.getOrDefault(member, now);
             if (time - now <= 0 && running < config.checksMax()) {
                 running++;
-                // Put off for longer than the check can take, which then says when the next one is.
+                // Postponed beyond the check's timeout; the check schedules the next one when it completes.
                 time = now + 2 * config.timeout().toNanos();
                 due.put(member, time);
                 ready.add(member);
@@ -73,9 +73,9 @@ final class HealthChecks {
     private void check(ServiceEndpoint member) {
         String why = null;
         try {
-            probe.ask(member.endpoint().place().address(), config.timeout());
+            probe.request(member.endpoint().place().address(), config.timeout());
         } catch (Exception e) {
-            // Codecs throw what they like, declared or not, for what is not their protocol.
+            // Codecs throw arbitrary, even undeclared, exceptions on foreign protocols.
             why = e.getMessage() == null ? e.toString() : e.getMessage();
         }
         members.checked(member, config, why);

@@ -8,19 +8,19 @@ import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /**
- * How endpoints are asked whether they are well.
+ * Active health check settings.
  *
  * @param path for HTTP
- * @param host what is said to be the host; the endpoint's address if absent
- * @param statuses that are right; all from 200 to 299 if there are none
- * @param text must stand in the first 32 KiB of the answer's body
- * @param grpcService whose health is asked for; all of the server if empty
- * @param port another than the one for requests
- * @param jitterPercent by how much an interval may be longer, so that not all gateways ask at once
- * @param healthyAfter so many good answers in a row make it well; the first good one of all does so at once
- * @param unhealthyAfter so many bad answers in a row make it unhealthy; the first answer of all does so at once
- * @param checksMax so many are asked at the same time
- * @param panicPercent when fewer are well than this, all are sent requests; 0 to do so only when none is
+ * @param host the Host header; the endpoint's address if absent
+ * @param statuses that count as healthy; 200 to 299 if empty
+ * @param text must occur in the first 32 KiB of the response body
+ * @param grpcService the service to check; the whole server if empty
+ * @param port if different from the traffic port
+ * @param jitterPercent by how much an interval may be longer, so that gateways do not check in step
+ * @param healthyAfter consecutive successes that mark it healthy; the very first success does so at once
+ * @param unhealthyAfter consecutive failures that mark it unhealthy; a failed first check does so at once
+ * @param checksMax concurrent checks
+ * @param panicPercent if fewer are healthy, all get requests; 0 to do so only when none is
  */
 public record HealthConfig(
         By by,
@@ -40,13 +40,13 @@ public record HealthConfig(
     private static final int GOOD_FROM = 200;
     private static final int GOOD_TO = 299;
 
-    /** What counts as a sign of life. */
+    /** The kind of health check. */
     public enum By {
-        /** An answer to a request. */
+        /** An HTTP response. */
         HTTP,
-        /** A connection. */
+        /** A TCP connection. */
         TCP,
-        /** The answer of the standard service {@code grpc.health.v1.Health}. */
+        /** A response of the standard service {@code grpc.health.v1.Health}. */
         GRPC
     }
 
@@ -59,18 +59,17 @@ public record HealthConfig(
 
     public static HealthConfig read(Fields fields) {
         return new HealthConfig(
-                fields.value("by", Kind.oneOf(By.class), "http", "What counts as a sign of life."),
-                fields.value("path", Kinds.TEXT, "/", "For http: what is asked for."),
-                fields.optional("host", Kinds.TEXT, "For http and grpc: the host to name; the endpoint if absent."),
-                fields.values("statuses", Kinds.STATUS, "For http: the right answers; 200 to 299 if absent."),
-                fields.optional("text", Kinds.TEXT, "For http: must stand in the first 32 KiB of the answer."),
+                fields.value("by", Kind.oneOf(By.class), "http", "The kind of health check."),
+                fields.value("path", Kinds.TEXT, "/", "For http: the request path."),
+                fields.optional("host", Kinds.TEXT, "For http and grpc: the Host header; the endpoint if absent."),
+                fields.values("statuses", Kinds.STATUS, "For http: the expected statuses; 200 to 299 if absent."),
+                fields.optional("text", Kinds.TEXT, "For http: must occur in the first 32 KiB of the response."),
                 fields.value(
-                        "grpc-service", Kinds.TEXT, "", "For grpc: whose health to ask for; the server's if absent."),
-                fields.optional("port", Kinds.COUNT, "Another port than the one for requests."),
+                        "grpc-service", Kinds.TEXT, "", "For grpc: the service to check; the whole server if absent."),
+                fields.optional("port", Kinds.COUNT, "The port to check, if not the traffic port."),
                 fields.value("interval", Kinds.DURATION, "5s", "The time between two checks of an endpoint."),
-                fields.value(
-                        "jitter", Kinds.PERCENT, "10", "By how many percent an interval may be longer, at random."),
-                fields.value("timeout", Kinds.DURATION, "2s", "How long a check may take."),
+                fields.value("jitter", Kinds.PERCENT, "10", "Random jitter added to the interval, in percent."),
+                fields.value("timeout", Kinds.DURATION, "2s", "Timeout of a check."),
                 fields.value(
                         "healthy-after",
                         Kinds.COUNT,
@@ -81,7 +80,7 @@ public record HealthConfig(
                         Kinds.COUNT,
                         "3",
                         "Failed checks in a row after which an endpoint is unhealthy."),
-                fields.value("checks-max", Kinds.COUNT, "32", "So many endpoints are checked at the same time."),
+                fields.value("checks-max", Kinds.COUNT, "32", "Maximum concurrent checks."),
                 fields.value(
                         "panic",
                         Kinds.PERCENT,

@@ -17,34 +17,35 @@ import io.netty.handler.codec.http2.Http2ResetFrame;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 
-/** Sends a {@link ProbeRequest} by HTTP/2, spoken from the first byte. */
+/** Sends a {@link ProbeRequest} over HTTP/2 with prior knowledge. */
 final class Http2Probe {
     private Http2Probe() {}
 
-    /** Opens streams; what comes passes through. */
+    /** Opens streams; inbound frames pass through. */
     private static final class Streams extends Http2ChannelDuplexHandler {}
 
-    static ProbeRequest.Answer ask(ProbeConnection conversation, ProbeRequest question, boolean isSecure) throws IOException {
+    static ProbeRequest.Response request(ProbeConnection conversation, ProbeRequest question, boolean isSecure)
+            throws IOException {
         Streams streams = new Streams();
         conversation.speak(Http2FrameCodecBuilder.forClient().build(), streams);
         Http2FrameStream stream = streams.newStream();
         boolean hasBody = !question.body().isEmpty();
-        conversation.say(new DefaultHttp2HeadersFrame(head(question, isSecure), !hasBody).stream(stream));
+        conversation.send(new DefaultHttp2HeadersFrame(head(question, isSecure), !hasBody).stream(stream));
         if (hasBody) {
             ByteBuf content = Unpooled.wrappedBuffer(question.body().array());
-            conversation.say(new DefaultHttp2DataFrame(content, true).stream(stream));
+            conversation.send(new DefaultHttp2DataFrame(content, true).stream(stream));
         }
-        ProbeRequest.Answer answer = new ProbeRequest.Answer();
+        ProbeRequest.Response response = new ProbeRequest.Response();
         boolean isOver = false;
-        while (!isOver && !answer.suffices(question)) {
-            Object frame = conversation.hear();
+        while (!isOver && !response.suffices(question)) {
+            Object frame = conversation.receive();
             try {
-                isOver = take(frame, answer);
+                isOver = take(frame, response);
             } finally {
                 ReferenceCountUtil.release(frame);
             }
         }
-        return answer;
+        return response;
     }
 
     private static Http2Headers head(ProbeRequest question, boolean isSecure) {
@@ -58,25 +59,25 @@ final class Http2Probe {
         return head;
     }
 
-    /** @return was that the end? */
-    private static boolean take(Object frame, ProbeRequest.Answer answer) throws IOException {
+    /** @return whether the response is complete */
+    private static boolean take(Object frame, ProbeRequest.Response response) throws IOException {
         return switch (frame) {
             case Http2HeadersFrame head -> {
                 CharSequence status = head.headers().status();
                 if (status != null) {
-                    answer.begin(Integer.parseInt(status.toString()));
+                    response.begin(Integer.parseInt(status.toString()));
                     head.headers().remove(Http2Headers.PseudoHeaderName.STATUS.value());
                 }
-                head.headers().forEach(one -> answer.headers().add(one.getKey(), one.getValue()));
+                head.headers().forEach(one -> response.headers().add(one.getKey(), one.getValue()));
                 yield head.isEndStream();
             }
             case Http2DataFrame data -> {
-                answer.add(data.content());
+                response.add(data.content());
                 yield data.isEndStream();
             }
             case Http2ResetFrame reset -> throw new IOException("it reset the stream with error " + reset.errorCode());
-            case Http2GoAwayFrame away -> throw new IOException("it goes away with error " + away.errorCode());
-            // Settings, pings and windows are the codec's business.
+            case Http2GoAwayFrame away -> throw new IOException("it sent GOAWAY with error " + away.errorCode());
+            // The codec handles settings, pings and window updates.
             default -> false;
         };
     }

@@ -5,15 +5,15 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /**
- * When an endpoint is left alone for a while because it does worse than the others.
+ * Outlier detection settings: when an endpoint is temporarily ejected.
  *
- * @param interval how often they are compared
- * @param unansweredMax so many requests in a row without an answer, or with 502, 503 or 504, are one too many
- * @param errorPercent so many failures, and twice as many as the others have, are too many
- * @param slowFactor so many times the median latency of the others is too slow
- * @param requestsMin fewer say nothing about errors or latency
- * @param time how long it is left alone the first time; it grows with each time that follows soon
- * @param shareMax how many percent may be left alone at once; 0 for none. Of two or more it is one at least
+ * @param interval between comparisons
+ * @param unansweredMax consecutive requests without a response, or with 502, 503 or 504, that cause an ejection
+ * @param errorPercent the failure rate that causes an ejection, if it is twice that of the others
+ * @param slowFactor the multiple of the others' median latency that causes an ejection
+ * @param requestsMin the minimum requests for evaluating errors and latency
+ * @param time the first ejection time; it grows with repeated ejections
+ * @param shareMax the percentage that may be ejected at once; 0 for none. At least one of two or more endpoints
  */
 public record OutlierConfig(
         Duration interval,
@@ -40,7 +40,7 @@ public record OutlierConfig(
                         "unanswered-max",
                         Kinds.COUNT,
                         "5",
-                        "Consecutive failures (no answer, or 502, 503, 504) after which an endpoint is ejected."),
+                        "Consecutive failures (no response, or 502, 503, 504) after which an endpoint is ejected."),
                 fields.value(
                         "errors",
                         Kinds.PERCENT,
@@ -51,9 +51,16 @@ public record OutlierConfig(
                         Kinds.FACTOR,
                         "5",
                         "Latency, as a multiple of the others' median, for which an endpoint is ejected."),
-                fields.value("requests-min", Kinds.COUNT, "20", "Fewer requests say nothing about errors or latency."),
                 fields.value(
-                        "time", Kinds.DURATION, "30s", "The first ejection of an endpoint; later ones are longer."),
+                        "requests-min",
+                        Kinds.COUNT,
+                        "20",
+                        "The minimum number of requests for evaluating errors and latency."),
+                fields.value(
+                        "time",
+                        Kinds.DURATION,
+                        "30s",
+                        "The duration of an endpoint's first ejection; later ones are longer."),
                 fields.value("time-max", Kinds.DURATION, "5m", "The longest ejection."),
                 fields.value(
                         "share-max",
@@ -62,7 +69,7 @@ public record OutlierConfig(
                         "The largest percentage of endpoints that may be ejected at the same time; 0 for none."));
     }
 
-    /** How many of so many endpoints may be left alone. */
+    /** How many of this many endpoints may be ejected. */
     int most(int endpoints) {
         return endpoints < 2 || shareMax == 0 ? 0 : Math.max(1, endpoints * shareMax / ALL);
     }

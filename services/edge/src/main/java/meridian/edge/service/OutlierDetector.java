@@ -7,9 +7,9 @@ import java.util.Locale;
 import java.util.stream.DoubleStream;
 import org.jspecify.annotations.Nullable;
 
-/** Finds endpoints that do worse than the others. */
+/** Outlier detection: finds endpoints that perform worse than the others. */
 final class OutlierDetector {
-    /** Less than this is not worth an ejection, however many times the others' latency it is. */
+    /** A smaller latency difference causes no ejection, whatever the ratio. */
     private static final double SLOWER_BY_NANOS = 5e6;
 
     private static final double TIMES_AS_MANY_ERRORS = 2;
@@ -21,25 +21,26 @@ final class OutlierDetector {
         this.config = config;
     }
 
-    /** @param why for people */
+    /** @param why a human-readable reason */
     record Suspect(ServiceEndpoint member, double severity, String why) {}
 
-    /** Those who fail to answer, at any time. */
+    /** Endpoints with too many consecutive failures; checked at any time. */
     List<Suspect> silent(List<ServiceEndpoint> members) {
         List<Suspect> suspects = new ArrayList<>();
         for (ServiceEndpoint member : members) {
             int inRow = member.stats().unansweredInRow();
             if (!member.isEjected() && inRow >= config.unansweredMax()) {
-                suspects.add(new Suspect(member, Double.MAX_VALUE, inRow + " requests in a row had no useful answer"));
+                suspects.add(
+                        new Suspect(member, Double.MAX_VALUE, inRow + " consecutive requests had no usable response"));
             }
         }
         return suspects;
     }
 
-    /** Those who were worse than the others since the last comparison, the worst first. */
+    /** Endpoints that did worse than the others since the last comparison, worst first. */
     List<Suspect> worse(List<ServiceEndpoint> members) {
         List<ServiceEndpoint> judged = members.stream()
-                .filter(member -> !member.isEjected() && member.stats().judge(config.requestsMin()))
+                .filter(member -> !member.isEjected() && member.stats().check(config.requestsMin()))
                 .toList();
         List<Suspect> suspects = new ArrayList<>();
         for (ServiceEndpoint member : judged) {
@@ -60,7 +61,7 @@ final class OutlierDetector {
         return suspects;
     }
 
-    /** When all fail the requests are to blame, or something behind the endpoints. */
+    /** If all fail, the cause is the requests or a shared dependency. */
     private @Nullable Suspect failing(ServiceEndpoint member, List<EndpointStats> others) {
         double errors = member.stats().errorRate();
         double usual = median(others.stream().mapToDouble(EndpointStats::errorRate));
@@ -80,7 +81,7 @@ final class OutlierDetector {
                 : null;
     }
 
-    /** The lower one of two in the middle; 0 of none. */
+    /** The lower median; 0 if empty. */
     private static double median(DoubleStream values) {
         double[] sorted = values.sorted().toArray();
         return sorted.length == 0 ? 0 : sorted[(sorted.length - 1) / 2];

@@ -6,14 +6,14 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /**
- * Which requests are refused first when a limit comes near.
+ * Load shedding priorities: which requests are refused first near a limit.
  *
- * @param header says {@code low}, {@code normal} or {@code high}; without one all requests are equal
- * @param lowPercent the part of a limit that is open to low ones
- * @param normalPercent the part of a limit that is open to normal ones
+ * @param header holds {@code low}, {@code normal} or {@code high}; if absent all requests are equal
+ * @param lowPercent the share of a limit available to low-priority requests
+ * @param normalPercent the share of a limit available to normal requests
  */
 public record PriorityConfig(Optional<String> header, int lowPercent, int normalPercent) {
-    /** The share of who may use a limit to its end. */
+    /** The share of requests that may use the whole limit. */
     static final int ALL = 100;
 
     public PriorityConfig {
@@ -28,12 +28,12 @@ public record PriorityConfig(Optional<String> header, int lowPercent, int normal
                 fields.optional(
                         "header",
                         Kinds.TEXT,
-                        "The header in which a request says low, normal or high; without one all are equal."),
-                fields.value("low", Kinds.PERCENT, "70", "The part of each limit that is open to low requests."),
-                fields.value("normal", Kinds.PERCENT, "90", "The part of each limit that is open to normal requests."));
+                        "The header with a request's priority (low, normal or high); if absent all are equal."),
+                fields.value("low", Kinds.PERCENT, "70", "The share of each limit available to low-priority requests."),
+                fields.value("normal", Kinds.PERCENT, "90", "The share of each limit available to normal requests."));
     }
 
-    /** The part of each limit that is open to a request with these headers, in percent. */
+    /** The percentage of each limit available to a request with these headers. */
     int share(HttpHeaders headers) {
         if (header.isEmpty()) {
             return ALL;

@@ -4,13 +4,13 @@ import java.io.IOException;
 import java.time.Duration;
 import meridian.base.Address;
 
-/** One way to find out whether an endpoint is well. */
+/** One kind of health check. */
 @FunctionalInterface
 interface Probe {
     /**
-     * Waits for the answer, so never on an event loop.
+     * Blocks, so never call it on an event loop.
      *
-     * @throws IOException if it is not well; the message says why
+     * @throws IOException with the reason, if the endpoint is unhealthy
      */
-    void ask(Address address, Duration timeout) throws IOException;
+    void request(Address address, Duration timeout) throws IOException;
 }

@@ -20,8 +20,8 @@ import meridian.base.Ticker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection for one question, in straight-line code: the bytes go through a plain socket, and the gateway's own codecs
- * make messages of them. All of it together has one deadline.
+ * A blocking connection for one health check: a plain socket, with the gateway's own codecs. One deadline covers all of
+ * it.
  */
 final class ProbeConnection implements AutoCloseable {
     private static final int CHUNK = 8_192;
@@ -44,27 +44,27 @@ final class ProbeConnection implements AutoCloseable {
         }
     }
 
-    /** @param peer whom the certificate must be for */
+    /** @param peer the name that the certificate must match */
     void secure(SslContext context, Address peer) {
         SslHandler tls = context.newHandler(codec.alloc(), peer.host(), peer.port());
         codec.pipeline().addLast(tls);
     }
 
     void speak(ChannelHandler... handlers) {
-        codec.pipeline().addLast(handlers).addLast(new Troubles());
+        codec.pipeline().addLast(handlers).addLast(new ErrorHandler());
     }
 
     EmbeddedChannel codec() {
         return codec;
     }
 
-    void say(Object message) throws IOException {
+    void send(Object message) throws IOException {
         codec.writeOutbound(message);
         flush();
     }
 
-    /** The next message; whoever gets it releases it. */
-    Object hear() throws IOException {
+    /** The next message; the caller releases it. */
+    Object receive() throws IOException {
         InputStream in = socket.getInputStream();
         byte[] chunk = new byte[CHUNK];
         while (true) {
@@ -82,18 +82,18 @@ final class ProbeConnection implements AutoCloseable {
         }
     }
 
-    /** The end of a connection may be the end of a message. */
+    /** EOF may end a message. */
     private Object last() throws IOException {
         codec.finish();
         Object message = codec.readInbound();
         if (message == null) {
-            throw new IOException("it closed the connection without an answer");
+            throw new IOException("it closed the connection without a response");
         }
         return message;
     }
 
-    /** Keeps the first thing that went wrong. The channel itself would log all others with their stacks. */
-    private final class Troubles extends ChannelInboundHandlerAdapter {
+    /** Records the first error. The channel would log all others with stack traces. */
+    private final class ErrorHandler extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
             error = error == null ? cause : error;
@@ -131,7 +131,7 @@ final class ProbeConnection implements AutoCloseable {
         try {
             socket.close();
         } catch (IOException _) {
-            // Nothing more is wanted of it.
+            // It is no longer needed.
         }
     }
 }

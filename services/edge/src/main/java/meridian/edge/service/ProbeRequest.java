@@ -19,21 +19,21 @@ import java.io.IOException;
 import meridian.base.Bytes;
 
 /**
- * A small request that a check sends.
+ * A health check request.
  *
- * @param host for the Host header or its like in HTTP/2
- * @param bodyMax so much of the answer's body is waited for; 0 if its head says enough
+ * @param host for the Host header or :authority
+ * @param bodyMax how much of the response body to wait for; 0 if the headers suffice
  */
 record ProbeRequest(HttpMethod method, String path, String host, HttpHeaders headers, Bytes body, int bodyMax) {
-    /** Less than what HTTP/2 sends without being asked for more. */
+    /** Less than HTTP/2's initial flow control window. */
     static final int BODY_MAX = 32_768;
 
     static final String AGENT = "meridian-health";
 
     private static final int FINAL_FROM = 200;
 
-    /** What is heard until it is enough. */
-    static final class Answer {
+    /** Collects as much of the response as is needed. */
+    static final class Response {
         private final HttpHeaders headers = new DefaultHttpHeaders();
         private final ByteBuf body = Unpooled.buffer();
         private int status;
@@ -42,7 +42,7 @@ record ProbeRequest(HttpMethod method, String path, String host, HttpHeaders hea
             return status;
         }
 
-        /** With the trailers, if these were waited for. */
+        /** Includes the trailers, if they were awaited. */
         HttpHeaders headers() {
             return headers;
         }
@@ -66,8 +66,8 @@ record ProbeRequest(HttpMethod method, String path, String host, HttpHeaders hea
         }
     }
 
-    /** Asks by HTTP/1.1. */
-    Answer ask(ProbeConnection conversation) throws IOException {
+    /** Sends it over HTTP/1.1. */
+    Response request(ProbeConnection conversation) throws IOException {
         conversation.speak(new HttpClientCodec());
         DefaultFullHttpRequest request =
                 new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, method, path, Unpooled.wrappedBuffer(body.array()));
@@ -76,31 +76,31 @@ record ProbeRequest(HttpMethod method, String path, String host, HttpHeaders hea
                 .set(HttpHeaderNames.HOST, host)
                 .set(HttpHeaderNames.USER_AGENT, AGENT)
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-        conversation.say(request);
-        Answer answer = new Answer();
+        conversation.send(request);
+        Response response = new Response();
         boolean isOver = false;
-        while (!isOver && !answer.suffices(this)) {
-            Object part = conversation.hear();
+        while (!isOver && !response.suffices(this)) {
+            Object part = conversation.receive();
             try {
-                isOver = take(part, answer);
+                isOver = take(part, response);
             } finally {
                 ReferenceCountUtil.release(part);
             }
         }
-        return answer;
+        return response;
     }
 
-    /** @return was that the end? The one of an interim answer is not. */
-    private static boolean take(Object part, Answer answer) throws IOException {
+    /** @return whether the final response is complete */
+    private static boolean take(Object part, Response response) throws IOException {
         if (part instanceof HttpObject message && message.decoderResult().isFailure()) {
-            throw new IOException("what it answers is not HTTP");
+            throw new IOException("its response is not HTTP");
         }
         if (part instanceof HttpResponse head) {
-            answer.begin(head.status().code());
+            response.begin(head.status().code());
         }
         if (part instanceof HttpContent content) {
-            answer.add(content.content());
+            response.add(content.content());
         }
-        return part instanceof LastHttpContent && answer.status() >= FINAL_FROM;
+        return part instanceof LastHttpContent && response.status() >= FINAL_FROM;
     }
 }

@@ -1,6 +1,6 @@
 package meridian.edge.service;
 
-/** What the endpoints of a service speak; with TLS, HTTP/2 is agreed on by ALPN, without it is spoken from the first byte. */
+/** The upstream protocol. HTTP/2 is negotiated by ALPN with TLS, and uses prior knowledge without. */
 public enum Protocol {
     HTTP1,
     HTTP2

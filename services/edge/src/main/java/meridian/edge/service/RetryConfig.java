@@ -7,12 +7,12 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /**
- * When a request is sent again.
+ * Retry policy.
  *
- * @param attemptsMax for one request, the first included
- * @param statuses answers after which another endpoint is asked, where the request may be sent twice
- * @param budgetPercent how many of the active requests may be retries
- * @param budgetMin so many may be in any case
+ * @param attemptsMax per request, including the first
+ * @param statuses that cause a retry on another endpoint, if the request is safe to repeat
+ * @param budgetPercent the percentage of active requests that may be retries
+ * @param budgetMin retries that are always allowed
  */
 public record RetryConfig(
         int attemptsMax, List<Integer> statuses, int budgetPercent, int budgetMin, Optional<Hedge> hedge) {
@@ -24,28 +24,31 @@ public record RetryConfig(
 
     public static RetryConfig read(Fields fields) {
         List<Integer> statuses = fields.values(
-                "statuses", Kinds.STATUS, "Answers after which another endpoint is asked: 502, 503 and 504 if absent.");
+                "statuses",
+                Kinds.STATUS,
+                "Statuses that cause a retry on another endpoint: 502, 503 and 504 if absent.");
         return new RetryConfig(
-                fields.value(
-                        "attempts-max", Kinds.COUNT, "3", "How often one request is sent, the first time included."),
+                fields.value("attempts-max", Kinds.COUNT, "3", "Maximum attempts per request, including the first."),
                 statuses.isEmpty() ? STATUSES : statuses,
-                fields.value("budget", Kinds.PERCENT, "20", "How many percent of the active requests may be retries."),
-                fields.value("budget-min", Kinds.COUNT_OR_NONE, "3", "So many retries may be active in any case."),
-                fields.optionalGroup("hedge", Hedge::read, "Asks a second endpoint when the first takes long."));
+                fields.value("budget", Kinds.PERCENT, "20", "The percentage of active requests that may be retries."),
+                fields.value("budget-min", Kinds.COUNT_OR_NONE, "3", "Concurrent retries that are always allowed."),
+                fields.optionalGroup(
+                        "hedge",
+                        Hedge::read,
+                        "Hedging: sends the request to a second endpoint when the first is slow."));
     }
 
     /**
-     * Another endpoint is asked too when the first takes long, where a request may be sent twice.
+     * Hedging: a request that is safe to repeat also goes to another endpoint when the first is slow.
      *
-     * @param after how long the first may take until then, and the second until a third is asked
-     * @param extraMax how many are asked besides the first
+     * @param after the delay before each further attempt
+     * @param extraMax the maximum attempts besides the first
      */
     public record Hedge(Duration after, int extraMax) {
         static Hedge read(Fields fields) {
             return new Hedge(
-                    fields.value(
-                            "after", Kinds.DURATION, "200ms", "How long an endpoint may take until another is asked."),
-                    fields.value("extra-max", Kinds.COUNT, "1", "How many are asked besides the first."));
+                    fields.value("after", Kinds.DURATION, "200ms", "The delay before a hedged attempt."),
+                    fields.value("extra-max", Kinds.COUNT, "1", "Maximum hedged attempts besides the first."));
         }
     }
 }

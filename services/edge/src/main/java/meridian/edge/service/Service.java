@@ -14,8 +14,8 @@ import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 
 /**
- * A named set of endpoints. It says who takes a request, and learns from how that went. Until {@link #start} it knows only
- * the endpoints that the configuration lists, and nobody looks after them.
+ * A named set of endpoints. It chooses one for each request, and learns from the outcome. Before {@link #start} it has
+ * only the configured endpoints, and does not monitor them.
  */
 public final class Service implements AutoCloseable {
     private final String name;
@@ -36,24 +36,23 @@ public final class Service implements AutoCloseable {
     }
 
     /**
-     * Begins to discover endpoints, to check them and to leave alone those that do worse than others.
+     * Starts discovery, health checks and outlier detection.
      *
-     * @throws IllegalArgumentException when the service needs a directory that is not there
+     * @throws IllegalArgumentException if a required discovery source is unavailable
      */
     public void start(Map<Discovery.By, EndpointResolver> directories) {
         upkeep.start(directories);
     }
 
-    /** Completes once it is known where the endpoints are, which a directory may take a while to say. */
+    /** Completes once the endpoints are known, which discovery may delay. */
     public CompletableFuture<Void> located() {
         return upkeep.located();
     }
 
     /**
-     * Goes on with other settings. Requests under way are not touched, and endpoints that stay keep all that is known of
-     * them.
+     * Applies new settings. Requests in flight are unaffected, and remaining endpoints keep their state.
      *
-     * @throws IllegalArgumentException when the service needs a directory that is not there; then nothing changes
+     * @throws IllegalArgumentException if a required discovery source is unavailable; nothing changes then
      */
     public void update(ServiceConfig newConfig) {
         upkeep.configure(newConfig);
@@ -70,9 +69,9 @@ public final class Service implements AutoCloseable {
     }
 
     /**
-     * Takes a place at an endpoint for one attempt. Called by all event loops at once; never waits.
+     * Reserves a request slot at an endpoint for one attempt. Called concurrently by all event loops; never blocks.
      *
-     * @param tried those of earlier attempts, to be avoided while there are others
+     * @param tried endpoints of earlier attempts, avoided while there are others
      */
     public Choice choose(Request request, List<Endpoint> tried) {
         ServiceConfig now = config;
@@ -82,7 +81,7 @@ public final class Service implements AutoCloseable {
         return choose(now, isHashed ? now.hash().of(request) : 0, share, tried);
     }
 
-    /** As above for what is no HTTP. */
+    /** As above, for TCP and UDP. */
     public Choice choose(int hash, List<Endpoint> tried) {
         return choose(config, HashKey.mix(hash), PriorityConfig.ALL, tried);
     }
@@ -103,16 +102,16 @@ public final class Service implements AutoCloseable {
         return new Choice.None(CircuitBreaker.refusal(
                 activeEndpoints.isEmpty()
                         ? "The service " + name + " has no endpoints now: list some, or end the draining of one."
-                        : "Each endpoint of the service " + name + " has as many requests under way as " + bound.name()
+                        : "Each endpoint of the service " + name + " has as many requests in flight as " + bound.name()
                                 + " allows (" + bound.max() + "): try again soon."));
     }
 
-    /** Asks the budget for a retry or a hedge. What it allows counts from the choice that follows at once. */
+    /** Checks the budget for a retry or a hedge. An allowed one is counted by the choice that follows immediately. */
     public boolean mayRetry() {
         return circuitBreaker.mayRetry();
     }
 
-    /** What is done from time to time; {@link #start} has a thread that calls it. */
+    /** Periodic maintenance, called by the thread of {@link #start}. */
     long maintain() {
         return upkeep.maintain(ticker.nanos());
     }
@@ -121,8 +120,8 @@ public final class Service implements AutoCloseable {
         return ticker.nanos();
     }
 
-    void answered(long now, long latencyNanos) {
-        circuitBreaker.answered(now, latencyNanos);
+    void responded(long now, long latencyNanos) {
+        circuitBreaker.responded(now, latencyNanos);
     }
 
     void left(boolean isRetry) {
@@ -136,7 +135,7 @@ public final class Service implements AutoCloseable {
         }
     }
 
-    /** The endpoint at an address, to be drained, weighed or ejected. */
+    /** The endpoint at an address, to drain, reweight or eject it. */
     public Optional<Endpoint> find(Address address) {
         return members.all().stream()
                 .map(ServiceEndpoint::endpoint)
@@ -144,23 +143,23 @@ public final class Service implements AutoCloseable {
                 .findFirst();
     }
 
-    /** Sends it no new requests; those under way go on. */
+    /** Sends it no new requests; those in flight continue. */
     public void drain(Endpoint endpoint) {
         members.change(endpoint, member -> member.drain(true));
     }
 
-    /** Ends a draining or an ejection. */
+    /** Ends a drain or an ejection. */
     public void readmit(Endpoint endpoint) {
         members.change(endpoint, ServiceEndpoint::readmit);
     }
 
-    /** Leaves it alone for a while, whatever it does and however many others are left. */
+    /** Ejects it temporarily, regardless of its health and of how many others remain. */
     public void eject(Endpoint endpoint, Duration time) {
         members.change(endpoint, member -> member.ejectFor(ticker.nanos(), time.toNanos()));
         upkeep.wake();
     }
 
-    /** Holds until the endpoint gets another weight where it is listed. */
+    /** Overrides the weight until the configured one changes. */
     public void weigh(Endpoint endpoint, int weight) {
         members.change(endpoint, member -> member.weigh(weight));
     }
@@ -176,7 +175,7 @@ public final class Service implements AutoCloseable {
                 members.all().stream().map(member -> member.status(now)).toList());
     }
 
-    /** Whoever has an attempt may still end it. */
+    /** Attempts in flight may still complete. */
     @Override
     public void close() {
         upkeep.close();

@@ -8,11 +8,11 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 
 /**
- * One service as the configuration has it.
+ * Configuration of one service.
  *
- * @param endpoints those that the file lists
- * @param discovery who knows more of them
- * @param hash which requests belong together; only balancers that hash look at it
+ * @param endpoints the static endpoints
+ * @param discovery the source of further endpoints
+ * @param hash the hash key; only hashing balancers use it
  */
 public record ServiceConfig(
         List<Place> endpoints,
@@ -39,25 +39,24 @@ public record ServiceConfig(
         return new ServiceConfig(
                 fields.values("endpoints", PLACE, "Endpoints: addresses, optionally with weight and region."),
                 fields.optionalGroup("discover", Discovery::read, "Finds endpoints that are not listed here."),
-                fields.value("protocol", Kind.oneOf(Protocol.class), "http1", "What the endpoints speak."),
-                fields.optionalGroup("tls", TlsConfig::read, "Speaks TLS to the endpoints."),
-                fields.group("balance", BalanceConfig::read, "How to choose among the endpoints."),
-                fields.value("hash", HashKey.KIND, "client", "Requests that hashing sends to the same endpoint."),
+                fields.value("protocol", Kind.oneOf(Protocol.class), "http1", "The upstream protocol."),
+                fields.optionalGroup("tls", TlsConfig::read, "Uses TLS to the endpoints."),
+                fields.group("balance", BalanceConfig::read, "Load balancing."),
+                fields.value("hash", HashKey.KIND, "client", "The hash key for consistent hashing."),
                 fields.optionalGroup("health", HealthConfig::read, "Active health checks."),
                 fields.group(
                         "outliers",
                         OutlierConfig::read,
                         "Outlier detection: ejects endpoints that do worse than the others."),
-                fields.group("breaker", CircuitBreakerConfig::read, "How much may be under way at once."),
-                fields.group("retries", RetryConfig::read, "When a request is sent again."),
-                fields.group("timeouts", TimeoutConfig::read, "How long to wait for endpoints."),
-                fields.optionalGroup(
-                        "concurrency", ConcurrencyConfig::read, "A limit on requests under way that finds itself."),
+                fields.group("breaker", CircuitBreakerConfig::read, "Circuit breaker limits."),
+                fields.group("retries", RetryConfig::read, "The retry policy."),
+                fields.group("timeouts", TimeoutConfig::read, "Upstream timeouts."),
+                fields.optionalGroup("concurrency", ConcurrencyConfig::read, "An adaptive concurrency limit."),
                 fields.group(
                         "priority", PriorityConfig::read, "Which requests are refused first when a limit is near."));
     }
 
-    /** What the certificates of the endpoints must be for, where it is not each one's host. */
+    /** The name that endpoint certificates must match, if not each endpoint's host. */
     public Optional<String> certifiedName() {
         return tls.flatMap(TlsConfig::name).or(() -> discovery.flatMap(Discovery::host));
     }

@@ -5,7 +5,10 @@ import java.util.Optional;
 import meridian.edge.balance.Endpoint;
 import meridian.edge.balance.Place;
 
-/** One endpoint in its service, and what speaks against asking it. Only {@link ServiceEndpoints} changes that, under its lock. */
+/**
+ * An endpoint of a service, with its health, drain and ejection state. Only {@link ServiceEndpoints} changes that,
+ * under its lock.
+ */
 final class ServiceEndpoint {
     private final Endpoint endpoint;
     private final EndpointStats stats = new EndpointStats();
@@ -53,7 +56,7 @@ final class ServiceEndpoint {
         return ejectedUntil;
     }
 
-    /** Only what is new counts, so that a weight given by hand lasts until the configured one changes. */
+    /** Only changes apply, so that a manual weight lasts until the configured one changes. */
     ServiceEndpoint placed(Place place) {
         if (!place.equals(given)) {
             given = place;
@@ -71,7 +74,7 @@ final class ServiceEndpoint {
         drained = drain;
     }
 
-    /** Each time that follows soon is longer. */
+    /** Repeated ejections get longer. */
     void eject(long now, Duration first, Duration most) {
         ejections++;
         ejectFor(now, Math.min(first.toNanos() * ejections, most.toNanos()));
@@ -86,30 +89,30 @@ final class ServiceEndpoint {
         drained = false;
         if (ejected) {
             ejected = false;
-            stats.forgive();
+            stats.resetFailures();
         }
     }
 
-    /** @return did its time just end? */
+    /** @return whether its ejection has just expired */
     boolean returns(long now) {
         if (!ejected || now - ejectedUntil < 0) {
             return false;
         }
         ejected = false;
-        stats.forgive();
+        stats.resetFailures();
         return true;
     }
 
-    /** An interval without a reason to eject it. */
+    /** Records an interval without a reason to eject it. */
     void behaved() {
         ejections = Math.max(0, ejections - 1);
     }
 
     /**
-     * The first check of all decides at once, and so does the first good one: a check that comes too late because the
-     * gateway itself has just begun costs no more than an interval.
+     * The very first check decides at once, and so does the first success: a check that times out because the gateway
+     * has just started costs at most one interval.
      *
-     * @return did that change whether it is well?
+     * @return whether its health changed
      */
     boolean checked(boolean passed, HealthConfig config) {
         int needed = passed ? (proven ? config.healthyAfter() : 1) : (checked ? config.unhealthyAfter() : 1);
@@ -124,7 +127,7 @@ final class ServiceEndpoint {
         return true;
     }
 
-    /** Nobody checks it any more. */
+    /** Health checks were disabled. */
     void trusted() {
         well = true;
         checked = false;
@@ -132,7 +135,7 @@ final class ServiceEndpoint {
         checksInRow = 0;
     }
 
-    /** Takes a place for one request, if there is one. */
+    /** Reserves a request slot, if one is free. */
     boolean enter(int requestsMax) {
         endpoint.began();
         if (endpoint.inFlight() <= requestsMax) {

@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** All endpoints of a service. Whatever changes about them ends in another {@link ActiveEndpoints}; event loops only read that. */
+/**
+ * All endpoints of a service. Each change publishes a new {@link ActiveEndpoints}, which is all that event loops read.
+ */
 final class ServiceEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(ServiceEndpoints.class);
     private static final int ALL = 100;
@@ -53,7 +55,7 @@ final class ServiceEndpoints {
         return panicking;
     }
 
-    /** Endpoints that stay keep all that is known of them. */
+    /** Remaining endpoints keep their state. */
     synchronized void configure(ServiceConfig newConfig, List<Place> places) {
         config = newConfig;
         detector = new OutlierDetector(newConfig.detector());
@@ -79,7 +81,10 @@ final class ServiceEndpoints {
         arrange();
     }
 
-    /** Who joins others first has to prove that it is well; where all are new they are believed, or nobody would be asked. */
+    /**
+     * An endpoint that joins others must first pass a health check; if all are new they are assumed healthy, or none
+     * could serve.
+     */
     private ServiceEndpoint add(Place place, boolean isJoining) {
         boolean isBelieved = config.health().isEmpty() || !isJoining;
         return new ServiceEndpoint(new Endpoint(place, config.balance().decay()), place, isBelieved);
@@ -90,12 +95,12 @@ final class ServiceEndpoints {
                 .filter(one -> one.endpoint() == endpoint)
                 .findFirst()
                 .orElseThrow(() -> new IllegalArgumentException(
-                        endpoint.place().address() + " is no endpoint of the service " + service + " any more"));
+                        endpoint.place().address() + " is not an endpoint of the service " + service + " any more"));
         change.accept(member);
         arrange();
     }
 
-    /** @param why what went wrong, or null if it is well */
+    /** @param why the error, or null if it is healthy */
     synchronized void checked(ServiceEndpoint member, HealthConfig health, @Nullable String why) {
         if (!member.checked(why == null, health)) {
             return;
@@ -109,9 +114,9 @@ final class ServiceEndpoints {
     }
 
     /**
-     * Ends ejections whose time is over and begins others.
+     * Ends expired ejections and starts new ones.
      *
-     * @return when there is something to do again
+     * @return the time of the next run
      */
     synchronized long maintain(long now) {
         boolean isChanged = false;

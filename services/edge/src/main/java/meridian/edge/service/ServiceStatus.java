@@ -6,12 +6,12 @@ import java.util.Optional;
 import meridian.edge.balance.Place;
 
 /**
- * How a service does at one moment.
+ * A snapshot of a service's status.
  *
- * @param active requests under way
- * @param retries those of them that are not the first attempt
- * @param limit how many may be under way
- * @param panicking are all endpoints asked because too few are well?
+ * @param active requests in flight
+ * @param retries those that are not first attempts
+ * @param limit the maximum in flight
+ * @param panicking whether all endpoints get requests because too few are healthy
  */
 public record ServiceStatus(
         String name, int active, int retries, int limit, boolean panicking, List<EndpointStatus> endpoints) {
@@ -20,14 +20,14 @@ public record ServiceStatus(
     }
 
     /**
-     * How an endpoint does.
+     * The status of an endpoint.
      *
-     * @param healthy what the checks say
-     * @param drained does it get no new requests because somebody said so?
-     * @param ejectedFor how much longer it is left alone, if it is
-     * @param errorRate the part of its latest requests that failed, from 0 to 1
-     * @param ended how many requests it had, without those under way
-     * @param failed how many of these had no answer or one that is the server's fault
+     * @param healthy according to the health checks
+     * @param drained whether an operator has drained it
+     * @param ejectedFor the remaining ejection time, if any
+     * @param errorRate of its recent requests, from 0 to 1
+     * @param ended its completed requests
+     * @param failed how many of these had no response or a server error
      */
     public record EndpointStatus(
             Place place,

@@ -6,27 +6,22 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /**
- * How long to wait for endpoints.
+ * Upstream timeouts.
  *
- * @param connect until a connection stands, TLS included
- * @param answer from the end of the request until the head of the answer, for each attempt
- * @param idle without a byte in either direction, once the head of the answer came
- * @param whole from the first byte of the request to the last of the answer, over all attempts
- * @param unused how long a connection is kept that nobody needs
+ * @param connect for establishing a connection, including TLS
+ * @param response from the end of the request to the response headers, per attempt
+ * @param idle without a byte in either direction, after the response headers
+ * @param whole from the first byte of the request to the last of the response, over all attempts
+ * @param unused how long an idle connection is kept
  */
 public record TimeoutConfig(
-        Duration connect, Duration answer, Duration idle, Optional<Duration> whole, Duration unused) {
+        Duration connect, Duration response, Duration idle, Optional<Duration> whole, Duration unused) {
     public static TimeoutConfig read(Fields fields) {
         return new TimeoutConfig(
-                fields.value(
-                        "connect", Kinds.DURATION, "3s", "How long a connection to an endpoint may take, with TLS."),
-                fields.value("answer", Kinds.DURATION, "60s", "How long an endpoint may think before it answers."),
-                fields.value(
-                        "idle", Kinds.DURATION, "5m", "How long an answer or an upgraded connection may be silent."),
-                fields.optional(
-                        "whole",
-                        Kinds.DURATION,
-                        "How long a request may take with all its attempts; no end if absent."),
+                fields.value("connect", Kinds.DURATION, "3s", "The connect timeout, including the TLS handshake."),
+                fields.value("answer", Kinds.DURATION, "60s", "Timeout for an endpoint's response headers."),
+                fields.value("idle", Kinds.DURATION, "5m", "Idle timeout of a response or an upgraded connection."),
+                fields.optional("whole", Kinds.DURATION, "Timeout of a request over all its attempts; none if absent."),
                 fields.value("unused", Kinds.DURATION, "30s", "How long an idle connection is kept."));
     }
 }

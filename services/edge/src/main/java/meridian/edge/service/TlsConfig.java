@@ -12,12 +12,12 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /**
- * How endpoints are spoken to under TLS.
+ * Upstream TLS settings.
  *
- * @param trust certificates of who may vouch for endpoints; those of the Java runtime if absent
- * @param name what their certificates must be for and what is asked by SNI; the host of the endpoint if absent
- * @param certificate what the gateway shows them, with its key
- * @param verify only false where nobody between could harm
+ * @param trust the CA certificates; those of the Java runtime if absent
+ * @param name for SNI and certificate verification; the endpoint's host if absent
+ * @param certificate the gateway's client certificate, with its key
+ * @param verify false only on a trusted network
  */
 public record TlsConfig(
         Optional<Path> trust, Optional<String> name, Optional<Path> certificate, Optional<Path> key, boolean verify) {
@@ -31,8 +31,8 @@ public record TlsConfig(
         return new TlsConfig(
                 file(fields, "trust", "Certificate authorities (PEM) for endpoints; the system's if absent."),
                 fields.optional(
-                        "name", Kinds.TEXT, "What the endpoints' certificates must be for; their host if absent."),
-                file(fields, "certificate", "What the gateway shows to endpoints (PEM)."),
+                        "name", Kinds.TEXT, "The name that endpoint certificates must match; their host if absent."),
+                file(fields, "certificate", "The gateway's client certificate (PEM)."),
                 file(fields, "key", "The key of that certificate (PEM, PKCS#8)."),
                 fields.value("verify", Kinds.YES_OR_NO, "true", "Verify the endpoints' certificates."));
     }
@@ -66,7 +66,7 @@ public record TlsConfig(
             }
             return builder.build();
         } catch (SSLException e) {
-            throw new IllegalArgumentException("cannot speak TLS to endpoints: " + e.getMessage(), e);
+            throw new IllegalArgumentException("cannot set up TLS to endpoints: " + e.getMessage(), e);
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Services: named sets of endpoints, who of them is well, and how much they may be asked. Requests themselves pass elsewhere. */
+/** Services: named sets of endpoints, with their health and limits. Requests are proxied elsewhere. */
 @NullMarked
 package meridian.edge.service;
 

@@ -7,10 +7,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which certificate is shown for which name.
+ * Certificate selection by SNI.
  *
- * @param byName in small letters; {@code *.example.org} is for every host with one more label than {@code example.org}
- * @param first for those who ask for no name, or for one that no certificate has
+ * @param byName lowercase; {@code *.example.org} matches every host with one more label than {@code example.org}
+ * @param first the default, for a missing or unknown name
  */
 record Certificates(Map<String, SslContext> byName, SslContext first) implements Mapping<String, SslContext> {
     @Override

@@ -11,7 +11,7 @@ import meridian.edge.request.Client;
 import meridian.server.ConnectionLimit;
 import org.jspecify.annotations.Nullable;
 
-/** Who is at the other end of an accepted connection. */
+/** Identifies the client of an accepted connection. */
 public final class Clients {
     private static final AttributeKey<InetSocketAddress> ADDRESS = AttributeKey.valueOf(Clients.class, "address");
 
@@ -19,21 +19,21 @@ public final class Clients {
 
     private Clients() {}
 
-    /** To be asked once keys are agreed on, and not for each request: it looks at the certificate. */
+    /** Call once after the TLS handshake, not per request: it inspects the certificate. */
     public static Client of(Channel connection) {
         SslHandler tls = connection.pipeline().get(SslHandler.class);
         return new Client(address(connection), tls != null, tls == null ? Optional.empty() : subject(tls));
     }
 
-    /** Is there TLS on the connection, if only about to begin? */
+    /** Whether the connection uses TLS, even if the handshake is pending. */
     public static boolean isSecure(Channel connection) {
         return Tls.isIn(connection.pipeline());
     }
 
-    /** Where it comes from; behind a proxy that says so by the PROXY protocol, not that proxy. */
+    /** The client's address; with the PROXY protocol, the one from the header. */
     public static InetSocketAddress address(Channel connection) {
-        InetSocketAddress told = connection.attr(ADDRESS).get();
-        return told == null ? (InetSocketAddress) connection.remoteAddress() : told;
+        InetSocketAddress reported = connection.attr(ADDRESS).get();
+        return reported == null ? (InetSocketAddress) connection.remoteAddress() : reported;
     }
 
     static void admit(Channel connection, ConnectionLimit.@Nullable Connection place) {
@@ -44,15 +44,15 @@ public final class Clients {
         return Objects.requireNonNull(connection.attr(PLACE).get(), "it was admitted before it got a loop");
     }
 
-    /** It has said what it wants, and keeps its place among the connections. */
-    public static void asked(Channel connection) {
+    /** The client has sent a request, so its connection keeps its slot. */
+    public static void requested(Channel connection) {
         ConnectionLimit.Connection place = connection.attr(PLACE).get();
         if (place != null) {
-            place.asked();
+            place.requested();
         }
     }
 
-    static void tell(Channel connection, InetSocketAddress address) {
+    static void report(Channel connection, InetSocketAddress address) {
         connection.attr(ADDRESS).set(address);
     }
 

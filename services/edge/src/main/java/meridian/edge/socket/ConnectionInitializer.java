@@ -16,7 +16,7 @@ import meridian.base.Disk;
 import meridian.base.Limit;
 import meridian.server.ConnectionLimit;
 
-/** What happens to a connection between accept and its first byte for whoever serves it. */
+/** Sets up an accepted connection before its handler gets the first byte. */
 @Sharable
 final class ConnectionInitializer extends ChannelInitializer<Channel> implements AutoCloseable {
     private static final int HEADER_EXTRAS_BYTES_MAX = 4_096;
@@ -28,7 +28,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> implements
     private final ConnectionLimit connections;
     private volatile Terms terms;
 
-    /** How connections begin now. */
+    /** The current settings for new connections. */
     private record Terms(ListenerConfig config, Optional<ListenerTls> tls) implements AutoCloseable {
         boolean isProxy(InetAddress address) {
             return config.proxies().isPresent() && config.proxies().get().includes(address);
@@ -67,20 +67,20 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> implements
         return connections;
     }
 
-    /** To be put in front of whoever gives accepted connections to their loops, so that refusing one costs little. */
+    /** Goes before the handler that assigns accepted connections to loops, so that refusing one is cheap. */
     ChannelHandler door() {
-        return new Door();
+        return new ConnectionGate();
     }
 
     @Sharable
-    private final class Door extends ChannelInboundHandlerAdapter {
+    private final class ConnectionGate extends ChannelInboundHandlerAdapter {
         @Override
         public void channelRead(ChannelHandlerContext context, Object accepted) {
             Channel client = (Channel) accepted;
             if (mayEnter(client)) {
                 context.fireChannelRead(accepted);
             } else {
-                // So that the kernel need not remember it either.
+                // So that the kernel keeps no state for it either.
                 client.config().setOption(ChannelOption.SO_LINGER, AT_ONCE);
                 client.unsafe().closeForcibly();
             }
@@ -88,7 +88,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> implements
     }
 
     private boolean mayEnter(Channel client) {
-        // It has no address if it is gone already.
+        // It has no address if it is already closed.
         if (!(client.remoteAddress() instanceof InetSocketAddress address)) {
             return false;
         }
@@ -113,7 +113,7 @@ final class ConnectionInitializer extends ChannelInitializer<Channel> implements
         }
     }
 
-    /** The header of a proxy is there. */
+    /** The PROXY header has arrived. */
     private boolean begin(Terms now, Channel client) {
         if (!Clients.admitted(client).isOf(Clients.address(client).getAddress())) {
             return false;

@@ -5,36 +5,36 @@ import java.util.Optional;
 import meridian.edge.balance.Endpoint;
 import meridian.edge.request.Client;
 
-/** Who relayed connections and datagrams go to. Asked by all event loops at once; never waits. */
+/** Chooses endpoints for relayed connections and datagrams. Called concurrently by all event loops; never blocks. */
 public interface Destinations {
     /**
-     * Takes a place at an endpoint for one client, or nothing when nobody can take it now.
+     * Reserves a slot at an endpoint for one client; empty if none is available.
      *
-     * @param tried those that could not be reached, to be avoided while there are others
+     * @param tried unreachable endpoints, avoided while there are others
      */
     Optional<Visit> choose(Client client, List<Endpoint> tried);
 
-    /** A place at an endpoint, held until {@link #ended} is called, once and in any case. */
+    /** A slot at an endpoint, held until {@link #ended} is called, which must happen exactly once. */
     interface Visit {
         Endpoint endpoint();
 
-        /** The connection stands; with UDP, an answer came. Not called for an endpoint that cannot be reached. */
+        /** The connection is established; with UDP, a response arrived. Not called for an unreachable endpoint. */
         void reached();
 
         void ended(Ending ending, Passed passed);
     }
 
-    /** How a visit ended, and so what it says about the endpoint. */
+    /** The outcome of a visit, and what it implies about the endpoint. */
     enum Ending {
         COMPLETE,
-        /** The client went away before the endpoint was reached: nothing was learned about it. */
+        /** The client disconnected before the endpoint was reached: nothing was learned about it. */
         CLIENT_LEFT,
         CONNECT_FAILED,
-        /** The endpoint broke the connection off. */
+        /** The endpoint aborted the connection. */
         BROKEN
     }
 
-    /** How many bytes went which way. */
+    /** Bytes transferred in each direction. */
     record Passed(long toOrigin, long toClient) {
         public static final Passed NOTHING = new Passed(0, 0);
     }

@@ -5,10 +5,7 @@ import java.net.InetSocketAddress;
 import java.util.List;
 import meridian.base.Disk;
 
-/**
- * Accepts connections, and has them begin as configured: within their limits, with the header of a proxy, with TLS. What
- * comes then is up to the handler that it is given.
- */
+/** TCP listener. Applies connection limits, the PROXY protocol and TLS, then passes connections to its handler. */
 public final class Listener implements AutoCloseable {
     private final ConnectionInitializer reception;
     private final ListeningSockets sockets;
@@ -19,10 +16,10 @@ public final class Listener implements AutoCloseable {
     }
 
     /**
-     * @param protocols what TLS offers by ALPN, the favourite first; none for plain TCP
-     * @param connection gets each connection when it is known whose it is ({@link Clients}), but with TLS before keys are
-     *     agreed on; the same for all, so usually a {@link io.netty.channel.ChannelInitializer}
-     * @throws IllegalArgumentException when the address cannot be listened on, or the files of TLS cannot be used
+     * @param protocols offered by ALPN, in order of preference; none for plain TCP
+     * @param connection gets each connection once its client is known ({@link Clients}), but before the TLS handshake;
+     *     shared by all, so usually a {@link io.netty.channel.ChannelInitializer}
+     * @throws IllegalArgumentException if the address cannot be bound, or the TLS files cannot be used
      */
     public static Listener open(
             Loops loops, ListenerConfig config, List<String> protocols, Disk disk, ChannelHandler connection) {
@@ -36,9 +33,9 @@ public final class Listener implements AutoCloseable {
     }
 
     /**
-     * Lets connections begin in another way from now on; those that are there go on. The address stays.
+     * Applies new settings to new connections; existing ones continue. The address stays.
      *
-     * @throws IllegalArgumentException when the files of TLS cannot be used; then nothing has changed
+     * @throws IllegalArgumentException if the TLS files cannot be used; nothing changes then
      */
     public void change(ListenerConfig config) {
         reception.change(config);
@@ -49,17 +46,17 @@ public final class Listener implements AutoCloseable {
         return sockets.address();
     }
 
-    /** How many there are. They may outlive the listener. */
+    /** Open connections. They may outlive the listener. */
     public int connections() {
         return reception.connections().count();
     }
 
-    /** How many were closed at once because there were too many. */
+    /** Connections closed immediately because of a limit. */
     public long refused() {
         return reception.connections().refused();
     }
 
-    /** Accepts no more; connections that are there go on. */
+    /** Stops accepting; existing connections continue. */
     @Override
     public void close() {
         sockets.close();

@@ -6,10 +6,9 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /**
- * Where connections are accepted, and how they begin.
+ * Settings of a TCP listener.
  *
- * @param connectionsPerClientMax no limit of their own if absent; clients of IPv6 are told apart by the first half of the
- *     address
+ * @param connectionsPerClientMax no per-client limit if absent; IPv6 clients are identified by /64 prefix
  */
 public record ListenerConfig(
         Address address,
@@ -17,19 +16,23 @@ public record ListenerConfig(
         Optional<ProxyConfig> proxies,
         int connectionsMax,
         Optional<Integer> connectionsPerClientMax) {
-    /** Reads the keys that all listeners of TCP have; others may stand beside them. */
+    /** Reads the keys common to all TCP listeners; others may be present. */
     public static ListenerConfig read(Fields fields) {
         return new ListenerConfig(
-                fields.required("address", Kinds.ADDRESS, "Where connections are accepted."),
-                fields.optionalGroup("tls", ListenerTlsConfig::read, "Certificates, if clients speak TLS."),
+                fields.required("address", Kinds.ADDRESS, "The listen address."),
+                fields.optionalGroup("tls", ListenerTlsConfig::read, "Certificates, to enable TLS."),
                 fields.optionalGroup(
                         "proxy-protocol",
                         ProxyConfig::read,
-                        "Proxies in front that say by the PROXY protocol (1 or 2) for whom they connect."),
-                fields.value("connections-max", Kinds.COUNT, "50000", "Connections at once; more are closed at once."),
+                        "Proxies in front that send the PROXY protocol (version 1 or 2)."),
+                fields.value(
+                        "connections-max",
+                        Kinds.COUNT,
+                        "50000",
+                        "Maximum concurrent connections; further ones are closed immediately."),
                 fields.optional(
                         "connections-per-client-max",
                         Kinds.COUNT,
-                        "Connections at once from one address (IPv6: from one /64)."));
+                        "Maximum concurrent connections per address (IPv6: per /64)."));
     }
 }

@@ -20,11 +20,11 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import meridian.base.Disk;
-import meridian.server.FileContents;
 import meridian.server.CertifiedKey;
+import meridian.server.FileContents;
 import meridian.server.ReloadedFiles;
 
-/** TLS for those who connect to a listener. When the files change, connections made from then on use what is in them. */
+/** TLS termination for a listener. When the files change, new connections use the new content. */
 public final class ListenerTls implements AutoCloseable {
     private static final int HELLO_BYTES_MAX = 1 << 14;
     private static final Duration REREAD = Duration.ofSeconds(1);
@@ -43,14 +43,14 @@ public final class ListenerTls implements AutoCloseable {
     }
 
     /**
-     * @param protocols what is offered by ALPN, the favourite first; none for plain TCP
-     * @throws IllegalArgumentException when the files cannot be used
+     * @param protocols offered by ALPN, in order of preference; none for plain TCP
+     * @throws IllegalArgumentException if the files cannot be used
      */
     public static ListenerTls open(ListenerTlsConfig config, List<String> protocols, Disk disk) {
         return open(config, protocols, disk, Tls.provider(), REREAD);
     }
 
-    /** @param interval how often it looks whether the files have changed */
+    /** @param interval how often the files are checked for changes */
     static ListenerTls open(
             ListenerTlsConfig config, List<String> protocols, Disk disk, SslProvider provider, Duration interval) {
         return new ListenerTls(config, protocols, disk, provider, interval);
@@ -66,7 +66,7 @@ public final class ListenerTls implements AutoCloseable {
         return files;
     }
 
-    /** The handler that goes first, for one connection. Once keys are agreed on there is an {@link SslHandler} in its place. */
+    /** The first handler of one connection. After the handshake an {@link SslHandler} is in its place. */
     public ChannelHandler newHandler(Channel channel) {
         Certificates now = certificates.current();
         if (config.certificates().size() == 1) {
@@ -99,7 +99,8 @@ public final class ListenerTls implements AutoCloseable {
         return new Certificates(Map.copyOf(byName), all.getFirst());
     }
 
-    private SslContext context(CertifiedKey identity, FileContents contents) throws GeneralSecurityException, SSLException {
+    private SslContext context(CertifiedKey identity, FileContents contents)
+            throws GeneralSecurityException, SSLException {
         SslContextBuilder builder = SslContextBuilder.forServer(identity.key(), identity.chain())
                 .sslProvider(provider)
                 .protocols(
@@ -115,13 +116,13 @@ public final class ListenerTls implements AutoCloseable {
         }
         SslContext context = builder.build();
         if (context.sessionContext() instanceof OpenSslSessionContext sessions) {
-            // Without keys of ours BoringSSL makes its own and changes them every other day.
+            // Without explicit keys BoringSSL generates its own, and rotates them every other day.
             sessions.setTicketKeys();
         }
         return context;
     }
 
-    /** Looks at the files no more. */
+    /** Stops watching the files. */
     @Override
     public void close() {
         certificates.close();

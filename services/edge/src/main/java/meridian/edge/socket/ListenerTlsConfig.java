@@ -9,26 +9,25 @@ import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /**
- * How clients are spoken to under TLS.
+ * Downstream TLS settings.
  *
- * @param certificates at least one; which one a client sees depends on the name it asks for, and the first is for those
- *     who ask for none of them
- * @param handshakeMax how long a client may take until it has agreed on keys
+ * @param certificates at least one; selected by SNI, with the first as the default
+ * @param handshakeMax the handshake timeout
  */
 public record ListenerTlsConfig(
         List<KeyFiles> certificates, Oldest oldest, Optional<Clients> clients, Duration handshakeMax) {
 
-    /** The oldest version of TLS that clients may speak. */
+    /** The minimum TLS version. */
     public enum Oldest {
         TLS_1_2,
         TLS_1_3
     }
 
     /**
-     * Who may show a certificate.
+     * Client certificate settings.
      *
-     * @param authorities the certificates of who may vouch for clients
-     * @param required whether clients without one are turned away
+     * @param authorities the CA certificates
+     * @param required whether clients without a certificate are refused
      */
     public record Clients(Path authorities, boolean required) {
         static Clients read(Fields fields) {
@@ -39,10 +38,7 @@ public record ListenerTlsConfig(
                                     Kinds.FILE,
                                     "Certificate authorities (PEM) for client certificates.")),
                     fields.value(
-                            "required",
-                            Kinds.YES_OR_NO,
-                            "true",
-                            "Whether clients without a certificate are turned away."));
+                            "required", Kinds.YES_OR_NO, "true", "Whether clients without a certificate are refused."));
         }
     }
 
@@ -58,10 +54,9 @@ public record ListenerTlsConfig(
                 fields.groups(
                         "certificates",
                         KeyFiles::read,
-                        "Certificates with their keys. A client gets the one for the name it asks for, else the"
-                                + " first."),
-                fields.value("oldest", Kind.oneOf(Oldest.class), "tls-1-2", "The oldest version that is spoken."),
-                fields.optionalGroup("clients", Clients::read, "Which certificates clients may show."),
+                        "Certificates with their keys, selected by SNI; the first is the default."),
+                fields.value("oldest", Kind.oneOf(Oldest.class), "tls-1-2", "The minimum TLS version."),
+                fields.optionalGroup("clients", Clients::read, "Client certificate verification."),
                 fields.value("handshake-max", Kinds.DURATION, "10s", "Timeout of the TLS handshake."));
     }
 }

@@ -22,10 +22,10 @@ record ListeningSockets(List<Channel> sockets) implements AutoCloseable {
     }
 
     /**
-     * One socket, whose connections go to the loops in turn. With one for each loop the kernel would spread them by a hash,
-     * which leaves loops idle where few connections carry much.
+     * One socket, whose connections are assigned to the loops round robin. With one per loop the kernel would assign
+     * them by hash, which leaves loops idle if a few connections carry most traffic.
      *
-     * @throws IllegalArgumentException when the address cannot be listened on
+     * @throws IllegalArgumentException if the address cannot be bound
      */
     static ListeningSockets ofConnections(Address address, ServerBootstrap server) {
         try {
@@ -36,9 +36,9 @@ record ListeningSockets(List<Channel> sockets) implements AutoCloseable {
     }
 
     /**
-     * One socket for each loop, where the kernel can spread datagrams over them: all of one client arrive at the same one.
+     * One socket per loop, if the kernel can spread datagrams over them: a client's all arrive at the same one.
      *
-     * @throws IllegalArgumentException when the address cannot be listened on
+     * @throws IllegalArgumentException if the address cannot be bound
      */
     static ListeningSockets ofDatagrams(Loops loops, Address address, Function<EventLoop, Bootstrap> sockets) {
         List<Channel> bound = new ArrayList<>();
@@ -59,7 +59,7 @@ record ListeningSockets(List<Channel> sockets) implements AutoCloseable {
         }
     }
 
-    /** Sockets that share ports would share them with another process, too, and take only a part of what comes. */
+    /** With SO_REUSEPORT the port could be shared with another process, which would take part of the traffic. */
     private static void checkThatNobodyHas(InetSocketAddress address) throws IOException {
         new DatagramSocket(address).close();
     }

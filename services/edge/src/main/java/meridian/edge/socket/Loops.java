@@ -15,7 +15,7 @@ import meridian.base.Address;
 import meridian.server.EventLoops;
 import meridian.server.Sockets;
 
-/** What a gateway has on event loops, which carry connections from accept to origin and back. Nothing that blocks may run there. */
+/** A gateway's event loops, which handle connections from accept to origin and back. Nothing may block on them. */
 public final class Loops implements AutoCloseable {
     private final LoopsConfig config;
     private final Sockets sockets;
@@ -28,8 +28,8 @@ public final class Loops implements AutoCloseable {
     }
 
     /**
-     * @param shared those of the process, which are used unless the configuration asks for others
-     * @throws IllegalArgumentException when this machine lacks what the configuration asks for
+     * @param shared the process's loops, used unless the configuration needs others
+     * @throws IllegalArgumentException if this machine does not support the configuration
      */
     public static Loops start(LoopsConfig config, Optional<EventLoops> shared) {
         return new Loops(
@@ -48,12 +48,12 @@ public final class Loops implements AutoCloseable {
         return sockets.loops().all();
     }
 
-    /** For the timers of whoever works on one of the loops. */
+    /** Schedules a periodic task on one of the loops. */
     public void every(EventLoop loop, Duration pause, Runnable task) {
         sockets.every(loop, pause, task);
     }
 
-    /** Looks up names without keeping a loop waiting. */
+    /** A non-blocking name resolver. */
     public DnsNameResolverBuilder resolver() {
         EventLoops loops = sockets.loops();
         return new DnsNameResolverBuilder(loops.next())
@@ -61,7 +61,7 @@ public final class Loops implements AutoCloseable {
                 .socketChannelFactory(loops::newClient);
     }
 
-    /** Accepts connections from now on. */
+    /** Starts accepting connections. */
     ListeningSockets accept(Address address, ConnectionInitializer reception) {
         ServerBootstrap server = sockets.server(reception)
                 .handler(reception.door())
@@ -83,8 +83,8 @@ public final class Loops implements AutoCloseable {
     }
 
     /**
-     * For connections to others, made on the given loop; it lacks a handler. Names are looked up without blocking, so give
-     * it addresses that are not resolved yet.
+     * A bootstrap without a handler, for outbound connections on the given loop. It resolves names without blocking, so
+     * pass it unresolved addresses.
      */
     public Bootstrap client(EventLoop loop) {
         Bootstrap client = sockets.client(loop)
@@ -96,7 +96,7 @@ public final class Loops implements AutoCloseable {
         return client;
     }
 
-    /** For UDP sockets on the given loop; it lacks a handler. */
+    /** A bootstrap without a handler, for UDP sockets on the given loop. */
     public Bootstrap datagrams(EventLoop loop) {
         return sockets.datagrams(loop).resolver(names).option(ChannelOption.ALLOCATOR, PooledByteBufAllocator.DEFAULT);
     }
@@ -105,7 +105,7 @@ public final class Loops implements AutoCloseable {
         return sockets.loops().sharesPorts();
     }
 
-    /** Ends all connections that are still there. */
+    /** Closes all remaining connections. */
     public void closeConnections() {
         sockets.closeAll();
     }

@@ -8,12 +8,12 @@ import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /**
- * What carries all connections.
+ * Event loop settings.
  *
- * @param threads 0 for as many as there are processors
- * @param backlogMax connections that the kernel holds for each listening socket until they are accepted
- * @param silenceMax how long the other end may leave sent data unconfirmed before its connection counts as dead; the
- *     kernel's own patience, about a quarter of an hour, if absent
+ * @param threads 0 for one per processor
+ * @param backlogMax the accept backlog of each listening socket
+ * @param silenceMax how long sent data may stay unacknowledged before the connection is dropped; if absent, the
+ *     kernel's timeout of about 15 minutes
  */
 public record LoopsConfig(int threads, EventLoops.Io io, int backlogMax, Optional<Duration> silenceMax) {
     private static final int THREADS_MAX = 1_024;
@@ -25,7 +25,7 @@ public record LoopsConfig(int threads, EventLoops.Io io, int backlogMax, Optiona
         }
     }
 
-    /** Does it leave threads and kernel to the machine? */
+    /** Whether threads and I/O mechanism have their defaults. */
     boolean isUsual() {
         return threads == 0 && io == EventLoops.Io.AUTO;
     }
@@ -36,13 +36,12 @@ public record LoopsConfig(int threads, EventLoops.Io io, int backlogMax, Optiona
                         "threads",
                         Kinds.COUNT_OR_NONE,
                         "0",
-                        "Event loops that carry all connections; 0 takes one for each processor, and within a node those of the node."),
-                fields.value("io", Kind.oneOf(EventLoops.Io.class), "auto", "How the kernel is asked for events."),
-                fields.value(
-                        "backlog-max", Kinds.COUNT, "4096", "Connections that may wait in the kernel to be accepted."),
+                        "The number of event loops; 0 uses one per processor, or within a node the node's loops."),
+                fields.value("io", Kind.oneOf(EventLoops.Io.class), "auto", "The kernel I/O mechanism."),
+                fields.value("backlog-max", Kinds.COUNT, "4096", "The accept backlog."),
                 fields.optional(
                         "silence-max",
                         Kinds.DURATION,
-                        "How long the other end may leave data unconfirmed before its connection counts as dead."));
+                        "How long sent data may stay unacknowledged before the connection is dropped."));
     }
 }

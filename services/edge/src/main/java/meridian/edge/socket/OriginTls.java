@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import meridian.base.Address;
 import meridian.base.Disk;
-import meridian.server.FileContents;
 import meridian.server.CertifiedKey;
+import meridian.server.FileContents;
 import meridian.server.ReloadedFiles;
 
-/** TLS to the origins of one service. When the files change, connections made from then on use what is in them. */
+/** TLS to the origins of one service. When the files change, new connections use the new content. */
 public final class OriginTls implements AutoCloseable {
     private final OriginTlsConfig config;
     private final List<String> protocols;
@@ -31,8 +31,8 @@ public final class OriginTls implements AutoCloseable {
     }
 
     /**
-     * @param protocols what is offered by ALPN, the favourite first; none for plain TCP
-     * @throws IllegalArgumentException when the files cannot be used
+     * @param protocols offered by ALPN, in order of preference; none for plain TCP
+     * @throws IllegalArgumentException if the files cannot be used
      */
     public static OriginTls open(OriginTlsConfig config, List<String> protocols, Disk disk) {
         return new OriginTls(config, List.copyOf(protocols), disk);
@@ -46,9 +46,9 @@ public final class OriginTls implements AutoCloseable {
     }
 
     /**
-     * The handler that goes first on a connection to an origin.
+     * The first handler of a connection to an origin.
      *
-     * @param handshakeMax how long the origin may take to agree on keys
+     * @param handshakeMax the handshake timeout
      */
     public SslHandler newHandler(Channel channel, Address origin, Duration handshakeMax) {
         SslHandler handler =
@@ -76,7 +76,7 @@ public final class OriginTls implements AutoCloseable {
         return builder.build();
     }
 
-    /** Looks at the files no more. */
+    /** Stops watching the files. */
     @Override
     public void close() {
         context.close();

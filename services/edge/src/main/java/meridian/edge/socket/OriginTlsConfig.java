@@ -4,12 +4,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * How origins are spoken to under TLS.
+ * Upstream TLS settings.
  *
- * @param trust certificates (PEM) of who may vouch for origins; those that the Java runtime trusts if absent
- * @param name what their certificates must be for and what is asked by SNI; the host that is connected to if absent
- * @param certificate what the gateway shows them
- * @param verify only false where nobody between could harm
+ * @param trust the CA certificates (PEM); those of the Java runtime if absent
+ * @param name for SNI and certificate verification; the connected host if absent
+ * @param certificate the gateway's client certificate
+ * @param verify false only on a trusted network
  */
 public record OriginTlsConfig(
         Optional<Path> trust, Optional<String> name, Optional<KeyFiles> certificate, boolean verify) {}

@@ -8,15 +8,15 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /**
- * Proxies in front of the gateway that say by the PROXY protocol for whom they connect.
+ * PROXY protocol settings of a listener.
  *
- * @param from where they are: connections from there begin with a header, others are clients themselves
- * @param headerMax how long they may take to send it
+ * @param from the proxies' networks: connections from there start with a header, others are direct clients
+ * @param headerMax the timeout for the header
  */
 public record ProxyConfig(List<Network> from, Duration headerMax) {
     private static final List<Network> THIS_MACHINE = List.of(Network.parse("127.0.0.0/8"), Network.parse("::1"));
 
-    /** Whoever may send a header chooses his address, so nobody else may unless it is said. */
+    /** A header lets its sender choose any address, so other senders must be allowed explicitly. */
     public ProxyConfig {
         from = from.isEmpty() ? THIS_MACHINE : List.copyOf(from);
     }
@@ -26,8 +26,8 @@ public record ProxyConfig(List<Network> from, Duration headerMax) {
                 fields.values(
                         "from",
                         Kinds.NETWORK,
-                        "Networks of proxies that say for whom they connect; only this machine if absent."),
-                fields.value("header-max", Kinds.DURATION, "5s", "How long they may take to say it."));
+                        "Networks of proxies that send a PROXY header; only this machine if absent."),
+                fields.value("header-max", Kinds.DURATION, "5s", "Timeout for the PROXY header."));
     }
 
     boolean includes(InetAddress address) {

@@ -20,8 +20,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits for the header by which a proxy says for whom it connects, and lets nobody behind it know of the connection
- * before. Stands behind Netty's decoder, which takes itself away with this one's message.
+ * Waits for the PROXY header, and hides the connection from later handlers until then. Follows Netty's decoder, which
+ * removes itself after the header.
  */
 final class ProxyHeader extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyHeader.class);
@@ -30,7 +30,7 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
     private final BooleanSupplier begin;
     private @Nullable Future<?> deadline;
 
-    /** @param begin adds the handlers that come next; false if the connection is not wanted */
+    /** @param begin adds the next handlers; false if the connection is refused */
     ProxyHeader(Duration timeout, BooleanSupplier begin) {
         this.timeout = timeout;
         this.begin = begin;
@@ -38,10 +38,10 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
 
     @Override
     public void handlerAdded(ChannelHandlerContext context) {
-        deadline = context.executor().schedule(() -> giveUp(context), timeout.toNanos(), TimeUnit.NANOSECONDS);
+        deadline = context.executor().schedule(() -> abort(context), timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    private void giveUp(ChannelHandlerContext context) {
+    private void abort(ChannelHandlerContext context) {
         LOG.info("{} sent no PROXY header within {}; closed", context.channel().remoteAddress(), timeout);
         context.close();
     }
@@ -55,13 +55,13 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelActive(ChannelHandlerContext context) {
-        // Told to the others once it is known whose connection it is.
+        // Fired later, once the client is known.
     }
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) throws UnknownHostException {
         if (!(message instanceof HAProxyMessage header)) {
-            // What stands behind a broken header; the connection is being closed.
+            // Data after an invalid header; the connection is being closed.
             ReferenceCountUtil.release(message);
             return;
         }
@@ -78,19 +78,19 @@ final class ProxyHeader extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** A proxy that connects for itself, as to see whether we live, says so or names no address. */
+    /** A proxy's own connection, such as a health check, is marked as local or has no address. */
     private static void note(Channel connection, HAProxyMessage header) throws UnknownHostException {
         String source = header.sourceAddress();
         if (header.command() == HAProxyCommand.PROXY && source != null) {
             byte[] address = NetUtil.createByteArrayFromIpAddressString(source);
             if (address == null) {
-                throw new HAProxyProtocolException("'" + source + "' is no IP address");
+                throw new HAProxyProtocolException("'" + source + "' is not an IP address");
             }
-            Clients.tell(connection, new InetSocketAddress(InetAddress.getByAddress(address), header.sourcePort()));
+            Clients.report(connection, new InetSocketAddress(InetAddress.getByAddress(address), header.sourcePort()));
         }
     }
 
-    /** The decoder may complain once more about what comes behind a broken header. */
+    /** The decoder may fail again on data after an invalid header. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         if (context.channel().isActive()) {

@@ -10,14 +10,14 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** The forms of the PROXY protocol, by which origins are told for whom the gateway connects. */
+/** Versions of the PROXY protocol, which passes the client's address to origins. */
 public enum ProxyVersion {
-    /** A line of text. */
+    /** Text. */
     V1,
-    /** Bytes, which are read with less work. */
+    /** Binary, and cheaper to parse. */
     V2;
 
-    /** Writes the header. Nothing else may have been written, and no handler be there that would change it, such as TLS. */
+    /** Writes the header. It must be the first write, and precede handlers that would transform it, such as TLS. */
     public void announce(Channel client, Channel origin) {
         origin.pipeline().addFirst(HAProxyMessageEncoder.INSTANCE);
         origin.writeAndFlush(header(Clients.address(client), (InetSocketAddress) client.localAddress()));
@@ -39,7 +39,7 @@ public enum ProxyVersion {
                 to.getPort());
     }
 
-    /** Both addresses have to be of one kind; where they are not, IPv6 has a form for those of IPv4. */
+    /** Both addresses must have the same family; otherwise the IPv4 one is mapped to IPv6. */
     private static String text(InetAddress address, boolean old) {
         return address instanceof Inet4Address && !old
                 ? "::ffff:" + address.getHostAddress()

@@ -10,7 +10,7 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.timeout.IdleStateEvent;
 
-/** One end of a relayed connection: passes on what comes in there to the other end, no faster than that takes it. */
+/** One end of a relayed connection: forwards its input to the other end, with back-pressure. */
 final class RelayHandler extends ChannelInboundHandlerAdapter {
     private final Channel other;
     private long passed;
@@ -25,7 +25,7 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
         return passed;
     }
 
-    /** Did it fail before the other end was gone? */
+    /** Whether it failed before the other end closed. */
     boolean hasBroken() {
         return broken;
     }
@@ -45,7 +45,7 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
         other.flush();
     }
 
-    /** What waits for this end comes from the other one. */
+    /** This end's pending writes come from the other end. */
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
         other.config().setAutoRead(context.channel().isWritable());
@@ -60,7 +60,7 @@ final class RelayHandler extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** This end says no more, but may still listen. */
+    /** This end is half-closed, and may still read. */
     void inputEnded() {
         inputEnded = true;
         other.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> {

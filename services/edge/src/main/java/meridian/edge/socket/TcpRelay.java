@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Address;
 
-/** Connects clients to origins and lets pass what both say. To be given to a {@link Listener} as its handler. */
+/** TCP proxy between clients and origins. Used as the handler of a {@link Listener}. */
 @Sharable
 public final class TcpRelay extends ChannelInitializer<Channel> {
     private final Loops loops;
@@ -42,8 +42,8 @@ public final class TcpRelay extends ChannelInitializer<Channel> {
 
     @Override
     protected void initChannel(Channel client) {
-        // Nobody knows who speaks first.
-        Clients.asked(client);
+        // Either side may send first.
+        Clients.requested(client);
         boolean secure = Tls.isIn(client.pipeline());
         client.config().setOption(ChannelOption.WRITE_BUFFER_WATER_MARK, waterMark());
         client.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, mayHalfClose(secure));
@@ -53,7 +53,7 @@ public final class TcpRelay extends ChannelInitializer<Channel> {
                         new UpstreamSelector(this, secure));
     }
 
-    /** On the loop of the client, so that nothing has to go from one to another. */
+    /** On the client's loop, to avoid cross-thread handoffs. */
     ChannelFuture connect(Channel client, Address origin, UpstreamConnector reach) {
         return loops.client(client.eventLoop())
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int)
@@ -64,7 +64,7 @@ public final class TcpRelay extends ChannelInitializer<Channel> {
                 .connect(InetSocketAddress.createUnresolved(origin.host(), origin.port()));
     }
 
-    /** Under TLS an end that says no more closes; so there is nothing to pass on to one without, or from it. */
+    /** With TLS a half-close closes the connection, so it cannot be relayed in either direction. */
     private boolean mayHalfClose(boolean clientIsSecure) {
         return !clientIsSecure && tls.isEmpty();
     }

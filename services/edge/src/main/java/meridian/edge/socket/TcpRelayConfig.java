@@ -7,13 +7,13 @@ import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /**
- * How connections are relayed.
+ * TCP proxy settings.
  *
- * @param connectMax how long one endpoint may take until a connection stands, TLS included
+ * @param connectMax the connect timeout per endpoint, including TLS
  * @param attemptsMax how many endpoints are tried for one client
- * @param idleMax how long both ends may be silent
- * @param bufferMax bytes that wait for each end; while there are more, the other is not read from
- * @param announce whether endpoints are told by the PROXY protocol who the client is
+ * @param idleMax the idle timeout
+ * @param bufferMax bytes buffered for each end; above it, reading from the other end pauses
+ * @param announce whether the PROXY protocol is sent to endpoints
  */
 public record TcpRelayConfig(
         Duration connectMax, int attemptsMax, Duration idleMax, int bufferMax, Optional<ProxyVersion> announce) {
@@ -27,19 +27,15 @@ public record TcpRelayConfig(
 
     public static TcpRelayConfig read(Fields fields) {
         return new TcpRelayConfig(
-                fields.value(
-                        "connect-max",
-                        Kinds.DURATION,
-                        "3s",
-                        "How long a connection to an endpoint may take, with TLS."),
+                fields.value("connect-max", Kinds.DURATION, "3s", "The connect timeout, including the TLS handshake."),
                 fields.value("attempts-max", Kinds.COUNT, "3", "How many endpoints are tried for one client."),
-                fields.value("idle-max", Kinds.DURATION, "1h", "How long both ends may be silent."),
+                fields.value("idle-max", Kinds.DURATION, "1h", "The idle timeout."),
                 (int) Math.min(
                         fields.value(
                                 "buffer-max",
                                 Kinds.BYTES,
                                 "64KiB",
-                                "What may wait for each end until the other is no longer read from."),
+                                "Bytes buffered for each end before reading from the other pauses."),
                         Integer.MAX_VALUE),
                 fields.optional(
                         "announce",

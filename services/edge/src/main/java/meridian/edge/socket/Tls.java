@@ -8,11 +8,11 @@ import io.netty.handler.ssl.SslHandler;
 import io.netty.handler.ssl.SslProvider;
 import java.util.List;
 
-/** What both ends of the gateway have in common. */
+/** TLS helpers shared by the downstream and upstream sides. */
 final class Tls {
     private Tls() {}
 
-    /** BoringSSL where its library is there for this machine, else what Java has. */
+    /** BoringSSL if its library is available on this machine, else the JDK's provider. */
     static SslProvider provider() {
         return OpenSsl.isAvailable() ? SslProvider.OPENSSL : SslProvider.JDK;
     }
@@ -27,7 +27,7 @@ final class Tls {
                         protocols);
     }
 
-    /** Have keys to be agreed on first? */
+    /** Whether a TLS handshake must come first. */
     static boolean isIn(ChannelPipeline pipeline) {
         return pipeline.get(SslHandler.class) != null || pipeline.get(SniHandler.class) != null;
     }

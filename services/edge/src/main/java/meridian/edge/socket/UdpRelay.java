@@ -15,10 +15,7 @@ import meridian.base.Address;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Relays datagrams. Each client has a socket of its own to one endpoint, so that answers find back, and keeps that endpoint
- * as long as it is remembered.
- */
+/** UDP proxy. Each client has a session with its own socket to one endpoint, so that responses find their way back. */
 public final class UdpRelay implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UdpRelay.class);
 
@@ -41,12 +38,12 @@ public final class UdpRelay implements AutoCloseable {
                         .handler(new UdpSessions(this)));
     }
 
-    /** @throws IllegalArgumentException when the address cannot be listened on */
+    /** @throws IllegalArgumentException if the address cannot be bound */
     public static UdpRelay open(Loops loops, Address address, UdpRelayConfig config, Destinations destinations) {
         return new UdpRelay(loops, address, config, destinations);
     }
 
-    /** One byte more than may come shows which datagrams were longer, since the kernel cuts them off silently. */
+    /** One extra byte detects oversized datagrams, which the kernel truncates silently. */
     private FixedRecvByteBufAllocator buffers() {
         return new FixedRecvByteBufAllocator(config.datagramMax() + 1);
     }
@@ -59,7 +56,7 @@ public final class UdpRelay implements AutoCloseable {
         return destinations;
     }
 
-    /** Counts one more client, if there may be one. */
+    /** Counts a new session, if the limit allows it. */
     boolean mayOpen() {
         if (sessions.incrementAndGet() <= config.sessionsMax()) {
             full.set(false);
@@ -103,12 +100,11 @@ public final class UdpRelay implements AutoCloseable {
         return sockets.address();
     }
 
-    /** How many clients are remembered. */
     public int sessions() {
         return sessions.get();
     }
 
-    /** Forgets all clients. */
+    /** Closes all sessions. */
     @Override
     public void close() {
         sockets.close();

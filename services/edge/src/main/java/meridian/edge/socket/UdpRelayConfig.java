@@ -5,14 +5,14 @@ import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
 /**
- * How datagrams are relayed.
+ * UDP proxy settings.
  *
- * @param sessionsMax clients at once; datagrams of others are dropped
- * @param idleMax how long a client is remembered that neither sends nor gets anything
+ * @param sessionsMax concurrent clients; datagrams of others are dropped
+ * @param idleMax the idle timeout of a session
  * @param datagramMax bytes; longer datagrams are dropped
  */
 public record UdpRelayConfig(int sessionsMax, Duration idleMax, int datagramMax) {
-    /** What IPv4 can carry. */
+    /** The maximum for IPv4. */
     private static final int DATAGRAM_MAX = 65_507;
 
     public UdpRelayConfig {
@@ -28,12 +28,8 @@ public record UdpRelayConfig(int sessionsMax, Duration idleMax, int datagramMax)
                         "sessions-max",
                         Kinds.COUNT,
                         "10000",
-                        "Clients at the same time; datagrams of further ones are dropped."),
-                fields.value(
-                        "idle-max",
-                        Kinds.DURATION,
-                        "1m",
-                        "How long a client is remembered while nothing comes or goes."),
+                        "Maximum concurrent clients; datagrams of further ones are dropped."),
+                fields.value("idle-max", Kinds.DURATION, "1m", "The idle timeout of a session."),
                 (int) Math.min(
                         fields.value("datagram-max", Kinds.BYTES, "4KiB", "Longer datagrams are dropped."),
                         Integer.MAX_VALUE));

@@ -11,9 +11,9 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
 
-/** One client's socket to its endpoint. Whatever cannot be sent at once is dropped, as on any way that datagrams take. */
+/** One client's socket to its endpoint. Datagrams that cannot be sent at once are dropped. */
 final class UdpSession extends ChannelInboundHandlerAdapter {
-    /** How many datagrams wait while the endpoint's name is looked up. */
+    /** Datagrams buffered while the endpoint's name is resolved. */
     private static final int EARLY_MAX = 16;
 
     private final Channel socket;
@@ -25,14 +25,14 @@ final class UdpSession extends ChannelInboundHandlerAdapter {
     private long toClient;
     private boolean unreachable;
 
-    /** @param socket where the client sends to, and so gets answers from */
+    /** @param socket the listening socket, from which the client also gets its responses */
     UdpSession(Channel socket, InetSocketAddress client, Destinations.Visit visit) {
         this.socket = socket;
         this.client = client;
         this.visit = visit;
     }
 
-    /** Takes over the datagram. */
+    /** Takes ownership of the datagram. */
     void send(ByteBuf datagram) {
         if (origin != null && origin.isWritable()) {
             toOrigin += datagram.readableBytes();
@@ -54,15 +54,15 @@ final class UdpSession extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
-        ByteBuf answer = ((DatagramPacket) message).content();
+        ByteBuf response = ((DatagramPacket) message).content();
         if (toClient == 0) {
             visit.reached();
         }
         if (socket.isWritable()) {
-            toClient += answer.readableBytes();
-            socket.write(new DatagramPacket(answer, client), socket.voidPromise());
+            toClient += response.readableBytes();
+            socket.write(new DatagramPacket(response, client), socket.voidPromise());
         } else {
-            answer.release();
+            response.release();
         }
     }
 
@@ -78,7 +78,7 @@ final class UdpSession extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Nobody listens there: the client's next datagram may go to somebody else. */
+    /** Port unreachable: the client's next datagram may go to another endpoint. */
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         unreachable = true;
@@ -91,7 +91,7 @@ final class UdpSession extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Called when the socket is closed, or never came to be. */
+    /** Called when the socket is closed or failed to open. */
     void ended() {
         early.forEach(ByteBuf::release);
         early.clear();

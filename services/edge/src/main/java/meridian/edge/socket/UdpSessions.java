@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The clients whose datagrams arrive at one socket, on its loop. The kernel gives all of one client to the same socket. */
+/** The sessions of one socket, on its loop. The kernel delivers all datagrams of a client to the same socket. */
 final class UdpSessions extends SimpleChannelInboundHandler<DatagramPacket> {
     private static final Logger LOG = LoggerFactory.getLogger(UdpSessions.class);
 
@@ -65,7 +65,7 @@ final class UdpSessions extends SimpleChannelInboundHandler<DatagramPacket> {
         return session;
     }
 
-    /** Nobody could be answered without the socket. */
+    /** Without the socket no responses can be sent. */
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         List.copyOf(byClient.values()).forEach(UdpSession::close);

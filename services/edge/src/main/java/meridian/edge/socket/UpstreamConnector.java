@@ -7,14 +7,17 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.function.Consumer;
 import meridian.base.Address;
 
-/** Makes a connection to an origin ready for the client's first byte. It ends with a call, or with a closed connection. */
+/**
+ * Prepares a connection to an origin for the client's first byte. It ends with the callback, or with a closed
+ * connection.
+ */
 final class UpstreamConnector extends ChannelInboundHandlerAdapter {
     private final TcpRelay relay;
     private final Channel client;
     private final Address origin;
     private final Consumer<ChannelHandlerContext> ready;
 
-    /** @param ready called at most once, before anything that the origin says is read */
+    /** @param ready called at most once, before anything is read from the origin */
     UpstreamConnector(TcpRelay relay, Channel client, Address origin, Consumer<ChannelHandlerContext> ready) {
         this.relay = relay;
         this.client = client;

@@ -21,8 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds an origin for a client. The client is not read from meanwhile; what had been read before waits here, which is no
- * more than one round of reading gives.
+ * Finds an origin for a client. Reading from the client pauses meanwhile; data already read, at most one read cycle, is
+ * buffered here.
  */
 final class UpstreamSelector extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(UpstreamSelector.class);
@@ -36,7 +36,7 @@ final class UpstreamSelector extends ChannelInboundHandlerAdapter {
     private @Nullable RelayHandler fromClient;
     private @Nullable RelayHandler fromOrigin;
 
-    /** @param secure whether keys have to be agreed on with the client first */
+    /** @param secure whether the client's TLS handshake comes first */
     UpstreamSelector(TcpRelay relay, boolean secure) {
         this.relay = relay;
         this.secure = secure;
@@ -59,20 +59,21 @@ final class UpstreamSelector extends ChannelInboundHandlerAdapter {
                 ? relay.destinations().choose(client, tried)
                 : Optional.empty();
         if (next.isEmpty()) {
-            LOG.debug("{} is turned away: no origin could be reached, {} were tried", client.address(), tried.size());
+            LOG.debug("Refused {}: no origin was reachable in {} attempts", client.address(), tried.size());
             context.close();
             return;
         }
         Destinations.Visit visit = next.get();
         tried.add(visit.endpoint());
         Address address = visit.endpoint().place().address();
-        UpstreamConnector reach = new UpstreamConnector(relay, context.channel(), address, reached -> join(context, reached, visit));
+        UpstreamConnector reach =
+                new UpstreamConnector(relay, context.channel(), address, reached -> join(context, reached, visit));
         ChannelFuture connected = relay.connect(context.channel(), address, reach);
         origin = connected.channel();
         origin.closeFuture().addListener(_ -> closed(context, client, visit));
     }
 
-    /** Comes for each connection that was begun, whatever became of it. */
+    /** Called for each started connection, whatever its outcome. */
     private void closed(ChannelHandlerContext context, Client client, Destinations.Visit visit) {
         if (fromOrigin != null && fromClient != null) {
             visit.ended(
@@ -129,7 +130,10 @@ final class UpstreamSelector extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-        LOG.debug("{} left before there was an origin", context.channel().remoteAddress(), cause);
+        LOG.debug(
+                "{} disconnected before an origin was connected",
+                context.channel().remoteAddress(),
+                cause);
         context.close();
     }
 }

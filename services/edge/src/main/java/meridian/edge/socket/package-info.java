@@ -1,4 +1,4 @@
-/** Connections below HTTP: event loops, TLS, PROXY protocol, limits, and plain relays of TCP and UDP. */
+/** Connections below HTTP: event loops, TLS, PROXY protocol, limits, and TCP and UDP proxies. */
 @NullMarked
 package meridian.edge.socket;
 

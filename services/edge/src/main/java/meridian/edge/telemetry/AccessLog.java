@@ -7,7 +7,7 @@ import meridian.base.LineLog;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes a line for each request and each relayed connection that is over. Nobody waits for it. */
+/** Asynchronous access log, with a line for each completed request and relayed connection. */
 public final class AccessLog implements RequestObserver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AccessLog.class);
 
@@ -19,7 +19,7 @@ public final class AccessLog implements RequestObserver, AutoCloseable {
         this.clock = clock;
     }
 
-    /** What came at which time. */
+    /** An entry and its timestamp. */
     record Taken(long unixMillis, Entry entry) {}
 
     /** @throws IllegalArgumentException when the file cannot be written */

@@ -11,7 +11,7 @@ import meridian.base.LineLog;
 import meridian.edge.request.Client;
 import meridian.edge.request.Request;
 
-/** The format that most tools for web servers read, with service, endpoint and milliseconds behind it. */
+/** The combined log format of web servers, followed by service, endpoint and milliseconds. */
 final class CombinedLines implements LineLog.Format<AccessLog.Taken> {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("dd/MMM/yyyy:HH:mm:ss Z", Locale.ROOT).withZone(ZoneOffset.UTC);

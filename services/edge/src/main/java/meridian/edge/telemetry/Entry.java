@@ -3,34 +3,34 @@ package meridian.edge.telemetry;
 import meridian.edge.balance.Endpoint;
 import org.jspecify.annotations.Nullable;
 
-/** What is known of something that is over, whatever clients spoke. */
+/** A completed request or connection, for any protocol. */
 public sealed interface Entry permits RequestEntry, RelayEntry {
-    /** How it came to its end. */
+    /** How it ended. */
     enum Result {
-        /** The client got all that there was for it, if only an error. */
+        /** The client got a complete response, which may be an error. */
         COMPLETE,
         CLIENT_LEFT,
-        /** The origin failed when it was too late to ask another one. */
+        /** The origin failed when it was too late to retry. */
         BROKEN
     }
 
-    /** The name of the way it took, or empty if there was none. */
+    /** The route's name, or empty if none matched. */
     String route();
 
-    /** Where it went, or empty if the gateway answered by itself. */
+    /** The service, or empty for a local reply. */
     String service();
 
-    /** Who was asked last, if anybody. */
+    /** The last endpoint tried, if any. */
     @Nullable
     Endpoint endpoint();
 
-    /** As HTTP has them, or 0 if the client got no answer. */
+    /** An HTTP status, or 0 if the client got no response. */
     int status();
 
-    /** From the client, without what HTTP needs around bodies. */
+    /** From the client, without HTTP headers and framing. */
     long bytesIn();
 
-    /** To the client, without what HTTP needs around bodies. */
+    /** To the client, without HTTP headers and framing. */
     long bytesOut();
 
     long endedNanos();

@@ -11,9 +11,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import meridian.base.Address;
 import meridian.edge.balance.Endpoint;
 
-/** Counts and measures requests by route and by endpoint. */
+/** Request metrics by route and by endpoint. */
 public final class GatewayMetrics implements RequestObserver {
-    /** Endpoints that come and go must not fill the memory. */
+    /** Endpoint churn must not exhaust the memory. */
     private static final int ENDPOINTS_MAX = 10_000;
 
     private final MeterRegistry registry;
@@ -24,7 +24,7 @@ public final class GatewayMetrics implements RequestObserver {
         this.registry = registry;
     }
 
-    /** By this an endpoint that went away is known when it comes back, and goes on with what was counted of it. */
+    /** Identifies an endpoint that is removed and added again, so that its counters continue. */
     private record Name(String service, Address address) {
         Tags tags() {
             return Tags.of("service", service, "endpoint", address.toString());
@@ -85,9 +85,9 @@ public final class GatewayMetrics implements RequestObserver {
                 RequestMetrics.of(
                         registry,
                         "meridian.edge.requests",
-                        "Requests that are over, by the class of their answer",
+                        "Completed requests, by status class",
                         "meridian.edge.request",
-                        "From a request's head to the end of its answer",
+                        "Time from the request headers to the end of the response",
                         tags),
                 bytes(tags.and("direction", "in")),
                 bytes(tags.and("direction", "out")));
@@ -95,7 +95,7 @@ public final class GatewayMetrics implements RequestObserver {
 
     private Counter bytes(Tags tags) {
         return Counter.builder("meridian.edge.bytes")
-                .description("Bytes of requests (in) and answers (out), without their heads")
+                .description("Bytes of requests (in) and responses (out), without headers")
                 .tags(tags)
                 .register(registry);
     }
@@ -106,12 +106,12 @@ public final class GatewayMetrics implements RequestObserver {
                 "meridian.edge.endpoint.requests",
                 "Requests by the last endpoint tried",
                 "meridian.edge.endpoint",
-                "Time from a request's head to the end of its answer, by the last endpoint tried",
+                "Time from the request headers to the end of the response, by the last endpoint tried",
                 name.tags());
         return new Measured(requests, endpoint);
     }
 
-    /** For people's tables: what was counted since the start. Whoever asks twice sees what came in between. */
+    /** Cumulative counters for status tables. Callers subtract two samples to get rates. */
     public ObjectNode status() {
         ObjectNode status = JsonNodeFactory.instance.objectNode();
         ArrayNode byRoute = status.putArray("routes");

@@ -9,7 +9,7 @@ import meridian.edge.balance.Endpoint;
 import meridian.edge.request.Client;
 import meridian.edge.request.Request;
 
-/** An object of JSON on each line. Relayed connections have no members that only requests have. */
+/** One JSON object per line. Relayed connections omit the request-only fields. */
 final class JsonLines implements LineLog.Format<AccessLog.Taken> {
     private static final double NANOS_PER_MILLI = 1_000_000;
 
@@ -35,7 +35,7 @@ final class JsonLines implements LineLog.Format<AccessLog.Taken> {
         text(lines, "userAgent", request.headers().get(HttpHeaderNames.USER_AGENT, ""));
         lines.append("\"tries\":").append(entry.tries()).append(',');
         lines.append("\"answeredMillis\":")
-                .append(entry.answeredNanos() / NANOS_PER_MILLI)
+                .append(entry.respondedNanos() / NANOS_PER_MILLI)
                 .append(',');
     }
 

@@ -5,12 +5,11 @@ import meridian.edge.request.Client;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A connection to an endpoint that was relayed as it is, or the datagrams of one client, when that is over. There is one for
- * each endpoint that was tried.
+ * A completed TCP connection or UDP session. There is one entry for each endpoint tried.
  *
- * @param route the name of the listener, which is all that decides where these go
+ * @param route the listener's name, which alone determines the destination
  * @param status 200 if the endpoint was reached, 502 if not, and 503 if there was none to try
- * @param endedNanos from when the endpoint was chosen to the end
+ * @param endedNanos from the choice of the endpoint to the end
  */
 public record RelayEntry(
         Client client,

@@ -5,11 +5,11 @@ import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request that is over.
+ * A completed request.
  *
- * @param tries how many endpoints were asked
- * @param answeredNanos from when the request came to the head of its answer, or 0 if there was none
- * @param endedNanos from when the request came to the end of its answer
+ * @param tries how many endpoints were tried
+ * @param respondedNanos from the request's arrival to the response headers, or 0 without a response
+ * @param endedNanos from the request's arrival to the end of the response
  */
 public record RequestEntry(
         Request request,
@@ -20,7 +20,7 @@ public record RequestEntry(
         int status,
         long bytesIn,
         long bytesOut,
-        long answeredNanos,
+        long respondedNanos,
         long endedNanos,
         Result result)
         implements Entry {}

@@ -14,11 +14,11 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * What is measured of requests that have something in common.
+ * Metrics of one group of requests.
  *
- * @param answers by the first digits of their statuses; at 0 stand requests without an answer
+ * @param responses by the first digit of the status; index 0 counts requests without a response
  */
-record RequestMetrics(List<Counter> answers, Timer times) {
+record RequestMetrics(List<Counter> responses, Timer times) {
     private static final List<String> CLASSES = List.of("none", "1xx", "2xx", "3xx", "4xx", "5xx");
     private static final int CLASS_SIZE = 100;
     /** From 16 µs to about two minutes, each twice the one before. */
@@ -28,22 +28,23 @@ record RequestMetrics(List<Counter> answers, Timer times) {
 
     static RequestMetrics of(
             MeterRegistry registry, String counted, String ofCounted, String timed, String ofTimed, Tags tags) {
-        Stream<Counter> answers = CLASSES.stream()
-                .map(answer -> Counter.builder(counted)
+        Stream<Counter> responses = CLASSES.stream()
+                .map(response -> Counter.builder(counted)
                         .description(ofCounted)
-                        .tags(tags.and("answer", answer))
+                        .tags(tags.and("answer", response))
                         .register(registry));
         Timer times = Timer.builder(timed)
                 .description(ofTimed)
                 .tags(tags)
                 .serviceLevelObjectives(BUCKETS)
                 .register(registry);
-        return new RequestMetrics(answers.toList(), times);
+        return new RequestMetrics(responses.toList(), times);
     }
 
     void add(Entry entry) {
         boolean isWhole = entry.result() == Entry.Result.COMPLETE;
-        answers.get(isWhole ? Math.min(entry.status() / CLASS_SIZE, CLASSES.size() - 1) : 0)
+        responses
+                .get(isWhole ? Math.min(entry.status() / CLASS_SIZE, CLASSES.size() - 1) : 0)
                 .increment();
         times.record(entry.endedNanos(), TimeUnit.NANOSECONDS);
     }
@@ -52,8 +53,8 @@ record RequestMetrics(List<Counter> answers, Timer times) {
         node.put("requests", times.count())
                 .put(
                         "errors",
-                        Math.round(
-                                answers.getFirst().count() + answers.getLast().count()));
+                        Math.round(responses.getFirst().count()
+                                + responses.getLast().count()));
         ArrayNode buckets = node.putArray("times");
         for (CountAtBucket bucket : times.takeSnapshot().histogramCounts()) {
             buckets.addArray().add(bucket.bucket(TimeUnit.SECONDS)).add(Math.round(bucket.count()));

@@ -1,6 +1,8 @@
 package meridian.edge.telemetry;
 
-/** Hears of every request and every relayed connection that is over. Called on event loops, so it must not wait, and should be quick. */
+/**
+ * Observes every completed request and relayed connection. Called on event loops, so it must be fast and never block.
+ */
 @FunctionalInterface
 public interface RequestObserver {
     void ended(Entry entry);

@@ -3,13 +3,13 @@ package meridian.edge.telemetry;
 import meridian.edge.request.Request;
 import meridian.server.trace.Tracer;
 
-/** A request at the gateway as a span, in the words of OpenTelemetry's conventions. */
+/** Request spans, following OpenTelemetry's semantic conventions. */
 public final class RequestSpans {
     private static final int SERVER_ERROR = 500;
 
     private RequestSpans() {}
 
-    /** Whoever gets the request from here on sees this span as its parent. */
+    /** Upstream services see this span as their parent. */
     public static Tracer.Span begin(Tracer tracer, Request request) {
         Tracer.Span span =
                 tracer.begin(request.method().name(), request.headers().get(Tracer.TRACEPARENT));

@@ -1,4 +1,4 @@
-/** What is remembered of requests that are over: counted, measured, written down. */
+/** Telemetry of completed requests: metrics and access logs. */
 @NullMarked
 package meridian.edge.telemetry;
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class BalancerTest {
     @ParameterizedTest
     @EnumSource
-    void who_has_no_weight_is_chosen_only_if_nobody_has(Algorithm algorithm) {
+    void weight_zero_is_chosen_only_if_all_weights_are_zero(Algorithm algorithm) {
         List<Endpoint> some = Crowd.endpoints(Crowd.places(0, 1, 0, 2));
         assertThat(Crowd.choices(Crowd.balancer(algorithm, some), 1_000)).containsOnlyKeys(some.get(1), some.get(3));
         List<Endpoint> none = Crowd.endpoints(Crowd.places(0, 0));
@@ -26,32 +26,33 @@ class BalancerTest {
 
     @ParameterizedTest
     @EnumSource
-    void a_new_one_gets_its_share_gradually(Algorithm algorithm) {
+    void a_new_endpoint_gets_its_share_gradually(Algorithm algorithm) {
         Traffic traffic = new Traffic(Crowd.by(algorithm), Crowd.equal(10), 1);
         traffic.run(2_000, Duration.ofSeconds(5));
         traffic.join(4);
         long joined = traffic.nanos();
         traffic.run(2_000, Duration.ofSeconds(20));
-        List<Traffic.Answer> answers = traffic.finish();
-        double first = share(answers, 4, joined, joined + Duration.ofSeconds(1).toNanos());
-        double later = share(answers, 4, joined + Duration.ofSeconds(10).toNanos(), traffic.nanos());
+        List<Traffic.Response> responses = traffic.finish();
+        double first =
+                share(responses, 4, joined, joined + Duration.ofSeconds(1).toNanos());
+        double later = share(responses, 4, joined + Duration.ofSeconds(10).toNanos(), traffic.nanos());
         assertThat(first).isBetween(0.001, 0.05);
         assertThat(later).isBetween(0.07, 0.13);
     }
 
-    private static double share(List<Traffic.Answer> answers, int origin, long from, long to) {
-        List<Traffic.Answer> then = answers.stream()
-                .filter(answer -> answer.sent() >= from && answer.sent() < to)
+    private static double share(List<Traffic.Response> responses, int origin, long from, long to) {
+        List<Traffic.Response> then = responses.stream()
+                .filter(response -> response.sent() >= from && response.sent() < to)
                 .toList();
         return (double) then.stream()
-                        .filter(answer -> answer.origin() == origin)
+                        .filter(response -> response.origin() == origin)
                         .count()
                 / then.size();
     }
 
     @ParameterizedTest
     @EnumSource(names = {"ADAPTIVE", "RANDOM", "WEIGHTED_ROUND_ROBIN", "LEAST_REQUESTS", "TWO_CHOICES", "RESOURCES"})
-    void idle_ones_get_requests_by_their_weights(Algorithm algorithm) {
+    void idle_endpoints_get_requests_by_weight(Algorithm algorithm) {
         List<Endpoint> endpoints = Crowd.endpoints(Crowd.places(1, 3, 6));
         Map<Endpoint, Integer> choices = Crowd.choices(Crowd.balancer(algorithm, endpoints), 10_000);
         assertThat(choices.get(endpoints.get(0))).isCloseTo(1_000, within(150));
@@ -75,7 +76,7 @@ class BalancerTest {
     }
 
     @Test
-    void the_next_balancer_goes_by_a_new_weight() {
+    void the_next_balancer_uses_a_new_weight() {
         List<Endpoint> endpoints = Crowd.endpoints(Crowd.places(1, 1));
         endpoints.getFirst().placed(Crowd.places(3).getFirst());
         assertThat(Crowd.choices(Crowd.balancer(Algorithm.ADAPTIVE, endpoints), 1_000)
@@ -125,7 +126,7 @@ class BalancerTest {
     }
 
     @Test
-    void an_old_report_counts_for_nothing() {
+    void an_old_report_is_ignored() {
         SimulatedTicker ticker = new SimulatedTicker();
         List<Endpoint> endpoints = Crowd.endpoints(Crowd.equal(2));
         Balancer balancer = Crowd.by(Algorithm.RESOURCES).over(endpoints, ticker, new SeededRandomness(1));
@@ -148,7 +149,7 @@ class BalancerTest {
     }
 
     @Test
-    void one_that_fails_at_once_is_avoided() {
+    void an_endpoint_that_fails_immediately_is_avoided() {
         Traffic traffic = new Traffic(Crowd.by(Algorithm.ADAPTIVE), Crowd.equal(10), 1);
         traffic.run(2_000, Duration.ofSeconds(5));
         traffic.fail(4);

@@ -11,11 +11,11 @@ import meridian.server.config.Kind;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.SimulatedTicker;
 
-/** Endpoints to choose from, and configurations that choose. */
+/** Test endpoints and balancer configurations. */
 final class Crowd {
     private Crowd() {}
 
-    /** What a file that names only the algorithm gives. */
+    /** The default configuration of an algorithm. */
     static BalanceConfig by(Algorithm algorithm) {
         String regions = algorithm == Algorithm.NEAREST ? ", regions: [near, far]" : "";
         return read("{by: " + Kind.written(algorithm) + regions + "}");

@@ -16,27 +16,27 @@ class EndpointTest {
     private final Endpoint endpoint = new Endpoint(Place.parse("10.0.0.1:80"), Duration.ofSeconds(10));
 
     @Test
-    void what_is_known_fades_while_nobody_asks() {
-        answer(SECOND, 20 * MILLISECOND, false);
+    void statistics_decay_without_requests() {
+        respond(SECOND, 20 * MILLISECOND, false);
         assertThat(endpoint.latencyNanos(SECOND)).isCloseTo(20e6, within(1e3));
         assertThat(endpoint.latencyNanos(11 * SECOND)).isCloseTo(20e6 / Math.E, within(1e5));
     }
 
     @Test
-    void slow_answers_count_sooner_than_fast_ones() {
-        answer(SECOND, 20 * MILLISECOND, false);
-        answer(SECOND, 200 * MILLISECOND, false);
+    void slow_responses_count_sooner_than_fast_ones() {
+        respond(SECOND, 20 * MILLISECOND, false);
+        respond(SECOND, 200 * MILLISECOND, false);
         assertThat(endpoint.latencyNanos(SECOND)).isCloseTo(65e6, within(1e3));
-        answer(SECOND, 20 * MILLISECOND, false);
+        respond(SECOND, 20 * MILLISECOND, false);
         assertThat(endpoint.latencyNanos(SECOND)).isCloseTo(62.75e6, within(1e3));
     }
 
     @Test
     void failing_quickly_does_not_make_it_fast() {
-        answer(SECOND, MILLISECOND / 10, true);
+        respond(SECOND, MILLISECOND / 10, true);
         assertThat(endpoint.latencyNanos(SECOND)).isZero();
-        answer(SECOND, 20 * MILLISECOND, false);
-        IntStream.range(0, 100).forEach(_ -> answer(2 * SECOND, MILLISECOND / 10, true));
+        respond(SECOND, 20 * MILLISECOND, false);
+        IntStream.range(0, 100).forEach(_ -> respond(2 * SECOND, MILLISECOND / 10, true));
         assertThat(endpoint.latencyNanos(SECOND)).isCloseTo(20e6, within(1e3));
         assertThat(endpoint.errorRate(2 * SECOND)).isGreaterThan(0.9);
     }
@@ -55,15 +55,15 @@ class EndpointTest {
         assertThat(endpoint.latencyNanos(100_000 * MILLISECOND)).isCloseTo(1e6, within(1e4));
     }
 
-    private void answer(long now, long latencyNanos, boolean failed) {
+    private void respond(long now, long latencyNanos, boolean failed) {
         endpoint.began();
         endpoint.ended(now, latencyNanos, failed);
     }
 
     @Test
-    void a_configuration_that_cannot_work_says_what_to_do() {
+    void an_invalid_configuration_suggests_a_fix() {
         assertThat(Crowd.read("{}").by()).isEqualTo(Algorithm.ADAPTIVE);
         assertThatThrownBy(() -> Crowd.read("{by: maglev, load-factor: 0.9}")).hasMessageContaining("more than 1");
-        assertThatThrownBy(() -> Crowd.read("{by: nearest}")).hasMessageContaining("list regions");
+        assertThatThrownBy(() -> Crowd.read("{by: nearest}")).hasMessageContaining("requires regions: list them");
     }
 }

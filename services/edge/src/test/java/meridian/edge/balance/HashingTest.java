@@ -58,7 +58,7 @@ class HashingTest {
 
     @ParameterizedTest
     @EnumSource(names = {"KETAMA", "MAGLEV"})
-    void a_hash_that_everybody_asks_for_overloads_nobody(Algorithm algorithm) {
+    void a_hot_key_overloads_no_endpoint(Algorithm algorithm) {
         List<Endpoint> endpoints = Crowd.endpoints(Crowd.equal(10));
         Balancer balancer = Crowd.balancer(algorithm, endpoints);
         for (int inFlight = 1; inFlight <= 1_000; inFlight++) {

@@ -19,7 +19,7 @@ class NearestTest {
             .over(endpoints, new SimulatedTicker(), new SeededRandomness(1));
 
     @Test
-    void the_next_region_helps_when_the_nearest_has_no_room() {
+    void a_full_region_spills_over_to_the_next() {
         begin(20);
         assertThat(inFlight()).containsExactly(0, 0, 10, 10);
         begin(10);
@@ -29,13 +29,13 @@ class NearestTest {
     }
 
     @Test
-    void where_nobody_has_room_the_emptiest_region_takes_more() {
+    void if_all_regions_are_full_the_least_loaded_takes_more() {
         begin(40 + 40);
         assertThat(inFlight()).allSatisfy(count -> assertThat(count).isCloseTo(20, within(1)));
     }
 
     @Test
-    void a_region_that_fails_gives_requests_away() {
+    void a_failing_region_sheds_requests() {
         for (Endpoint near : endpoints.subList(2, 4)) {
             for (int i = 0; i < 1_000; i++) {
                 near.began();

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * What became of the requests after one of ten origins turned ten times slower.
+ * Results after one of ten origins became ten times slower.
  *
- * @param slowShare the part that went to the slow one
- * @param noticedAfter how many requests it took until hardly any went to the slow one, or -1 if that never came
+ * @param slowShare the fraction of requests that went to the slow one
+ * @param noticedAfter requests until hardly any went to the slow one, or -1 if never
  */
 record Slowdown(double p50Millis, double p99Millis, double slowShare, int noticedAfter) {
     private static final int SLOW_ONE = 3;
@@ -25,30 +25,32 @@ record Slowdown(double p50Millis, double p99Millis, double slowShare, int notice
         long turn = traffic.nanos();
         traffic.slow(SLOW_ONE, 10);
         traffic.run(requestsPerSecond, AFTER);
-        List<Traffic.Answer> answers = traffic.finish().stream()
-                .filter(answer -> answer.sent() >= turn)
+        List<Traffic.Response> responses = traffic.finish().stream()
+                .filter(response -> response.sent() >= turn)
                 .toList();
-        long[] latencies = answers.stream()
-                .mapToLong(Traffic.Answer::latencyNanos)
+        long[] latencies = responses.stream()
+                .mapToLong(Traffic.Response::latencyNanos)
                 .sorted()
                 .toArray();
         return new Slowdown(
                 latencies[latencies.length / 2] / 1e6,
                 latencies[latencies.length * 99 / 100] / 1e6,
-                (double) slow(answers) / answers.size(),
-                noticedAfter(answers));
+                (double) slow(responses) / responses.size(),
+                noticedAfter(responses));
     }
 
-    private static int noticedAfter(List<Traffic.Answer> answers) {
-        for (int i = 0; i + WINDOW <= answers.size(); i++) {
-            if (slow(answers.subList(i, i + WINDOW)) <= FEW) {
+    private static int noticedAfter(List<Traffic.Response> responses) {
+        for (int i = 0; i + WINDOW <= responses.size(); i++) {
+            if (slow(responses.subList(i, i + WINDOW)) <= FEW) {
                 return i;
             }
         }
         return -1;
     }
 
-    private static long slow(List<Traffic.Answer> answers) {
-        return answers.stream().filter(answer -> answer.origin() == SLOW_ONE).count();
+    private static long slow(List<Traffic.Response> responses) {
+        return responses.stream()
+                .filter(response -> response.origin() == SLOW_ONE)
+                .count();
     }
 }

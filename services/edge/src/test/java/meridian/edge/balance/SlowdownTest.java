@@ -48,7 +48,7 @@ class SlowdownTest {
     }
 
     @Test
-    void what_looks_at_no_origin_notices_nothing() {
+    void algorithms_without_feedback_do_not_react() {
         assertThat(Slowdown.of(Algorithm.ROUND_ROBIN, 200, 1).noticedAfter()).isNegative();
     }
 }

@@ -15,8 +15,8 @@ import meridian.testkit.SeededRandomness;
 import meridian.testkit.SimulatedTicker;
 
 /**
- * Requests that arrive at random, however long the answers take, at origins that work on a few at once while the others
- * wait. All is simulated: the same seed gives the same answers.
+ * Open-loop traffic simulation: requests arrive at random, regardless of latency, at origins with limited concurrency
+ * and a queue. The same seed gives the same responses.
  */
 final class Traffic {
     /** How many requests an origin works on at once. */
@@ -28,7 +28,7 @@ final class Traffic {
 
     private final SimulatedTicker ticker = new SimulatedTicker();
     private final PriorityQueue<Event> events = new PriorityQueue<>(Comparator.comparingLong(Event::nanos));
-    private final List<Answer> answers = new ArrayList<>();
+    private final List<Response> responses = new ArrayList<>();
     private final SeededRandomness randomness;
     private final Map<Endpoint, Origin> origins = new LinkedHashMap<>();
     private final Balancer balancer;
@@ -42,7 +42,7 @@ final class Traffic {
         this.balancer = config.over(endpoints, ticker, randomness.fork());
     }
 
-    /** Sends requests for some time. Those that are under way then go on when this is called again. */
+    /** Sends requests for some time. Those still in flight continue in the next call. */
     void run(int requestsPerSecond, Duration time) {
         long end = ticker.nanos() + time.toNanos();
         LongStream.iterate(ticker.nanos(), at -> at < end, at -> at + REPORT_EVERY.toNanos())
@@ -53,26 +53,26 @@ final class Traffic {
         }
     }
 
-    /** All answers in the order of their requests, after the last one arrived. */
-    List<Answer> finish() {
+    /** All responses in request order, after the last has arrived. */
+    List<Response> finish() {
         while (!events.isEmpty()) {
             next();
         }
-        answers.sort(Comparator.comparingLong(Answer::sent));
-        return answers;
+        responses.sort(Comparator.comparingLong(Response::sent));
+        return responses;
     }
 
-    /** From now on this one takes so many times longer. */
+    /** Makes this origin slower by a factor. */
     void slow(int origin, int factor) {
         origin(origin).meanNanos *= factor;
     }
 
-    /** From now on this one refuses everything, and quickly. */
+    /** Makes this origin fail all requests quickly. */
     void fail(int origin) {
         origin(origin).failing = true;
     }
 
-    /** This one is new. */
+    /** Marks this origin as new. */
     void join(int origin) {
         origin(origin).endpoint.joined(ticker.nanos());
     }
@@ -109,7 +109,7 @@ final class Traffic {
     private record Event(long nanos, Runnable what) {}
 
     /** @param sent when its request arrived, by the ticker */
-    record Answer(int origin, long sent, long latencyNanos) {}
+    record Response(int origin, long sent, long latencyNanos) {}
 
     private final class Origin {
         /** Of a log-normal distribution: one in a hundred takes four times as long as the mean. */
@@ -120,7 +120,7 @@ final class Traffic {
         private final Endpoint endpoint;
         private final int number;
 
-        /** When the requests that wait were sent. */
+        /** The send times of the queued requests. */
         private final Queue<Long> waiting = new ArrayDeque<>();
 
         private long meanNanos = MEAN_TIME.toNanos();
@@ -149,10 +149,10 @@ final class Traffic {
         private void work(long sent) {
             long time = (long) (meanNanos * Math.exp(SPREAD * gaussian() - SPREAD * SPREAD / 2));
             workNanos += time;
-            events.add(new Event(ticker.nanos() + time, () -> answer(sent)));
+            events.add(new Event(ticker.nanos() + time, () -> respond(sent)));
         }
 
-        private void answer(long sent) {
+        private void respond(long sent) {
             end(sent, false);
             if (waiting.isEmpty()) {
                 busy--;
@@ -164,7 +164,7 @@ final class Traffic {
         private void end(long sent, boolean failed) {
             long latency = ticker.nanos() - sent;
             endpoint.ended(ticker.nanos(), latency, failed);
-            answers.add(new Answer(number, sent, latency));
+            responses.add(new Response(number, sent, latency));
         }
 
         void report() {

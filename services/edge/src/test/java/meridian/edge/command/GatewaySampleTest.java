@@ -30,7 +30,7 @@ class GatewaySampleTest {
             """;
 
     @Test
-    void routes_show_what_came_since_the_last_look() {
+    void routes_show_the_traffic_since_the_last_sample() {
         assertThat(poll(NOW, 2).routeRows(poll(BEFORE, 0)))
                 .containsExactly(
                         List.of("ROUTE", "REQUESTS/S", "ERRORS/S", "P50", "P99"),
@@ -39,7 +39,7 @@ class GatewaySampleTest {
     }
 
     @Test
-    void endpoints_show_how_they_are_and_count_on_when_they_come_back() {
+    void endpoints_show_their_status_and_keep_their_counters_when_they_return() {
         assertThat(poll(NOW, 2).endpointRows(poll(BEFORE, 0)).subList(1, 4))
                 .containsExactly(
                         List.of("api", "10.0.0.1:80", "3.5", "3.5", "1.50 ms", "1.99 ms", "3", "ejected for 5 s"),
@@ -48,13 +48,13 @@ class GatewaySampleTest {
     }
 
     @Test
-    void a_gateway_that_started_again_is_taken_as_it_is() {
+    void a_restarted_gateway_is_treated_as_a_counter_reset() {
         assertThat(poll(BEFORE, 2).routeRows(poll(NOW, 0)).getLast())
                 .isEqualTo(List.of("/api/*", "50.0", "5.0", "500 µs", "990 µs"));
     }
 
     @Test
-    void programs_get_numbers() {
+    void json_output_has_numbers() {
         var json = poll(NOW, 2).json(poll(BEFORE, 0));
         assertThat(json.at("/routes/1/requestsPerSecond").asDouble()).isEqualTo(10);
         assertThat(json.at("/routes/1/p50Seconds").asDouble()).isEqualTo(0.0015);
@@ -63,7 +63,8 @@ class GatewaySampleTest {
 
     private static GatewaySample poll(String status, int seconds) {
         try {
-            return GatewaySample.of(Json.read(status), Duration.ofSeconds(seconds).toNanos());
+            return GatewaySample.of(
+                    Json.read(status), Duration.ofSeconds(seconds).toNanos());
         } catch (JsonProcessingException e) {
             throw new IllegalArgumentException(e);
         }

@@ -1,8 +1,8 @@
 package meridian.edge.faults;
 
-/** A client that asks one thing after the other. */
+/** A client that sends requests sequentially. */
 interface Asker extends AutoCloseable {
-    Outcome ask(Question question);
+    Outcome request(Question question);
 
     @Override
     void close();

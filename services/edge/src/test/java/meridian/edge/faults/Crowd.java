@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import meridian.testkit.SeededRandomness;
 
-/** Clients that each ask one thing after the other, until they are told to stop. */
+/** Clients that each send requests sequentially until stopped. */
 final class Crowd implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -24,26 +24,26 @@ final class Crowd implements AutoCloseable {
         for (int i = 0; i < number; i++) {
             String name = "client-" + clients.size();
             SeededRandomness own = randomness.fork();
-            clients.add(Thread.ofVirtual().name(name).start(() -> ask(name, own, askers)));
+            clients.add(Thread.ofVirtual().name(name).start(() -> request(name, own, askers)));
         }
     }
 
-    private void ask(String name, SeededRandomness own, Supplier<Asker> askers) {
+    private void request(String name, SeededRandomness own, Supplier<Asker> askers) {
         try (Asker asker = askers.get()) {
             for (int i = 0; !isEnough; i++) {
                 Question question = Question.any(name + "-" + i, own);
                 long begin = testimony.now();
-                Outcome outcome = asker.ask(question);
+                Outcome outcome = asker.request(question);
                 testimony.saw(question, outcome, begin);
                 if (outcome instanceof Outcome.Broken) {
-                    // Perhaps nobody is there any more.
+                    // The gateway may be down.
                     Misfortune.last(PAUSE);
                 }
             }
         }
     }
 
-    /** Whoever is not done by then waits for something that will never come. */
+    /** A client that has not finished by then is hung. */
     void end(Duration timeout) throws InterruptedException {
         isEnough = true;
         for (Thread client : clients) {

@@ -23,8 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Clients under load, while all goes wrong that can. {@code -Dedge.faults.seconds} makes it longer, and
- * {@code -Dedge.faults.seed} different.
+ * Clients under load with fault injection. {@code -Dedge.faults.seconds} sets the duration, and {@code
+ * -Dedge.faults.seed} the seed.
  */
 @Tag("node")
 @ExtendWith(NoLeaks.class)
@@ -63,7 +63,7 @@ class FaultsTest {
     }
 
     @Test
-    void nobody_goes_away_empty_who_could_have_been_served(@TempDir Path folder) throws Exception {
+    void every_request_that_could_be_served_is_served(@TempDir Path folder) throws Exception {
         Papers papers = new Papers(folder);
         try (FaultyOrigin one = new FaultyOrigin(testimony);
                 FaultyOrigin other = new FaultyOrigin(testimony);

@@ -10,9 +10,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** A server that echoes who asked, and fails in each way that servers fail in. */
+/** A server that echoes request ids, and simulates each kind of server failure. */
 final class FaultyOrigin implements AutoCloseable {
-    /** Connections between others begin at 127.0.0.1, so none of them takes the port while this is down. */
+    /** Other connections originate from 127.0.0.1, so none takes the port while this is down. */
     private static final String HOST = "127.0.0.2";
 
     private final Testimony testimony;
@@ -23,13 +23,13 @@ final class FaultyOrigin implements AutoCloseable {
 
     enum Mood {
         WELL,
-        /** Answers late, but within all timeouts. */
+        /** Responds late, but within all timeouts. */
         SLOW,
-        /** Hears and says nothing. */
+        /** Never responds. */
         SILENT,
-        /** Resets connections in the midst of answers. */
+        /** Resets connections in the middle of responses. */
         RESETTING,
-        /** Answers that it cannot. */
+        /** Responds with an overload error. */
         OVERLOADED
     }
 
@@ -66,7 +66,7 @@ final class FaultyOrigin implements AutoCloseable {
         mood = next;
     }
 
-    /** All connections end at once, and nobody can connect. */
+    /** Closes all connections and stops listening. */
     void kill() throws IOException {
         socket.close();
         try {
@@ -95,44 +95,44 @@ final class FaultyOrigin implements AutoCloseable {
             Message.Reader in = new Message.Reader(new BufferedInputStream(connection.getInputStream()));
             for (Message.Head head = in.head(); !head.isEmpty(); head = in.head()) {
                 String id = head.header("x-id");
-                testimony.heard(id);
-                String heard = Question.sum(in.body(head));
-                if (!answer(connection, head, id, heard)) {
+                testimony.received(id);
+                String received = Question.sum(in.body(head));
+                if (!respond(connection, head, id, received)) {
                     return;
                 }
             }
         } catch (IOException _) {
-            // The gateway has no further need of it, or it was killed.
+            // The gateway closed the connection, or the origin was killed.
         } finally {
             connections.remove(connection);
         }
     }
 
-    private boolean answer(Socket connection, Message.Head head, String id, String heard) throws IOException {
-        byte[] answer = Question.answer(id, Integer.parseInt(head.header("x-want")));
-        String begin = "HTTP/1.1 200 OK\r\nx-id: " + id + "\r\nx-heard: " + heard + "\r\ncontent-length: "
-                + answer.length + "\r\n\r\n";
+    private boolean respond(Socket connection, Message.Head head, String id, String received) throws IOException {
+        byte[] response = Question.respond(id, Integer.parseInt(head.header("x-want")));
+        String begin = "HTTP/1.1 200 OK\r\nx-id: " + id + "\r\nx-heard: " + received + "\r\ncontent-length: "
+                + response.length + "\r\n\r\n";
         OutputStream out = connection.getOutputStream();
         switch (mood) {
-            case WELL -> say(out, begin, answer, answer.length);
+            case WELL -> send(out, begin, response, response.length);
             case SLOW -> {
                 Misfortune.last(Misfortune.DELAY);
-                say(out, begin, answer, answer.length);
+                send(out, begin, response, response.length);
             }
             case SILENT -> {
                 return connection.getInputStream().read() >= 0;
             }
             case RESETTING -> {
-                say(out, begin, answer, answer.length / 2);
+                send(out, begin, response, response.length / 2);
                 reset(connection);
                 return false;
             }
-            case OVERLOADED -> say(out, "HTTP/1.1 503 No\r\ncontent-length: 0\r\n\r\n", answer, 0);
+            case OVERLOADED -> send(out, "HTTP/1.1 503 No\r\ncontent-length: 0\r\n\r\n", response, 0);
         }
         return true;
     }
 
-    private static void say(OutputStream out, String head, byte[] body, int length) throws IOException {
+    private static void send(OutputStream out, String head, byte[] body, int length) throws IOException {
         byte[] begin = head.getBytes(StandardCharsets.US_ASCII);
         byte[] all = new byte[begin.length + length];
         System.arraycopy(begin, 0, all, 0, begin.length);

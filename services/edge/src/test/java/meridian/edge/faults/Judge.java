@@ -9,11 +9,11 @@ import meridian.edge.faults.Testimony.Fault;
 import meridian.edge.faults.Testimony.Sight;
 
 /**
- * Says what a gateway did wrong. There was always one origin without a fault, so each question that may be repeated has to
- * be answered; the others may fail for a fault only, and are heard once.
+ * Checker for a gateway's history. One origin was always healthy, so each idempotent request must get a response;
+ * others may fail only because of a fault, and are delivered once.
  */
 final class Judge {
-    /** Connections may still suffer from a fault that is over. */
+    /** Connections may still be affected after a fault has ended. */
     private static final long AFTERMATH_NANOS = Duration.ofMillis(500).toNanos();
 
     private final Testimony testimony;
@@ -26,43 +26,43 @@ final class Judge {
     }
 
     static List<String> complaints(Testimony testimony) {
-        Judge judge = new Judge(testimony);
-        testimony.sights().forEach(judge::judge);
-        return judge.complaints;
+        Judge check = new Judge(testimony);
+        testimony.sights().forEach(check::check);
+        return check.complaints;
     }
 
-    private void judge(Sight sight) {
+    private void check(Sight sight) {
         Question question = sight.question();
-        int heard = testimony.timesHeard(question.id());
-        if (heard > 1 && !question.method().isRepeatable()) {
-            complain(sight, "was done " + heard + " times");
+        int received = testimony.timesHeard(question.id());
+        if (received > 1 && !question.method().isRepeatable()) {
+            reportError(sight, "was done " + received + " times");
         }
         switch (sight.outcome()) {
-            case Outcome.Answered answered -> compare(sight, answered);
+            case Outcome.Responded responded -> compare(sight, responded);
             case Outcome.Refused _ -> {
                 if (question.method().isRepeatable() || !isExcused(sight, _ -> true)) {
-                    complain(sight, "could have been answered by another origin");
+                    reportError(sight, "could have been answered by another origin");
                 }
             }
             case Outcome.Broken broken -> {
-                boolean isUnheard = !broken.hasBegun() && heard == 0;
+                boolean isUnheard = !broken.hasBegun() && received == 0;
                 if (!isExcused(sight, fault -> fault.isEnd() ? isUnheard : broken.hasBegun())) {
-                    complain(sight, "lost its answer");
+                    reportError(sight, "lost its answer");
                 }
             }
-            case Outcome.Silence _ -> complain(sight, "was never answered");
-            case Outcome.Surplus _ -> complain(sight, "was answered twice");
+            case Outcome.Silence _ -> reportError(sight, "was never answered");
+            case Outcome.Surplus _ -> reportError(sight, "was answered twice");
         }
     }
 
-    private void compare(Sight sight, Outcome.Answered answered) {
+    private void compare(Sight sight, Outcome.Responded responded) {
         Question question = sight.question();
-        if (!answered.id().equals(question.id())) {
-            complain(sight, "got the answer to another question");
-        } else if (!answered.sum().equals(question.answerSum())) {
-            complain(sight, "got an answer that was changed on its way");
-        } else if (!answered.heard().equals(question.bodySum())) {
-            complain(sight, "was changed on its way");
+        if (!responded.id().equals(question.id())) {
+            reportError(sight, "got the answer to another question");
+        } else if (!responded.sum().equals(question.answerSum())) {
+            reportError(sight, "got an answer that was changed on its way");
+        } else if (!responded.received().equals(question.bodySum())) {
+            reportError(sight, "was changed on its way");
         }
     }
 
@@ -73,7 +73,7 @@ final class Judge {
                 .anyMatch(isReason);
     }
 
-    private void complain(Sight sight, String what) {
+    private void reportError(Sight sight, String what) {
         String meanwhile = faults.stream()
                 .filter(fault -> fault.begin() <= sight.end() && fault.end() >= sight.begin())
                 .map(Fault::what)

@@ -7,7 +7,7 @@ import java.util.List;
 import meridian.edge.faults.Question.Method;
 import org.junit.jupiter.api.Test;
 
-/** Whoever judges gateways has to notice what they do wrong. */
+/** The checker must detect gateway errors. */
 class JudgeTest {
     private static final Question GET = new Question("1", Method.GET, 0, 5);
     private static final Question POST = new Question("2", Method.POST, 3, 5);
@@ -15,86 +15,86 @@ class JudgeTest {
     private long now;
     private final Testimony testimony = new Testimony(() -> now);
 
-    private List<String> judge(Question question, Outcome outcome) {
+    private List<String> check(Question question, Outcome outcome) {
         testimony.saw(question, outcome, now);
         return Judge.complaints(testimony);
     }
 
-    private static Outcome answer(Question question) {
-        return new Outcome.Answered(question.id(), question.bodySum(), question.answerSum());
+    private static Outcome respond(Question question) {
+        return new Outcome.Responded(question.id(), question.bodySum(), question.answerSum());
     }
 
     @Test
-    void the_right_answer_is_right() {
-        testimony.heard("2");
-        assertThat(judge(POST, answer(POST))).isEmpty();
+    void a_correct_response_is_accepted() {
+        testimony.received("2");
+        assertThat(check(POST, respond(POST))).isEmpty();
     }
 
     @Test
-    void the_answer_to_another_question_is_noticed() {
-        assertThat(judge(POST, answer(GET))).singleElement().asString().contains("got the answer to another question");
+    void the_response_to_another_request_is_detected() {
+        assertThat(check(POST, respond(GET))).singleElement().asString().contains("got the answer to another question");
     }
 
     @Test
-    void a_damaged_answer_is_noticed() {
-        assertThat(judge(GET, new Outcome.Answered("1", GET.bodySum(), "4:0")))
+    void a_corrupt_response_is_detected() {
+        assertThat(check(GET, new Outcome.Responded("1", GET.bodySum(), "4:0")))
                 .singleElement()
                 .asString()
                 .contains("got an answer that was changed");
     }
 
     @Test
-    void a_damaged_question_is_noticed() {
-        assertThat(judge(POST, new Outcome.Answered("2", "2:0", POST.answerSum())))
+    void a_corrupt_request_is_detected() {
+        assertThat(check(POST, new Outcome.Responded("2", "2:0", POST.answerSum())))
                 .singleElement()
                 .asString()
                 .contains("was changed on its way");
     }
 
     @Test
-    void a_second_answer_is_noticed() {
-        assertThat(judge(GET, new Outcome.Surplus("HTTP/1.1 200 OK")))
+    void a_second_response_is_detected() {
+        assertThat(check(GET, new Outcome.Surplus("HTTP/1.1 200 OK")))
                 .singleElement()
                 .asString()
                 .contains("was answered twice");
     }
 
     @Test
-    void what_is_done_twice_is_noticed_where_that_does_harm() {
-        testimony.heard("1");
-        testimony.heard("1");
-        assertThat(judge(GET, answer(GET))).isEmpty();
-        testimony.heard("2");
-        testimony.heard("2");
-        assertThat(judge(POST, answer(POST))).singleElement().asString().contains("was done 2 times");
+    void a_repeated_non_idempotent_request_is_detected() {
+        testimony.received("1");
+        testimony.received("1");
+        assertThat(check(GET, respond(GET))).isEmpty();
+        testimony.received("2");
+        testimony.received("2");
+        assertThat(check(POST, respond(POST))).singleElement().asString().contains("was done 2 times");
     }
 
     @Test
-    void a_lost_answer_is_noticed() {
+    void a_lost_response_is_detected() {
         List<Outcome> losses = List.of(
                 new Outcome.Silence(),
                 new Outcome.Refused(502, "gone"),
                 new Outcome.Broken(false, "closed"),
                 new Outcome.Broken(true, "closed"));
         List<String> complaints = new ArrayList<>();
-        losses.forEach(loss -> complaints.addAll(judge(GET, loss)));
+        losses.forEach(loss -> complaints.addAll(check(GET, loss)));
         assertThat(complaints).isNotEmpty();
         assertThat(Judge.complaints(testimony)).hasSameSizeAs(losses);
     }
 
     @Test
-    void a_fault_excuses_what_nobody_could_mend() {
+    void a_fault_excuses_an_unavoidable_failure() {
         testimony.fault("killed", now);
-        assertThat(judge(POST, new Outcome.Refused(502, "gone"))).isEmpty();
-        assertThat(judge(GET, new Outcome.Broken(true, "reset"))).isEmpty();
-        assertThat(judge(GET, new Outcome.Refused(502, "gone"))).hasSize(1);
+        assertThat(check(POST, new Outcome.Refused(502, "gone"))).isEmpty();
+        assertThat(check(GET, new Outcome.Broken(true, "reset"))).isEmpty();
+        assertThat(check(GET, new Outcome.Refused(502, "gone"))).hasSize(1);
     }
 
     @Test
-    void at_the_end_only_those_may_go_away_empty_whom_nobody_heard() {
+    void at_shutdown_only_undelivered_requests_may_fail() {
         testimony.ends("stopped");
-        assertThat(judge(GET, new Outcome.Broken(false, "closed"))).isEmpty();
-        testimony.heard("2");
-        assertThat(judge(POST, new Outcome.Broken(false, "closed"))).hasSize(1);
+        assertThat(check(GET, new Outcome.Broken(false, "closed"))).isEmpty();
+        testimony.received("2");
+        assertThat(check(POST, new Outcome.Broken(false, "closed"))).hasSize(1);
     }
 }

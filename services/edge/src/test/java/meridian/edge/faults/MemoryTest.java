@@ -26,7 +26,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Who is slow, or does nothing, costs little. {@code -Dedge.faults.idle=20000} needs as many files, twice. */
+/**
+ * Slow and idle connections use little memory. {@code -Dedge.faults.idle=20000} needs twice as many file descriptors.
+ */
 @Isolated("It measures the memory of the whole process.")
 @Tag("node")
 @ExtendWith(NoLeaks.class)
@@ -59,15 +61,15 @@ class MemoryTest {
     private static Socket connect(Gateway gateway, String head) throws IOException {
         Socket client = new Socket(
                 InetAddress.getLoopbackAddress(), gateway.address("web").getPort());
-        say(client, head);
+        send(client, head);
         return client;
     }
 
-    private static void say(Socket client, String head) throws IOException {
+    private static void send(Socket client, String head) throws IOException {
         client.getOutputStream().write(head.replace("\n", "\r\n").getBytes(StandardCharsets.US_ASCII));
     }
 
-    private static int answer(Socket client) throws IOException {
+    private static int respond(Socket client) throws IOException {
         return new Message.Reader(client.getInputStream()).head().status();
     }
 
@@ -75,7 +77,7 @@ class MemoryTest {
         return PooledByteBufAllocator.DEFAULT.metric().usedDirectMemory();
     }
 
-    /** Offers much, and counts what is taken. */
+    /** Writes continuously, and counts the accepted bytes. */
     private static AtomicLong offer(OutputStream out) {
         AtomicLong taken = new AtomicLong();
         Thread.startVirtualThread(() -> {
@@ -91,7 +93,7 @@ class MemoryTest {
         return taken;
     }
 
-    /** Until no more is taken; then little is kept here. */
+    /** Waits until writes stall; little may be buffered then. */
     private static long settle(AtomicLong taken, long usedBefore) {
         long before = -1;
         while (taken.get() == 0 || taken.get() != before) {
@@ -108,12 +110,12 @@ class MemoryTest {
         try (ServerSocket origin = listen();
                 Gateway gateway = gateway(origin.getLocalPort());
                 Socket _ = connect(gateway, "GET / HTTP/1.1\nHost: a\n\n");
-                Socket answering = origin.accept()) {
-            answering
+                Socket responding = origin.accept()) {
+            responding
                     .getOutputStream()
                     .write(("HTTP/1.1 200 OK\r\nContent-Length: " + OFFERED_BYTES + "\r\n\r\n")
                             .getBytes(StandardCharsets.US_ASCII));
-            assertThat(settle(offer(answering.getOutputStream()), before)).isLessThan(OFFERED_BYTES);
+            assertThat(settle(offer(responding.getOutputStream()), before)).isLessThan(OFFERED_BYTES);
         }
     }
 
@@ -129,7 +131,7 @@ class MemoryTest {
     }
 
     @Test
-    void what_comes_with_a_request_for_a_file_is_not_kept(@TempDir Path folder) throws Exception {
+    void the_body_of_a_file_request_is_not_buffered(@TempDir Path folder) throws Exception {
         try (RandomAccessFile file =
                 new RandomAccessFile(folder.resolve("large").toFile(), "rw")) {
             file.setLength(OFFERED_BYTES);
@@ -143,7 +145,7 @@ class MemoryTest {
     }
 
     @Test
-    void connections_that_do_nothing_keep_no_buffers() throws Exception {
+    void idle_connections_keep_no_buffers() throws Exception {
         List<Socket> idle = new ArrayList<>();
         try (ServerSocket origin = listen();
                 Gateway gateway = gateway(origin.getLocalPort())) {
@@ -151,13 +153,13 @@ class MemoryTest {
             for (int i = 0; i < IDLE; i++) {
                 Socket client = connect(gateway, OWN);
                 idle.add(client);
-                assertThat(answer(client)).isEqualTo(204);
+                assertThat(respond(client)).isEqualTo(204);
             }
             assertThat(used() - before).isLessThan(USED_BYTES_MAX);
-            // They are still there, all of them.
+            // All of them are still open.
             for (Socket client : idle) {
-                say(client, OWN);
-                assertThat(answer(client)).isEqualTo(204);
+                send(client, OWN);
+                assertThat(respond(client)).isEqualTo(204);
             }
         } finally {
             for (Socket client : idle) {

@@ -9,11 +9,11 @@ import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
 
-/** As much of HTTP/1.1 as is needed at both ends of a gateway. */
+/** Minimal HTTP/1.1 for both ends of a gateway. */
 final class Message {
     private Message() {}
 
-    /** @param line the first one; empty if there was no message any more */
+    /** @param line the start line; empty at EOF */
     record Head(String line, Map<String, String> headers) {
         boolean isEmpty() {
             return line.isEmpty();
@@ -49,7 +49,7 @@ final class Message {
             return new Head(first, headers);
         }
 
-        /** Empty at the end too, but an end within a line is none. */
+        /** Also empty at EOF, but EOF within a line is an error. */
         private String line() throws IOException {
             ByteArrayOutputStream line = new ByteArrayOutputStream();
             for (int next = in.read(); next != '\n'; next = in.read()) {

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import meridian.edge.faults.FaultyOrigin.Mood;
 import meridian.testkit.SeededRandomness;
 
-/** Does something to one origin after the other, and lets the last one of them always be well. */
+/** Injects faults into one origin after another, and keeps the last one healthy. */
 final class Misfortune {
-    /** What makes an origin slow. */
+    /** The delay of a slow origin. */
     static final Duration DELAY = Duration.ofMillis(50);
 
     private static final Duration SHORTEST = Duration.ofMillis(50);

@@ -1,25 +1,25 @@
 package meridian.edge.faults;
 
-/** What came of a question, as its client saw it. */
+/** The outcome of a request, as its client saw it. */
 public sealed interface Outcome {
     /**
-     * A whole answer of an origin.
+     * A complete response from an origin.
      *
-     * @param id of the question that it answers
-     * @param heard the sum of what the origin heard
-     * @param sum of what it said
+     * @param id of its request
+     * @param received checksum of the body that the origin received
+     * @param sum checksum of the response body
      */
-    record Answered(String id, String heard, String sum) implements Outcome {}
+    record Responded(String id, String received, String sum) implements Outcome {}
 
-    /** The gateway said that nobody answers, and why. */
+    /** The gateway reported that no origin responded, and why. */
     record Refused(int status, String why) implements Outcome {}
 
-    /** The connection ended before the answer did. */
+    /** The connection closed before the response was complete. */
     record Broken(boolean hasBegun, String why) implements Outcome {}
 
-    /** Nothing came for longer than all timeouts together. */
+    /** Nothing arrived for longer than all timeouts together. */
     record Silence() implements Outcome {}
 
-    /** Behind the answer came more, for which nobody had asked. */
+    /** Unsolicited data followed the response. */
     record Surplus(String what) implements Outcome {}
 }

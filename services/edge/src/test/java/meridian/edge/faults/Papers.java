@@ -22,7 +22,7 @@ final class Papers {
                 .buildSelfSigned();
     }
 
-    /** Writes a new certificate with its key, and says so as a listener is to be told. */
+    /** Writes a new certificate and key, and returns them as listener configuration. */
     String issue(String name) throws Exception {
         X509Bundle bundle = new CertificateBuilder()
                 .subject("CN=localhost")

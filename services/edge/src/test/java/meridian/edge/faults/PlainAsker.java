@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
-/** Speaks HTTP/1.1 on one connection for as long as that lasts. */
+/** An HTTP/1.1 client that reuses one connection as long as possible. */
 final class PlainAsker implements Asker {
     private final int port;
     private final Duration timeout;
@@ -25,25 +25,25 @@ final class PlainAsker implements Asker {
     }
 
     @Override
-    public Outcome ask(Question question) {
+    public Outcome request(Question question) {
         boolean hasBegun = false;
         try {
-            Message.Reader answers = connect();
+            Message.Reader responses = connect();
             send(question);
-            Message.Head head = answers.head();
+            Message.Head head = responses.head();
             if (head.isEmpty()) {
                 throw new IOException("closed without an answer");
             }
             hasBegun = true;
-            byte[] body = answers.body(head);
-            if (answers.hasMore()) {
-                return new Outcome.Surplus(answers.head().line());
+            byte[] body = responses.body(head);
+            if (responses.hasMore()) {
+                return new Outcome.Surplus(responses.head().line());
             }
             if (head.header("connection").equals("close")) {
                 close();
             }
             return head.status() == 200
-                    ? new Outcome.Answered(head.header("x-id"), head.header("x-heard"), Question.sum(body))
+                    ? new Outcome.Responded(head.header("x-id"), head.header("x-heard"), Question.sum(body))
                     : new Outcome.Refused(head.status(), new String(body, StandardCharsets.UTF_8));
         } catch (SocketTimeoutException _) {
             close();
@@ -68,7 +68,7 @@ final class PlainAsker implements Asker {
     private void send(Question question) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         all.writeBytes((question.method() + " / HTTP/1.1\r\nhost: a\r\nx-id: " + question.id() + "\r\nx-want: "
-                        + question.answerBytes() + "\r\ncontent-length: " + question.bodyBytes() + "\r\n\r\n")
+                        + question.responseBytes() + "\r\ncontent-length: " + question.bodyBytes() + "\r\n\r\n")
                 .getBytes(StandardCharsets.US_ASCII));
         all.writeBytes(question.body());
         if (socket != null) {

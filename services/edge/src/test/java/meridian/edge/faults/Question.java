@@ -5,13 +5,13 @@ import java.util.zip.CRC32;
 import meridian.testkit.SeededRandomness;
 
 /**
- * A request that is told from all others, in its headers and in each line of its body.
+ * A request with a unique id in its headers and in each line of its body.
  *
- * @param id as nobody else has it
- * @param bodyBytes how much it says
- * @param answerBytes how much it wants to hear
+ * @param id unique
+ * @param bodyBytes the size of its body
+ * @param responseBytes the requested response size
  */
-record Question(String id, Method method, int bodyBytes, int answerBytes) {
+record Question(String id, Method method, int bodyBytes, int responseBytes) {
     private static final int SMALL_MAX = 2_000;
     private static final int LARGE_MAX = 300_000;
     private static final double LARGE_SHARE = 0.1;
@@ -21,7 +21,7 @@ record Question(String id, Method method, int bodyBytes, int answerBytes) {
         PUT,
         POST;
 
-        /** May it be asked again where nobody knows whether it was heard? */
+        /** Whether it may be retried if its outcome is unknown. */
         boolean isRepeatable() {
             return this != POST;
         }
@@ -45,10 +45,10 @@ record Question(String id, Method method, int bodyBytes, int answerBytes) {
     }
 
     String answerSum() {
-        return sum(answer(id, answerBytes));
+        return sum(respond(id, responseBytes));
     }
 
-    static byte[] answer(String id, int length) {
+    static byte[] respond(String id, int length) {
         return text("answer " + id, length);
     }
 

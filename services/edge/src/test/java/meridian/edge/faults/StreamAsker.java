@@ -12,7 +12,7 @@ import java.net.http.HttpTimeoutException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/** Speaks HTTP/2 under TLS; several of them share a connection. */
+/** An HTTP/2 client over TLS; several share a connection. */
 final class StreamAsker implements Asker {
     private final HttpClient client;
     private final URI uri;
@@ -25,22 +25,23 @@ final class StreamAsker implements Asker {
     }
 
     @Override
-    public Outcome ask(Question question) {
+    public Outcome request(Question question) {
         HttpRequest request = HttpRequest.newBuilder(uri)
                 .timeout(maxWait)
                 .header("x-id", question.id())
-                .header("x-want", String.valueOf(question.answerBytes()))
+                .header("x-want", String.valueOf(question.responseBytes()))
                 .method(question.method().name(), BodyPublishers.ofByteArray(question.body()))
                 .build();
         boolean hasBegun = false;
         try {
-            HttpResponse<InputStream> answer = client.send(request, BodyHandlers.ofInputStream());
+            HttpResponse<InputStream> response = client.send(request, BodyHandlers.ofInputStream());
             hasBegun = true;
-            try (InputStream body = answer.body()) {
+            try (InputStream body = response.body()) {
                 byte[] all = body.readAllBytes();
-                return answer.statusCode() == 200
-                        ? new Outcome.Answered(header(answer, "x-id"), header(answer, "x-heard"), Question.sum(all))
-                        : new Outcome.Refused(answer.statusCode(), new String(all, StandardCharsets.UTF_8));
+                return response.statusCode() == 200
+                        ? new Outcome.Responded(
+                                header(response, "x-id"), header(response, "x-heard"), Question.sum(all))
+                        : new Outcome.Refused(response.statusCode(), new String(all, StandardCharsets.UTF_8));
             }
         } catch (HttpTimeoutException _) {
             return new Outcome.Silence();
@@ -52,8 +53,8 @@ final class StreamAsker implements Asker {
         }
     }
 
-    private static String header(HttpResponse<?> answer, String name) {
-        return answer.headers().firstValue(name).orElse("");
+    private static String header(HttpResponse<?> response, String name) {
+        return response.headers().firstValue(name).orElse("");
     }
 
     @Override

@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Map;
 import meridian.base.Ticker;
 
-/** What each client saw and each origin heard, and what went wrong on purpose meanwhile. Any thread may testify. */
+/** History of client outcomes, origin deliveries and injected faults. Thread-safe. */
 final class Testimony {
     private final Ticker ticker;
     private final List<Sight> sights = new ArrayList<>();
-    private final Map<String, Integer> heard = new HashMap<>();
+    private final Map<String, Integer> received = new HashMap<>();
     private final List<Fault> faults = new ArrayList<>();
 
     Testimony(Ticker ticker) {
@@ -19,7 +19,7 @@ final class Testimony {
 
     record Sight(Question question, Outcome outcome, long begin, long end) {}
 
-    /** @param isEnd will nobody be served after it? */
+    /** @param isEnd whether nothing is served after it */
     record Fault(String what, boolean isEnd, long begin, long end) {}
 
     long now() {
@@ -30,9 +30,9 @@ final class Testimony {
         sights.add(new Sight(question, outcome, begin, now()));
     }
 
-    /** An origin got the head of a question, and may do from now on what it asks. */
-    synchronized void heard(String id) {
-        heard.merge(id, 1, Integer::sum);
+    /** An origin received a request's headers, and may process it from now on. */
+    synchronized void received(String id) {
+        received.merge(id, 1, Integer::sum);
     }
 
     /** Its effects end with this call. */
@@ -49,7 +49,7 @@ final class Testimony {
     }
 
     synchronized int timesHeard(String id) {
-        return heard.getOrDefault(id, 0);
+        return received.getOrDefault(id, 0);
     }
 
     synchronized List<Fault> faults() {

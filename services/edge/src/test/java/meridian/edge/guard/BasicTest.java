@@ -54,7 +54,7 @@ class BasicTest {
     }
 
     @Test
-    void who_knows_a_password_gets_in() throws Exception {
+    void a_correct_password_is_accepted() throws Exception {
         Guard guard = guard("");
         assertThat(World.status(guard, as("jürgen:password"))).isZero();
         assertThat(World.status(guard, as("jürgen:Password"))).isEqualTo(401);
@@ -66,24 +66,24 @@ class BasicTest {
     }
 
     @Test
-    void who_says_nothing_of_himself_is_asked_to() throws Exception {
-        Reply reply = World.answer(guard(""), SOMEBODY.get()).orElseThrow();
+    void a_request_without_credentials_is_challenged() throws Exception {
+        Reply reply = World.respond(guard(""), SOMEBODY.get()).orElseThrow();
         assertThat(reply.status().code()).isEqualTo(401);
         assertThat(reply.headers().get("www-authenticate")).isEqualTo("Basic realm=\"Shop\", charset=\"UTF-8\"");
     }
 
     @Test
-    void a_right_password_is_remembered_for_a_while() throws Exception {
+    void a_verified_password_is_cached_for_a_while() throws Exception {
         Guard guard = guard(", remember: 1m");
-        assertThat(guard.ask(as("eve:password"))).isNotNull();
-        World.answer(guard, as("eve:password"));
-        assertThat(guard.ask(as("eve:password"))).isNull();
+        assertThat(guard.request(as("eve:password"))).isNotNull();
+        World.respond(guard, as("eve:password"));
+        assertThat(guard.request(as("eve:password"))).isNull();
         Request later = SOMEBODY.at(Duration.ofMinutes(1).toNanos()).get("authorization", basic("eve:password"));
-        assertThat(guard.ask(later)).isNotNull();
+        assertThat(guard.request(later)).isNotNull();
     }
 
     @Test
-    void who_is_taken_off_the_file_is_out_at_once() throws Exception {
+    void a_removed_user_is_refused_at_once() throws Exception {
         Guard guard = guard(", refresh: 10ms");
         assertThat(World.status(guard, as("eve:password"))).isZero();
         world.write("users", "jürgen:" + HASH);
@@ -96,11 +96,11 @@ class BasicTest {
     }
 
     @Test
-    void guessing_is_slow() throws Exception {
+    void password_guessing_is_rate_limited() throws Exception {
         Guard guard = guard(", tries: 2/h");
         assertThat(World.status(guard, as("eve:1"))).isEqualTo(401);
         assertThat(World.status(guard, as("eve:2"))).isEqualTo(401);
-        Reply reply = World.answer(guard, as("eve:password")).orElseThrow();
+        Reply reply = World.respond(guard, as("eve:password")).orElseThrow();
         assertThat(reply.status().code()).isEqualTo(429);
         assertThat(reply.headers().get("retry-after")).isEqualTo("1800");
         Request elsewhere = SOMEBODY.from("192.0.2.2").get("authorization", basic("eve:password"));
@@ -109,33 +109,33 @@ class BasicTest {
     }
 
     @Test
-    void right_passwords_are_no_guesses_even_many_at_once() throws Exception {
+    void concurrent_correct_passwords_do_not_count_as_guesses() throws Exception {
         Guard guard = guard(", tries: 1/h");
-        List<CompletionStage<Optional<Reply>>> asked = new ArrayList<>();
+        List<CompletionStage<Optional<Reply>>> requested = new ArrayList<>();
         for (int i = 0; i < 20; i++) {
-            CompletionStage<Optional<Reply>> answer = guard.ask(as("eve:password"));
-            if (answer != null) {
-                asked.add(answer);
+            CompletionStage<Optional<Reply>> response = guard.request(as("eve:password"));
+            if (response != null) {
+                requested.add(response);
             }
         }
-        for (CompletionStage<Optional<Reply>> answer : asked) {
-            assertThat(answer.toCompletableFuture().get(30, TimeUnit.SECONDS)).isEmpty();
+        for (CompletionStage<Optional<Reply>> response : requested) {
+            assertThat(response.toCompletableFuture().get(30, TimeUnit.SECONDS)).isEmpty();
         }
         assertThat(World.status(guard, as("jürgen:password"))).isZero();
     }
 
     @Test
-    void when_too_many_wait_the_rest_is_sent_away() throws Exception {
+    void logins_beyond_the_queue_limit_are_refused() throws Exception {
         Guard guard = guard(", waiting-max: 1, tries: 1000/s");
-        List<CompletionStage<Optional<Reply>>> asked = new ArrayList<>();
+        List<CompletionStage<Optional<Reply>>> requested = new ArrayList<>();
         for (int i = 0; i < 50; i++) {
-            CompletionStage<Optional<Reply>> answer = guard.ask(as("eve:" + i));
-            assertThat(answer).isNotNull();
-            asked.add(answer);
+            CompletionStage<Optional<Reply>> response = guard.request(as("eve:" + i));
+            assertThat(response).isNotNull();
+            requested.add(response);
         }
         List<Integer> statuses = new ArrayList<>();
-        for (CompletionStage<Optional<Reply>> answer : asked) {
-            statuses.add(answer.toCompletableFuture()
+        for (CompletionStage<Optional<Reply>> response : requested) {
+            statuses.add(response.toCompletableFuture()
                     .get(30, TimeUnit.SECONDS)
                     .orElseThrow()
                     .status()
@@ -145,7 +145,7 @@ class BasicTest {
     }
 
     @Test
-    void the_origin_hears_the_name_but_not_the_password() throws Exception {
+    void the_origin_gets_the_name_but_not_the_password() throws Exception {
         Guard guard = guard(", user-header: x-user");
         Request request = SOMEBODY.get("authorization", basic("jürgen:password"), "X-User", "root", "x_user", "root");
         assertThat(World.status(guard, request)).isZero();
@@ -155,20 +155,20 @@ class BasicTest {
     }
 
     @Test
-    void mistakes_in_the_file_are_told_without_its_hashes() {
+    void errors_in_the_file_are_reported_without_its_hashes() {
         world.write("users", "eve:" + HASH + "\nadam:{SHA}c2VjcmV0");
         assertThatThrownBy(() -> guard(""))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("line 2 of the users (adam): the hash is not of the form $pbkdf2-sha256$")
                 .hasMessageNotContaining("c2VjcmV0");
         world.write("users", "eve:" + HASH + "\neve:" + HASH);
-        assertThatThrownBy(() -> guard("")).hasMessageContaining("stands there twice");
+        assertThatThrownBy(() -> guard("")).hasMessageContaining("is a duplicate");
         world.disk.delete(Path.of("/edge/users"));
         assertThatThrownBy(() -> guard("")).hasMessageContaining("cannot be read");
     }
 
     @Test
-    void a_made_hash_fits_its_password_alone() {
+    void a_generated_hash_matches_only_its_password() {
         PasswordHash hash = PasswordHash.parse(PasswordHash.of("secret", world.ports.randomness()));
         assertThat(hash.matches("secret")).isTrue();
         assertThat(hash.matches("Secret")).isFalse();

@@ -20,22 +20,22 @@ class CorsTest {
     private final World world = new World();
 
     private static Request preflight(String origin) {
-        return SOMEBODY.ask(HttpMethod.OPTIONS, "origin", origin, "access-control-request-method", "PUT");
+        return SOMEBODY.request(HttpMethod.OPTIONS, "origin", origin, "access-control-request-method", "PUT");
     }
 
-    private static HttpHeaders completed(Guard guard, String origin, String... answer) {
+    private static HttpHeaders completed(Guard guard, String origin, String... response) {
         HttpHeaders headers = new DefaultHttpHeaders();
-        for (int i = 0; i < answer.length; i += 2) {
-            headers.add(answer[i], answer[i + 1]);
+        for (int i = 0; i < response.length; i += 2) {
+            headers.add(response[i], response[i + 1]);
         }
         guard.complete(origin.isEmpty() ? SOMEBODY.get() : SOMEBODY.get("origin", origin), headers);
         return headers;
     }
 
     @Test
-    void a_page_may_ask_for_what_is_allowed() throws Exception {
+    void an_allowed_preflight_succeeds() throws Exception {
         Reply reply =
-                World.answer(world.guard(SHOP), preflight("https://a.org")).orElseThrow();
+                World.respond(world.guard(SHOP), preflight("https://a.org")).orElseThrow();
         assertThat(reply.status().code()).isEqualTo(204);
         assertThat(reply.headers().entries().stream().map(Object::toString))
                 .containsExactlyInAnyOrder(
@@ -60,7 +60,7 @@ class CorsTest {
                 "https://a.b.org",
                 "null"
             })
-    void other_pages_may_not(String origin) throws Exception {
+    void other_preflights_are_refused(String origin) throws Exception {
         Guard guard = world.guard(SHOP);
         assertThat(World.status(guard, preflight(origin))).isEqualTo(403);
         assertThat(completed(guard, origin).entries().stream().map(Object::toString))
@@ -68,48 +68,48 @@ class CorsTest {
     }
 
     @Test
-    void an_answer_says_who_may_read_it() {
-        HttpHeaders answer = completed(world.guard(SHOP), "https://x.y.b.org:8443", "vary", "accept");
-        assertThat(answer.get("access-control-allow-origin")).isEqualTo("https://x.y.b.org:8443");
-        assertThat(answer.get("access-control-allow-credentials")).isEqualTo("true");
-        assertThat(answer.get("access-control-expose-headers")).isEqualTo("x-count");
-        assertThat(answer.getAll("vary")).containsExactly("accept", "origin");
+    void a_response_names_the_allowed_origin() {
+        HttpHeaders response = completed(world.guard(SHOP), "https://x.y.b.org:8443", "vary", "accept");
+        assertThat(response.get("access-control-allow-origin")).isEqualTo("https://x.y.b.org:8443");
+        assertThat(response.get("access-control-allow-credentials")).isEqualTo("true");
+        assertThat(response.get("access-control-expose-headers")).isEqualTo("x-count");
+        assertThat(response.getAll("vary")).containsExactly("accept", "origin");
     }
 
     @Test
-    void what_the_origin_says_stays_unless_told_otherwise() {
-        String[] said = {"access-control-allow-origin", "https://c.org", "access-control-expose-headers", "x-c"};
-        assertThat(completed(world.guard(SHOP), "https://a.org", said).get("access-control-allow-origin"))
+    void the_origins_headers_stay_unless_overridden() {
+        String[] reported = {"access-control-allow-origin", "https://c.org", "access-control-expose-headers", "x-c"};
+        assertThat(completed(world.guard(SHOP), "https://a.org", reported).get("access-control-allow-origin"))
                 .isEqualTo("https://c.org");
         Guard strict = world.guard("{override: true, cors: {origins: 'https://a.org'}}");
-        HttpHeaders answer = completed(strict, "https://a.org", said);
-        assertThat(answer.getAll("access-control-allow-origin")).containsExactly("https://a.org");
-        assertThat(answer.contains("access-control-expose-headers")).isFalse();
-        assertThat(completed(strict, "", said).contains("access-control-allow-origin"))
+        HttpHeaders response = completed(strict, "https://a.org", reported);
+        assertThat(response.getAll("access-control-allow-origin")).containsExactly("https://a.org");
+        assertThat(response.contains("access-control-expose-headers")).isFalse();
+        assertThat(completed(strict, "", reported).contains("access-control-allow-origin"))
                 .isFalse();
     }
 
     @Test
-    void anybody_may_read_what_is_for_all() throws Exception {
+    void a_wildcard_allows_any_origin() throws Exception {
         Guard guard = world.guard("cors: {origins: '*', headers: '*'}");
         assertThat(completed(guard, "https://a.org").entries().stream().map(Object::toString))
                 .containsExactly("access-control-allow-origin=*");
         Request request = preflight("null");
         request.headers().set("access-control-request-headers", "x-any");
-        assertThat(World.answer(guard, request).orElseThrow().headers().get("access-control-allow-headers"))
+        assertThat(World.respond(guard, request).orElseThrow().headers().get("access-control-allow-headers"))
                 .isEqualTo("x-any");
     }
 
     @Test
-    void a_plain_question_for_options_is_none_of_a_browser() throws Exception {
-        assertThat(World.status(world.guard(SHOP), SOMEBODY.ask(HttpMethod.OPTIONS, "origin", "https://c.org")))
+    void a_plain_options_request_is_not_a_preflight() throws Exception {
+        assertThat(World.status(world.guard(SHOP), SOMEBODY.request(HttpMethod.OPTIONS, "origin", "https://c.org")))
                 .isZero();
     }
 
     @Test
-    void who_is_denied_gets_no_permission() throws Exception {
+    void a_denied_client_fails_the_preflight() throws Exception {
         Request request = SOMEBODY.from("10.0.0.1")
-                .ask(HttpMethod.OPTIONS, "origin", "https://a.org", "access-control-request-method", "PUT");
+                .request(HttpMethod.OPTIONS, "origin", "https://a.org", "access-control-request-method", "PUT");
         assertThat(World.status(world.guard(SHOP), request)).isEqualTo(403);
     }
 

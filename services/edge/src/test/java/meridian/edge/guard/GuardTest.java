@@ -14,35 +14,35 @@ class GuardTest {
     private final World world = new World();
 
     @Test
-    void without_rules_all_goes_on_as_it_is() {
+    void without_rules_requests_pass_unchanged() {
         Guard guard = world.guard("");
         Request request = SOMEBODY.get("authorization", "Basic YTpi");
         HttpHeaders headers = request.headers().copy();
         assertThat(guard.refuse(request)).isNull();
-        assertThat(guard.ask(request)).isNull();
+        assertThat(guard.request(request)).isNull();
         guard.introduce(request, headers);
         guard.complete(request, headers);
         assertThat(headers).isEqualTo(request.headers());
     }
 
     @Test
-    void browsers_are_asked_to_be_careful() {
+    void security_headers_are_added() {
         Guard guard = world.guard("security-headers: true");
-        HttpHeaders answer = new DefaultHttpHeaders().set("X-Frame-Options", "DENY");
-        guard.complete(SOMEBODY.get(), answer);
-        assertThat(answer.get("x-content-type-options")).isEqualTo("nosniff");
-        assertThat(answer.get("referrer-policy")).isEqualTo("strict-origin-when-cross-origin");
-        assertThat(answer.getAll("x-frame-options")).containsExactly("DENY");
-        assertThat(answer.contains("strict-transport-security")).isFalse();
-        guard.complete(SOMEBODY.overTls().get(), answer);
-        assertThat(answer.get("strict-transport-security")).isEqualTo("max-age=31536000");
+        HttpHeaders response = new DefaultHttpHeaders().set("X-Frame-Options", "DENY");
+        guard.complete(SOMEBODY.get(), response);
+        assertThat(response.get("x-content-type-options")).isEqualTo("nosniff");
+        assertThat(response.get("referrer-policy")).isEqualTo("strict-origin-when-cross-origin");
+        assertThat(response.getAll("x-frame-options")).containsExactly("DENY");
+        assertThat(response.contains("strict-transport-security")).isFalse();
+        guard.complete(SOMEBODY.overTls().get(), response);
+        assertThat(response.get("strict-transport-security")).isEqualTo("max-age=31536000");
     }
 
     @Test
-    void what_the_origin_says_to_browsers_is_replaced_if_wanted() {
-        HttpHeaders answer = new DefaultHttpHeaders().set("x-frame-options", "ALLOWALL");
-        world.guard("{security-headers: true, override: true}").complete(SOMEBODY.get(), answer);
-        assertThat(answer.getAll("x-frame-options")).containsExactly("SAMEORIGIN");
+    void the_origins_security_headers_are_replaced_if_configured() {
+        HttpHeaders response = new DefaultHttpHeaders().set("x-frame-options", "ALLOWALL");
+        world.guard("{security-headers: true, override: true}").complete(SOMEBODY.get(), response);
+        assertThat(response.getAll("x-frame-options")).containsExactly("SAMEORIGIN");
     }
 
     @Test
@@ -51,7 +51,7 @@ class GuardTest {
     }
 
     @Test
-    void what_may_stand_there_is_described() {
+    void the_schema_describes_the_settings() {
         assertThat(Description.of(GuardConfig::read, "A guard").toPrettyString())
                 .contains("allow-headers", "clients-max", "refresh-min", "max-age");
     }

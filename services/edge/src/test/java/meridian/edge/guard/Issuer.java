@@ -49,7 +49,7 @@ record Issuer(String id, KeyPair keys) {
                 + String.join(", ", Arrays.stream(issuers).map(Issuer::key).toList()) + "]}";
     }
 
-    /** As it stands in a key set. */
+    /** As a JWKS entry. */
     String key() {
         return "{\"kid\": \"" + id + "\", "
                 + switch (keys.getPublic()) {

@@ -68,7 +68,7 @@ class JwtTest {
     }
 
     private static String problem(Guard guard, String token) throws Exception {
-        return World.answer(guard, with(token))
+        return World.respond(guard, with(token))
                 .map(reply ->
                         reply.status().code() + " " + reply.body().toUtf8().strip())
                 .orElse("");
@@ -85,11 +85,11 @@ class JwtTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"RS256", "RS384", "RS512", "PS256", "ES256", "ES384", "EdDSA"})
-    void who_has_a_signed_token_gets_in(String algorithm) throws Exception {
+    void a_signed_token_is_accepted(String algorithm) throws Exception {
         Guard guard = guard("");
         String token = issuer(algorithm).token(algorithm, HOLDS);
         assertThat(problem(guard, token)).isEmpty();
-        assertThat(guard.ask(with(token))).as("it is remembered").isNull();
+        assertThat(guard.request(with(token))).as("it is remembered").isNull();
         String other = Issuer.text(HOLDS.replace("eve", "bob"));
         String forged = token.substring(0, token.indexOf('.') + 1) + other + token.substring(token.lastIndexOf('.'));
         assertThat(problem(guard, forged)).isEqualTo("401 The token's signature is wrong.");
@@ -97,13 +97,13 @@ class JwtTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"none", "None", "", "HS512", "RSA1_5", "dir"})
-    void a_token_does_not_choose_to_be_unsigned(String algorithm) throws Exception {
+    void an_unsigned_token_is_refused(String algorithm) throws Exception {
         String unsigned = Issuer.text("{\"alg\": \"" + algorithm + "\"}") + "." + Issuer.text(HOLDS) + ".";
         assertThat(problem(guard(""), unsigned)).isEqualTo("401 The token cannot be read.");
     }
 
     @Test
-    void a_public_key_is_no_secret_to_sign_with() throws Exception {
+    void a_public_key_cannot_be_used_as_an_hmac_secret() throws Exception {
         for (byte[] known :
                 List.of(RSA.keys().getPublic().getEncoded(), RSA.key().getBytes(StandardCharsets.UTF_8))) {
             assertThat(problem(guard(""), hmac("{\"alg\": \"HS256\", \"kid\": \"r\"}", known)))
@@ -121,7 +121,7 @@ class JwtTest {
     }
 
     @Test
-    void a_token_brings_no_key_of_its_own() throws Exception {
+    void a_key_embedded_in_the_token_is_not_trusted() throws Exception {
         Issuer attacker = Issuer.rsa("r");
         String header = "{\"alg\": \"RS256\", \"kid\": \"r\", \"jwk\": " + attacker.key() + "}";
         assertThat(problem(guard(""), attacker.token(header, "RS256", HOLDS)))
@@ -129,7 +129,7 @@ class JwtTest {
     }
 
     @Test
-    void an_empty_signature_on_a_curve_is_none() throws Exception {
+    void an_empty_ecdsa_signature_is_refused() throws Exception {
         String zeros = Issuer.text(new byte[64]);
         String token = P256.token("ES256", HOLDS);
         assertThat(problem(guard(""), token.substring(0, token.lastIndexOf('.') + 1) + zeros))
@@ -145,12 +145,12 @@ class JwtTest {
                 "[]",
                 "null"
             })
-    void what_may_be_understood_in_two_ways_is_refused(String header) throws Exception {
+    void ambiguous_tokens_are_refused(String header) throws Exception {
         assertThat(problem(guard(""), RSA.token(header, "RS256", HOLDS))).isEqualTo("401 The token cannot be read.");
     }
 
     @Test
-    void what_is_no_token_is_refused() throws Exception {
+    void malformed_tokens_are_refused() throws Exception {
         String token = RSA.token("RS256", HOLDS);
         for (String wrong : List.of("", "a", "a.b.c", "..", token + ".a", token + "=", token.replace('.', ' '))) {
             assertThat(problem(guard(""), wrong)).startsWith("401");
@@ -162,17 +162,17 @@ class JwtTest {
                     {"exp": 31, "iss": "us", "aud": "shop"}              |
                     {"exp": -29, "iss": "us", "aud": ["a", "shop"]}      |
                     {"exp": -30, "iss": "us", "aud": "shop"}             | 401 The token has expired.
-                    {"iss": "us", "aud": "shop"}                         | 401 The token does not say when it expires.
-                    {"exp": "never", "iss": "us", "aud": "shop"}         | 401 The token does not say when it expires.
+                    {"iss": "us", "aud": "shop"}                         | 401 The token has no expiry.
+                    {"exp": "never", "iss": "us", "aud": "shop"}         | 401 The token has no expiry.
                     {"exp": 60, "nbf": 30, "iss": "us", "aud": "shop"}   |
-                    {"exp": 60, "nbf": 31, "iss": "us", "aud": "shop"}   | 401 The token does not hold yet.
-                    {"exp": 60, "nbf": "now", "iss": "us", "aud": "shop"}| 401 The token does not hold yet.
+                    {"exp": 60, "nbf": 31, "iss": "us", "aud": "shop"}   | 401 The token is not valid yet.
+                    {"exp": 60, "nbf": "now", "iss": "us", "aud": "shop"}| 401 The token is not valid yet.
                     {"exp": 60, "aud": "shop"}                           | 401 The token's issuer is not trusted.
                     {"exp": 60, "iss": "they", "aud": "shop"}            | 401 The token's issuer is not trusted.
                     {"exp": 60, "iss": "us"}                             | 401 The token is for another service.
                     {"exp": 60, "iss": "us", "aud": "shop2"}             | 401 The token is for another service.
                     """)
-    void a_token_holds_for_a_time_from_somebody_for_somebody(String claims, String expected) throws Exception {
+    void validity_period_issuer_and_audience_are_checked(String claims, String expected) throws Exception {
         Guard guard = guard(", issuers: us, audiences: shop");
         assertThat(problem(guard, RSA.token("RS256", fromNow(claims)))).isEqualTo(expected == null ? "" : expected);
     }
@@ -185,7 +185,7 @@ class JwtTest {
     }
 
     @Test
-    void a_remembered_token_expires_too() throws Exception {
+    void a_cached_token_expires_too() throws Exception {
         Guard guard = guard("");
         String token = RSA.token("RS256", HOLDS);
         assertThat(problem(guard, token)).isEmpty();
@@ -195,12 +195,12 @@ class JwtTest {
     }
 
     @Test
-    void a_token_that_does_not_allow_it_is_told_so() throws Exception {
+    void a_token_without_a_required_claim_is_forbidden() throws Exception {
         Guard guard = guard(", claims: [{name: scope, values: [write, admin]}, {name: sub}]");
         String end = "\", \"sub\": \"eve\", \"exp\": " + (NOW + 60) + "}";
         assertThat(problem(guard, RSA.token("RS256", "{\"scope\": \"read write" + end)))
                 .isEmpty();
-        Reply reply = World.answer(guard, with(RSA.token("RS256", "{\"scope\": \"read writer" + end)))
+        Reply reply = World.respond(guard, with(RSA.token("RS256", "{\"scope\": \"read writer" + end)))
                 .orElseThrow();
         assertThat(reply.status().code()).isEqualTo(403);
         assertThat(reply.headers().get("www-authenticate"))
@@ -208,7 +208,7 @@ class JwtTest {
     }
 
     @Test
-    void the_origin_hears_what_the_token_says_and_nobody_else_can_say_it() throws Exception {
+    void claims_are_passed_to_the_origin_and_cannot_be_spoofed() throws Exception {
         Guard guard = guard(", forward: false, headers: [{claim: sub, header: x-user}, {claim: roles, header: x-roles},"
                 + " {claim: mail, header: x-mail}]");
         String token = RSA.token(
@@ -223,7 +223,7 @@ class JwtTest {
     }
 
     @Test
-    void the_origin_sees_the_token_that_was_looked_at() throws Exception {
+    void the_origin_gets_the_verified_token() throws Exception {
         Guard guard = guard("");
         String token = "Bearer " + RSA.token("RS256", HOLDS);
         Request request = SOMEBODY.get("authorization", token, "authorization", "Bearer other");
@@ -233,16 +233,16 @@ class JwtTest {
         assertThat(toOrigin.getAll("authorization")).containsExactly(token);
     }
 
-    /** Publishes keys, and counts who asks. */
+    /** Publishes keys, and counts the requests. */
     private final class Publisher implements AutoCloseable {
         final AtomicReference<String> set = new AtomicReference<>("");
-        final AtomicInteger asked = new AtomicInteger();
+        final AtomicInteger requested = new AtomicInteger();
         final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
 
         Publisher(String first) throws IOException {
             set.set(first);
             server.createContext("/keys", exchange -> {
-                asked.incrementAndGet();
+                requested.incrementAndGet();
                 byte[] body = set.get().getBytes(StandardCharsets.UTF_8);
                 exchange.sendResponseHeaders(body.length == 0 ? 500 : 200, body.length == 0 ? -1 : body.length);
                 try (OutputStream out = exchange.getResponseBody()) {
@@ -264,25 +264,25 @@ class JwtTest {
     }
 
     @Test
-    void an_unknown_key_lets_the_keys_be_fetched_again_but_not_too_often() throws Exception {
+    void an_unknown_key_triggers_a_rate_limited_reload() throws Exception {
         Publisher publisher = new Publisher(Issuer.set(RSA));
         Guard guard = guardWith("keys: '" + publisher.address() + "', refresh-min: 30s");
         assertThat(problem(guard, RSA.token("RS256", HOLDS))).isEmpty();
         publisher.set.set(Issuer.set(P256));
         String next = P256.token("ES256", HOLDS);
         assertThat(problem(guard, next)).isEqualTo("401 The token was signed with a key that is not known here.");
-        assertThat(publisher.asked).hasValue(1);
+        assertThat(publisher.requested).hasValue(1);
         world.ticker.advance(Duration.ofSeconds(30));
         assertThat(problem(guard, next)).isEmpty();
-        assertThat(publisher.asked).hasValue(2);
+        assertThat(publisher.requested).hasValue(2);
         assertThat(problem(guard, RSA.token("RS256", HOLDS)))
                 .as("a key that was withdrawn, though its token was remembered")
                 .isEqualTo("401 The token was signed with a key that is not known here.");
-        assertThat(publisher.asked).hasValue(2);
+        assertThat(publisher.requested).hasValue(2);
     }
 
     @Test
-    void without_keys_nobody_is_called_a_liar() throws Exception {
+    void without_keys_tokens_are_not_reported_as_invalid() throws Exception {
         Publisher publisher = new Publisher("");
         Guard guard = guardWith("keys: '" + publisher.address() + "'");
         assertThat(problem(guard, RSA.token("RS256", HOLDS))).startsWith("503 Tokens cannot be checked at the moment");
@@ -299,17 +299,17 @@ class JwtTest {
     }
 
     @Test
-    void keys_are_not_fetched_where_anybody_could_exchange_them() {
+    void keys_are_not_fetched_over_an_insecure_connection() {
         assertThatThrownBy(() -> guardWith("keys: 'http://login.example.org/keys'"))
                 .hasMessageContaining("write https instead of http");
     }
 
     @Test
-    void passwords_and_tokens_may_both_be_taken() throws Exception {
+    void passwords_and_tokens_can_both_be_accepted() throws Exception {
         world.write("users", "");
         Guard guard = world.guard("{jwt: {keys: keys.json}, basic: {users: users}}");
         open.add(guard);
-        assertThat(World.answer(guard, SOMEBODY.get()).orElseThrow().headers().getAll("www-authenticate"))
+        assertThat(World.respond(guard, SOMEBODY.get()).orElseThrow().headers().getAll("www-authenticate"))
                 .containsExactly("Basic realm=\"Meridian\", charset=\"UTF-8\"", "Bearer realm=\"Meridian\"");
         assertThat(problem(guard, RSA.token("RS256", HOLDS))).isEmpty();
     }

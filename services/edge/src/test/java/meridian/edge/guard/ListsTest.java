@@ -9,7 +9,7 @@ class ListsTest {
     private final World world = new World();
 
     @Test
-    void who_is_denied_stays_out_even_if_allowed() throws Exception {
+    void deny_overrides_allow() throws Exception {
         Guard guard = world.guard("{allow: [10.0.0.0/8, 'fd00::/8'], deny: 10.6.0.0/16}");
         assertThat(World.status(guard, SOMEBODY.from("10.1.2.3").get())).isZero();
         assertThat(World.status(guard, SOMEBODY.from("fd00::1").get())).isZero();
@@ -18,15 +18,15 @@ class ListsTest {
     }
 
     @Test
-    void only_denied_ones_stay_out_where_nobody_is_allowed_by_name() throws Exception {
+    void without_an_allow_list_only_denied_clients_are_refused() throws Exception {
         Guard guard = world.guard("deny: 192.0.2.0/24");
         assertThat(World.status(guard, SOMEBODY.from("198.51.100.1").get())).isZero();
-        assertThat(World.answer(guard, SOMEBODY.get()).orElseThrow().body().toUtf8())
+        assertThat(World.respond(guard, SOMEBODY.get()).orElseThrow().body().toUtf8())
                 .isEqualTo("Requests from your address are not accepted here.\n");
     }
 
     @Test
-    void headers_are_wanted_or_unwanted_by_value() throws Exception {
+    void headers_are_allowed_or_denied_by_value() throws Exception {
         Guard guard = world.guard("""
                 allow-headers:
                   - {name: x-key, exact: open sesame}
@@ -48,7 +48,7 @@ class ListsTest {
     }
 
     @Test
-    void a_request_must_be_on_each_list_of_allowed_ones() throws Exception {
+    void a_request_must_match_each_allow_list() throws Exception {
         Guard guard = world.guard("{allow: 10.0.0.0/8, allow-headers: {name: x-key}}");
         assertThat(World.status(guard, SOMEBODY.from("10.0.0.1").get("x-key", "1")))
                 .isZero();

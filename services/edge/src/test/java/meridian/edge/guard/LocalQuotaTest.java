@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class LocalQuotaTest {
     private static final long MILLI = Duration.ofMillis(1).toNanos();
 
-    /** @param pause since the arrival before, in milliseconds */
+    /** @param pause since the previous arrival, in milliseconds */
     private record Arrival(long client, long pause) {}
 
     private record Case(Rate rate, List<Arrival> arrivals) {}
@@ -25,7 +25,7 @@ class LocalQuotaTest {
     private static final Gen<Rate> RATES = (randomness, _) ->
             new Rate((int) randomness.between(1, 200), Duration.ofSeconds(1), (int) randomness.between(1, 10));
 
-    /** Often many at once, and of more clients than there are places. */
+    /** Often in bursts, and from more clients than there are slots. */
     private static final Gen<List<Arrival>> ARRIVALS = (randomness, size) -> {
         List<Arrival> arrivals = new ArrayList<>();
         for (int i = 0; i < size * 20; i++) {
@@ -36,7 +36,7 @@ class LocalQuotaTest {
     };
 
     @Test
-    void nobody_ever_gets_more_than_the_rate_and_the_burst_however_many_clients_come() {
+    void no_client_exceeds_rate_and_burst_however_many_clients_there_are() {
         Property.forAll(RATES.with(ARRIVALS, Case::new), it -> {
             LocalQuota quota = new LocalQuota(it.rate, 16, -5, 7);
             Map<Long, List<Long>> passed = new HashMap<>();
@@ -63,7 +63,7 @@ class LocalQuotaTest {
     }
 
     @Test
-    void who_comes_back_after_the_time_that_was_told_may_go_on() {
+    void a_retry_after_the_reported_delay_is_allowed() {
         LocalQuota quota = new LocalQuota(Rate.parse("10/m").withBurst(2), 1_000, 0, 7);
         assertThat(quota.take(1, 0)).isZero();
         assertThat(quota.take(1, 0)).isZero();
@@ -74,17 +74,17 @@ class LocalQuotaTest {
     }
 
     @Test
-    void what_is_given_back_may_be_taken_again() {
+    void a_refunded_request_can_be_used_again() {
         LocalQuota quota = new LocalQuota(Rate.parse("1/h"), 1_000, 0, 7);
         assertThat(quota.take(1, 0)).isZero();
-        quota.giveBack(2, 0);
+        quota.release(2, 0);
         assertThat(quota.take(1, 0)).isPositive();
-        quota.giveBack(1, 0);
+        quota.release(1, 0);
         assertThat(quota.take(1, 0)).isZero();
     }
 
     @Test
-    void who_is_refused_is_not_forgotten_when_masses_of_others_come() {
+    void a_limited_client_stays_limited_when_many_others_arrive() {
         LocalQuota quota = new LocalQuota(Rate.parse("10/h"), 1_000, 0, 7);
         while (quota.take(-1, 0) == 0) {}
         for (long other = 0; other < 100_000; other++) {
@@ -94,7 +94,7 @@ class LocalQuotaTest {
     }
 
     @Test
-    void clients_do_not_disturb_each_other_while_there_are_places() {
+    void clients_do_not_affect_each_other_while_slots_are_free() {
         LocalQuota quota = new LocalQuota(Rate.parse("1/h"), 10_000, 0, 7);
         for (long client = 1; client <= 2_000; client++) {
             assertThat(quota.take(client, 0)).isZero();

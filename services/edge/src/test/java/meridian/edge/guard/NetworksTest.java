@@ -21,7 +21,7 @@ class NetworksTest {
     };
 
     private static final Gen<Network> NETWORKS = (randomness, size) -> {
-        InetAddress first = ADDRESSES.make(randomness, size);
+        InetAddress first = ADDRESSES.create(randomness, size);
         return new Network(first, randomness.nextInt(first.getAddress().length * Byte.SIZE + 1));
     };
 
@@ -37,7 +37,7 @@ class NetworksTest {
     }
 
     @Test
-    void all_of_the_newer_addresses_are_none_of_the_older() {
+    void the_whole_ipv6_range_contains_no_ipv4_address() {
         Networks networks = new Networks(List.of(Network.parse("::/0")));
         assertThat(networks.contain(Network.parse("::1").first())).isTrue();
         assertThat(networks.contain(Network.parse("10.0.0.1").first())).isFalse();

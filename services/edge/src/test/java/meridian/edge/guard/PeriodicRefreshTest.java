@@ -47,7 +47,7 @@ class PeriodicRefreshTest {
     }
 
     @Test
-    void what_was_read_stays_until_there_is_something_better() throws Exception {
+    void the_last_value_stays_until_a_reload_succeeds() throws Exception {
         number.startNow();
         for (String worse : new String[] {"", "one"}) {
             source.set(worse);
@@ -63,7 +63,7 @@ class PeriodicRefreshTest {
     }
 
     @Test
-    void nobody_has_it_read_too_often() throws Exception {
+    void reloads_are_rate_limited() throws Exception {
         number.startNow();
         again();
         ticker.advance(MINUTE.minusNanos(1));
@@ -72,7 +72,7 @@ class PeriodicRefreshTest {
     }
 
     @Test
-    void a_mistake_at_the_start_is_told() {
+    void an_error_at_startup_is_reported() {
         source.set("one");
         assertThatThrownBy(number::startNow).isInstanceOf(IllegalArgumentException.class);
         source.set("");

@@ -13,10 +13,10 @@ class RateLimitTest {
     private final World world = new World();
 
     @Test
-    void who_asks_too_often_is_told_when_to_come_back() throws Exception {
+    void a_limited_client_is_told_when_to_retry() throws Exception {
         Guard guard = world.guard("rate: {limit: 10/m, burst: 1}");
         assertThat(World.status(guard, SOMEBODY.get())).isZero();
-        Reply reply = World.answer(guard, SOMEBODY.get()).orElseThrow();
+        Reply reply = World.respond(guard, SOMEBODY.get()).orElseThrow();
         assertThat(reply.status().code()).isEqualTo(429);
         assertThat(reply.body().toUtf8()).isEqualTo("Too many requests: try again in 6 seconds.\n");
         assertThat(reply.headers().get("retry-after")).isEqualTo("6");
@@ -28,7 +28,7 @@ class RateLimitTest {
     }
 
     @Test
-    void one_machine_has_many_of_the_newer_addresses() throws Exception {
+    void ipv6_clients_are_limited_by_prefix() throws Exception {
         Guard guard = world.guard("rate: {limit: 1/h}");
         assertThat(World.status(guard, SOMEBODY.from("2001:db8::1").get())).isZero();
         assertThat(World.status(guard, SOMEBODY.from("2001:db8::2:1").get())).isEqualTo(429);
@@ -47,7 +47,7 @@ class RateLimitTest {
     }
 
     @Test
-    void a_route_has_one_limit_for_all_beside_that_of_each() throws Exception {
+    void a_route_has_a_shared_limit_besides_the_per_client_one() throws Exception {
         Guard guard = world.guard("rate: [{limit: 1/h}, {limit: 2/h, by: route}]");
         assertThat(World.status(guard, SOMEBODY.from("10.0.0.1").get())).isZero();
         assertThat(World.status(guard, SOMEBODY.from("10.0.0.1").get())).isEqualTo(429);
@@ -56,7 +56,7 @@ class RateLimitTest {
     }
 
     @Test
-    void what_is_no_rate_is_refused() {
+    void an_invalid_rate_is_refused() {
         assertThatThrownBy(() -> world.guard("rate: {limit: 10/d}")).hasMessageContaining("rate such as 100/s");
         assertThatThrownBy(() -> world.guard("rate: {limit: 0/s}")).hasMessageContaining("rate such as 100/s");
         assertThatThrownBy(() -> world.guard("rate: {by: header}")).hasMessageContaining("belong together");
@@ -64,7 +64,7 @@ class RateLimitTest {
 
     /** The vectors of SipHash's authors. */
     @Test
-    void header_values_are_hashed_as_sip_hash_says() {
+    void header_hashes_match_the_sip_hash_vectors() {
         Clients clients = new Clients(0x0706050403020100L, 0x0f0e0d0c0b0a0908L);
         assertThat(clients.number("")).isEqualTo(0x726fdb47dd0e0e31L);
         assertThat(clients.number("\0\1\2\3\4\5\6\7\10\11\12\13\14\15\16")).isEqualTo(0xa129ca6149be45e5L);
@@ -72,7 +72,7 @@ class RateLimitTest {
     }
 
     @Test
-    void no_two_addresses_have_one_number() {
+    void different_addresses_have_different_keys() {
         assertThat(Clients.number(Network.parse("0.0.0.1").first()))
                 .isNotEqualTo(Clients.number(Network.parse("0:0:0:1::").first()));
     }

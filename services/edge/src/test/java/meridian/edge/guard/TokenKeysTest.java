@@ -46,7 +46,7 @@ class TokenKeysTest {
         "eyJhbGciOiJFZERTQSJ9.RXhhbXBsZSBvZiBFZDI1NTE5IHNpZ25pbmc"
                 + ".hgyY0il_MGCjP0JzlnLWG1PPOt7-09PGcvMg3AIbQR6dWbhijcNR4ki4iylGjg5BhVsPt9g7sVvpAr_MuM0KAg"
     })
-    void the_examples_of_the_standards_are_right_and_nothing_else(String token) {
+    void only_the_unmodified_rfc_examples_verify(String token) {
         TokenKeys keys = keys(SET);
         assertThat(keys.verify(Token.parse(token))).contains(true);
         int payload = token.indexOf('.') + 5;
@@ -69,7 +69,7 @@ class TokenKeysTest {
                 "{\"kty\": \"oct\", \"kid\": \"1\"}",
                 "{}"
             })
-    void weak_strange_and_other_keys_count_for_nothing(String key) {
+    void weak_unknown_and_unrelated_keys_are_ignored(String key) {
         Token token = Token.parse(Issuer.text("{\"alg\": \"HS256\"}") + "." + CLAIMS + ".AAAA");
         String other =
                 "{\"kty\": \"OKP\", \"crv\": \"Ed25519\", \"x\": \"11qYAYKxCrfVS_7TyWQHOg7hcvPapiMlrwaaPqDHnoU\"}";
@@ -78,7 +78,7 @@ class TokenKeysTest {
     }
 
     @Test
-    void what_is_no_key_set_is_refused_without_showing_it() {
+    void an_invalid_key_set_is_refused_without_quoting_it() {
         assertThatThrownBy(() -> keys("{\"keys\": [\n hidden")).hasMessage("the key set is not JSON, from line 2 on");
         assertThatThrownBy(() -> keys("[]")).hasMessage("the key set is not a JSON object");
         assertThatThrownBy(() -> keys("{}")).hasMessage("the key set has no list named keys");

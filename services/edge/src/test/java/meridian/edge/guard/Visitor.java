@@ -13,7 +13,7 @@ import meridian.edge.request.Request;
 import meridian.edge.request.Slashes;
 import meridian.edge.request.Target;
 
-/** Makes requests as one client would send them. */
+/** Builds the requests of one client. */
 record Visitor(String address, boolean secure, long now) {
     static final Visitor SOMEBODY = new Visitor("192.0.2.1", false, 0);
 
@@ -31,10 +31,10 @@ record Visitor(String address, boolean secure, long now) {
 
     /** @param headers names and values in turn */
     Request get(String... headers) {
-        return ask(HttpMethod.GET, headers);
+        return request(HttpMethod.GET, headers);
     }
 
-    Request ask(HttpMethod method, String... headers) {
+    Request request(HttpMethod method, String... headers) {
         HttpRequest message = new DefaultHttpRequest(HttpVersion.HTTP_1_1, method, "/");
         for (int i = 0; i < headers.length; i += 2) {
             message.headers().add(headers[i], headers[i + 1]);

@@ -13,7 +13,7 @@ import meridian.testkit.SimulatedClock;
 import meridian.testkit.SimulatedDisk;
 import meridian.testkit.SimulatedTicker;
 
-/** All that guards use, in the hands of a test. */
+/** Test-controlled dependencies of guards. */
 final class World {
     private static final Path FOLDER = Path.of("/edge");
 
@@ -35,18 +35,20 @@ final class World {
         return new Guard("test", ConfigFile.read(yaml, FOLDER, GuardConfig::read), ports);
     }
 
-    /** What becomes of a request, however long that takes. */
-    static Optional<Reply> answer(Guard guard, Request request) throws Exception {
+    /** The guard's decision, awaited if necessary. */
+    static Optional<Reply> respond(Guard guard, Request request) throws Exception {
         Reply refusal = guard.refuse(request);
         if (refusal != null) {
             return Optional.of(refusal);
         }
-        CompletionStage<Optional<Reply>> asked = guard.ask(request);
-        return asked == null ? Optional.empty() : asked.toCompletableFuture().get(30, TimeUnit.SECONDS);
+        CompletionStage<Optional<Reply>> requested = guard.request(request);
+        return requested == null
+                ? Optional.empty()
+                : requested.toCompletableFuture().get(30, TimeUnit.SECONDS);
     }
 
-    /** The status of the answer, or 0 if the request goes on. */
+    /** The reply's status, or 0 if the request passes. */
     static int status(Guard guard, Request request) throws Exception {
-        return answer(guard, request).map(reply -> reply.status().code()).orElse(0);
+        return respond(guard, request).map(reply -> reply.status().code()).orElse(0);
     }
 }

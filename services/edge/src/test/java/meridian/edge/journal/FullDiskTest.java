@@ -39,7 +39,7 @@ class FullDiskTest {
         return new String(disk.read(file), StandardCharsets.UTF_8).lines().toList();
     }
 
-    /** Until the test's time is up, when somebody interrupts it. */
+    /** Until the test times out and is interrupted. */
     private static void await(BooleanSupplier holds) {
         while (!holds.getAsBoolean() && !Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(Duration.ofMillis(5).toNanos());
@@ -47,7 +47,7 @@ class FullDiskTest {
     }
 
     @Test
-    void the_log_goes_on_when_there_is_room_again_and_says_what_is_missing() {
+    void the_log_resumes_when_space_is_free_and_reports_dropped_lines() {
         // There is room for one line, and for a note of what is missing.
         AccessLogConfig config = new AccessLogConfig(FILE, AccessLogConfig.Format.JSON, 300, 2, 10);
         try (AccessLog log = AccessLog.open(config, disk, Machine.clock())) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Answers that can be misunderstood. Behind each of them the client asks for something else, and must get just that. */
+/** Ambiguous responses. After each, the client sends another request, and must get exactly its response. */
 @Tag("node")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class AnswerTableTest {
@@ -24,13 +24,13 @@ class AnswerTableTest {
     private RawOrigin origin;
     private Gateway gateway;
 
-    static List<Case> answers() throws IOException {
+    static List<Case> responses() throws IOException {
         return Case.in("answers.txt");
     }
 
     @BeforeAll
     void start() throws IOException {
-        origin = new RawOrigin(this::answer);
+        origin = new RawOrigin(this::respond);
         gateway = Gateways.silent(origin.address());
     }
 
@@ -40,14 +40,14 @@ class AnswerTableTest {
         origin.close();
     }
 
-    private void answer(Conversation connection) throws IOException {
+    private void respond(Conversation connection) throws IOException {
         for (String head = connection.hearHead(); !head.isEmpty(); head = connection.hearHead()) {
             if (head.startsWith("GET /next")) {
-                connection.say("HTTP/1.1 200 OK\nContent-Length: 4\n\nnext");
+                connection.send("HTTP/1.1 200 OK\nContent-Length: 4\n\nnext");
             } else {
-                String answer = current.sent();
-                connection.sayExactly(Case.bytes(answer.replace(CLOSES, "")));
-                if (answer.endsWith(CLOSES)) {
+                String response = current.sent();
+                connection.sayExactly(Case.bytes(response.replace(CLOSES, "")));
+                if (response.endsWith(CLOSES)) {
                     return;
                 }
             }
@@ -55,43 +55,43 @@ class AnswerTableTest {
     }
 
     @ParameterizedTest
-    @MethodSource("answers")
-    void an_answer_means_one_thing_or_is_refused(Case answer) throws IOException {
-        current = answer;
-        boolean isHead = answer.name().startsWith("HEAD");
+    @MethodSource("responses")
+    void a_response_is_unambiguous_or_refused(Case response) throws IOException {
+        current = response;
+        boolean isHead = response.name().startsWith("HEAD");
         try (Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say((isHead ? "HEAD" : "POST") + " / HTTP/1.1\nHost: a\n\n" + NEXT);
+            client.send((isHead ? "HEAD" : "POST") + " / HTTP/1.1\nHost: a\n\n" + NEXT);
             PlainReader reader = client.reader();
-            String heard = reader.message(!isHead);
-            while (heard.startsWith("HTTP/1.1 1")) {
-                heard += reader.message(true);
-                if (heard.contains("HTTP/1.1 2")) {
+            String received = reader.message(!isHead);
+            while (received.startsWith("HTTP/1.1 1")) {
+                received += reader.message(true);
+                if (received.contains("HTTP/1.1 2")) {
                     break;
                 }
             }
-            if (answer.isRefused()) {
-                assertThat(heard).startsWith("HTTP/1.1 " + answer.expected() + " ");
+            if (response.isRefused()) {
+                assertThat(received).startsWith("HTTP/1.1 " + response.expected() + " ");
             } else {
-                String expected = answer.expected().equals("same") ? answer.sent() : answer.expected();
-                assertThat(Case.signs(heard)).isEqualTo(expected);
+                String expected = response.expected().equals("same") ? response.sent() : response.expected();
+                assertThat(Case.signs(received)).isEqualTo(expected);
             }
             assertThat(reader.message(true)).endsWith("next");
         }
     }
 
     @Test
-    void heads_that_never_end_do_end() throws IOException {
+    void endless_response_heads_are_cut_off() throws IOException {
         current = new Case("", "", "HTTP/1.1 103 Early Hints⏎⏎".repeat(1000), "");
         try (Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say("GET / HTTP/1.1\nHost: a\n\n");
-            String heard = client.hearHead();
+            client.send("GET / HTTP/1.1\nHost: a\n\n");
+            String received = client.hearHead();
             int hints = 0;
-            while (heard.startsWith("HTTP/1.1 103 ")) {
+            while (received.startsWith("HTTP/1.1 103 ")) {
                 hints++;
-                heard = client.hearHead();
+                received = client.hearHead();
             }
             assertThat(hints).isLessThan(100);
-            assertThat(heard).startsWith("HTTP/1.1 502 ");
+            assertThat(received).startsWith("HTTP/1.1 502 ");
         }
     }
 }

@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One line of a table of messages: the paragraph that it is about, what is odd about it, its bytes, and what shall become
- * of them. Signs stand for characters that cannot be seen, and {@code «x*9»} for many of a kind.
+ * One line of a message table: the RFC section, the anomaly, the bytes, and the expected result. Symbols stand for
+ * invisible characters, and {@code «x*9»} for repetition.
  */
 record Case(String section, String name, String sent, String expected) {
     private static final String SIGNS = "␊␍␉␀␋␌␡";
@@ -19,7 +19,7 @@ record Case(String section, String name, String sent, String expected) {
     private static final String SEPARATOR = " \\| ";
     private static final int COLUMNS = 4;
 
-    /** Lines without text and those that begin with a # are none. */
+    /** Skips blank lines and lines that begin with #. */
     static List<Case> in(String table) throws IOException {
         try (InputStream in = Objects.requireNonNull(Case.class.getResourceAsStream(table), table)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8)
@@ -38,7 +38,7 @@ record Case(String section, String name, String sent, String expected) {
         return new Case(columns[0].strip(), columns[1].strip(), columns[2], columns[3].strip());
     }
 
-    /** Is it answered with a status by the gateway alone? */
+    /** Whether the gateway itself responds with a status. */
     boolean isRefused() {
         return expected.matches("\\d{3}");
     }

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Another configuration for a gateway that runs. */
+/** Reconfiguration of a running gateway. */
 @Tag("node")
 class ChangeTest {
     private static final String WEB = "web: {address: \"127.0.0.1:0\"}";
@@ -49,8 +49,8 @@ class ChangeTest {
 
     @BeforeEach
     void start() throws IOException {
-        first = new Origin(exchange -> Origin.say(exchange, 200, "first"));
-        second = new Origin(exchange -> Origin.say(exchange, 200, "second"));
+        first = new Origin(exchange -> Origin.send(exchange, 200, "first"));
+        second = new Origin(exchange -> Origin.send(exchange, 200, "second"));
         gateway = Gateways.of(yaml(WEB, first));
     }
 
@@ -70,7 +70,7 @@ class ChangeTest {
                 """.formatted(listeners, origin.address());
     }
 
-    private String ask() throws IOException, InterruptedException {
+    private String query() throws IOException, InterruptedException {
         return send(request()).body();
     }
 
@@ -89,20 +89,20 @@ class ChangeTest {
     }
 
     @Test
-    void it_holds_for_the_next_request() throws Exception {
-        assertThat(ask()).isEqualTo("first");
+    void a_change_applies_to_the_next_request() throws Exception {
+        assertThat(query()).isEqualTo("first");
         gateway.apply(Gateways.config(yaml(WEB, second)));
-        assertThat(ask()).isEqualTo("second");
+        assertThat(query()).isEqualTo("second");
     }
 
     @Test
-    void if_a_part_of_it_cannot_be_had_all_stays_as_it_was() throws Exception {
+    void a_partly_failing_change_changes_nothing() throws Exception {
         try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             GatewayConfig half =
                     Gateways.config(yaml("other: {address: \"127.0.0.1:%d\"}".formatted(taken.getLocalPort()), second));
             assertThatThrownBy(() -> gateway.apply(half)).hasMessageContaining("choose another address");
         }
-        assertThat(ask()).isEqualTo("first");
+        assertThat(query()).isEqualTo("first");
     }
 
     @Test
@@ -112,9 +112,9 @@ class ChangeTest {
             port = free.getLocalPort();
         }
         gateway.apply(Gateways.config(yaml("web: {address: \"127.0.0.1:%d\"}".formatted(port), first)));
-        assertThat(ask()).isEqualTo("first");
+        assertThat(query()).isEqualTo("first");
         gateway.apply(Gateways.config(yaml("web: {address: \"0.0.0.0:%d\"}".formatted(port), second)));
-        assertThat(ask()).isEqualTo("second");
+        assertThat(query()).isEqualTo("second");
     }
 
     @Test
@@ -141,12 +141,12 @@ class ChangeTest {
                 services: {found: {discover: {by: store, name: found}}}
                 routes: [{service: found}]
                 """.formatted(WEB)));
-        assertThat(ask()).isEqualTo("second");
+        assertThat(query()).isEqualTo("second");
     }
 
-    /** What was made for the configuration that holds must not end with the one that cannot. */
+    /** Resources of the active configuration must not be closed with the failed one. */
     @Test
-    void who_was_not_seen_yet_can_log_in_though_a_change_failed(@TempDir Path folder) throws Exception {
+    void an_uncached_user_can_log_in_after_a_failed_change(@TempDir Path folder) throws Exception {
         Path users = Files.writeString(folder.resolve("users"), "ann:%1$s\nbob:%1$s\n".formatted(HASH));
         String guard = "guard: {realm: %s, basic: {users: \"" + users + "\"}}\n";
         gateway.apply(Gateways.config(yaml(WEB, first) + guard.formatted("old")));
@@ -158,7 +158,7 @@ class ChangeTest {
     }
 
     @Test
-    void who_asked_too_often_still_did_after_a_change() throws Exception {
+    void rate_limit_state_survives_a_change() throws Exception {
         String guard = "guard: {rate: [{limit: 1/h}]}\n";
         gateway.apply(Gateways.config(yaml(WEB, first) + guard));
         assertThat(send(request()).statusCode()).isEqualTo(200);

@@ -12,7 +12,7 @@ import meridian.edge.Gateway;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What a client's connection is good for, and until when. */
+/** Reuse and lifetime of client connections. */
 @Tag("node")
 class ClientConnectionTest {
     private static final int ANSWER_BYTES = 50_000;
@@ -27,26 +27,26 @@ class ClientConnectionTest {
     }
 
     @Test
-    void after_the_last_answer_no_request_is_served() throws Exception {
+    void after_the_last_response_no_request_is_served() throws Exception {
         Queue<String> seen = new ConcurrentLinkedQueue<>();
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     for (String head = gateway.hearHead(); !head.isEmpty(); head = gateway.hearHead()) {
                         seen.add(head);
-                        gateway.say("HTTP/1.1 200 OK\nContent-Length: 0\n\n");
+                        gateway.send("HTTP/1.1 200 OK\nContent-Length: 0\n\n");
                     }
                 });
                 Gateway gateway = gateway("body-max: 4", origin);
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say("POST /long HTTP/1.1\nHost: a\nContent-Length: 10\n\n01234");
+            client.send("POST /long HTTP/1.1\nHost: a\nContent-Length: 10\n\n01234");
             assertThat(client.hearMessage()).startsWith("HTTP/1.1 413 ").contains("connection: close");
-            client.say("56789GET /hidden HTTP/1.1\nHost: a\n\n");
+            client.send("56789GET /hidden HTTP/1.1\nHost: a\n\n");
             assertThat(client.hearRest()).isEmpty();
             assertThat(seen).noneMatch(head -> head.contains("hidden"));
         }
     }
 
     @Test
-    void a_client_that_says_nothing_is_left() throws Exception {
+    void a_silent_client_is_disconnected() throws Exception {
         try (RawOrigin origin = new RawOrigin(_ -> {});
                 Gateway gateway = gateway("head-timeout: 300ms", origin);
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
@@ -55,31 +55,31 @@ class ClientConnectionTest {
     }
 
     @Test
-    void who_reads_no_answers_gets_no_more_of_them_until_he_does() throws Exception {
+    void a_client_gets_no_more_responses_until_it_reads() throws Exception {
         int requests = 2_000;
         AtomicInteger served = new AtomicInteger();
-        String answer = "HTTP/1.1 200 OK\nContent-Length: " + ANSWER_BYTES + "\n\n" + "x".repeat(ANSWER_BYTES);
+        String response = "HTTP/1.1 200 OK\nContent-Length: " + ANSWER_BYTES + "\n\n" + "x".repeat(ANSWER_BYTES);
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     while (!gateway.hearHead().isEmpty()) {
                         served.incrementAndGet();
-                        gateway.say(answer);
+                        gateway.send(response);
                     }
                 });
                 Gateway gateway = gateway("", origin);
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            Thread asking = Thread.startVirtualThread(() -> ask(client, requests));
+            Thread requesting = Thread.startVirtualThread(() -> request(client, requests));
             assertThat(settled(served)).isPositive().isLessThan(requests / 2);
             for (int i = 0; i < requests; i++) {
                 assertThat(client.hearMessage()).endsWith("x");
             }
-            asking.join();
+            requesting.join();
         }
     }
 
-    private static void ask(Conversation client, int requests) {
+    private static void request(Conversation client, int requests) {
         try {
             for (int i = 0; i < requests; i++) {
-                client.say("GET / HTTP/1.1\nHost: a\n\n");
+                client.send("GET / HTTP/1.1\nHost: a\n\n");
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -96,18 +96,18 @@ class ClientConnectionTest {
         return before;
     }
 
-    /** The origin's answer is longer than what the network holds, and comes before the end of the request. */
+    /** The origin's response exceeds the socket buffers, and starts before the end of the request. */
     @Test
-    void an_early_answer_comes_whole() throws Exception {
+    void an_early_response_arrives_completely() throws Exception {
         String body = "x".repeat(8_000_000);
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     gateway.hearHead();
-                    gateway.say("HTTP/1.1 200 OK\nContent-Length: " + body.length() + "\n\n" + body);
+                    gateway.send("HTTP/1.1 200 OK\nContent-Length: " + body.length() + "\n\n" + body);
                     gateway.hearRest();
                 });
                 Gateway gateway = gateway("", origin);
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say("POST / HTTP/1.1\nHost: a\nContent-Length: 10\n\n01234");
+            client.send("POST / HTTP/1.1\nHost: a\nContent-Length: 10\n\n01234");
             assertThat(client.hearMessage()).hasSizeGreaterThan(body.length()).endsWith("x");
         }
     }

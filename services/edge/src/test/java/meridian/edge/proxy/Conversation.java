@@ -9,7 +9,7 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** One end of a connection, byte by byte, for what real clients and servers would not do. */
+/** A raw end of a connection, for behaviour that real clients and servers avoid. */
 final class Conversation implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 10_000;
 
@@ -27,8 +27,8 @@ final class Conversation implements AutoCloseable {
         return new Conversation(new Socket(InetAddress.getLoopbackAddress(), port));
     }
 
-    /** Lines are ended as HTTP wants it. */
-    Conversation say(String text) throws IOException {
+    /** Lines end with CRLF. */
+    Conversation send(String text) throws IOException {
         return sayExactly(text.replace("\n", "\r\n"));
     }
 
@@ -38,7 +38,7 @@ final class Conversation implements AutoCloseable {
         return this;
     }
 
-    /** The other side can still speak. */
+    /** Half-closes the connection. */
     void sayNoMore() throws IOException {
         socket.shutdownOutput();
     }
@@ -56,16 +56,16 @@ final class Conversation implements AutoCloseable {
         return head.toString(StandardCharsets.ISO_8859_1).replace("\r\n", "\n");
     }
 
-    String hear(int bytes) throws IOException {
+    String receive(int bytes) throws IOException {
         return new String(in.readNBytes(bytes), StandardCharsets.ISO_8859_1);
     }
 
-    /** A head and a body of the length that it tells. */
+    /** The headers and a body of the declared length. */
     String hearMessage() throws IOException {
         String head = hearHead();
         int at = head.toLowerCase(Locale.ROOT).indexOf("content-length: ");
         int length = at < 0 ? 0 : Integer.parseInt(head.substring(at + 16, head.indexOf('\n', at)));
-        return head + hear(length);
+        return head + receive(length);
     }
 
     /** All until the other side closes. */

@@ -23,7 +23,8 @@ class DeadlinesTest {
     @BeforeEach
     void poll() {
         channel.eventLoop()
-                .scheduleWithFixedDelay(deadlines::poll, POLL_INTERVAL.toNanos(), POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+                .scheduleWithFixedDelay(
+                        deadlines::poll, POLL_INTERVAL.toNanos(), POLL_INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     @AfterEach
@@ -38,7 +39,7 @@ class DeadlinesTest {
     }
 
     @Test
-    void a_wait_ends_when_its_time_is_up() {
+    void a_timeout_fires_at_its_deadline() {
         deadline.in(TIMEOUT);
         for (Duration passed = POLL_INTERVAL; passed.compareTo(TIMEOUT) < 0; passed = passed.plus(POLL_INTERVAL)) {
             pass(POLL_INTERVAL);
@@ -49,7 +50,7 @@ class DeadlinesTest {
     }
 
     @Test
-    void what_came_while_the_loop_was_held_up_came_in_time() {
+    void data_that_arrived_during_a_loop_stall_is_in_time() {
         deadline.in(TIMEOUT);
         pass(TIMEOUT.multipliedBy(3));
         assertThat(isOver).as("before the loop could read").isFalse();
@@ -58,7 +59,7 @@ class DeadlinesTest {
     }
 
     @Test
-    void waits_end_on_a_loop_that_is_held_up_again_and_again() {
+    void timeouts_fire_on_a_repeatedly_stalled_loop() {
         deadline.in(TIMEOUT);
         pass(TIMEOUT);
         pass(TIMEOUT);

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An address that nobody can connect to, nor learn why: its queue is full and nobody accepts, at least for a while. */
+/** An address where connects hang: its backlog is full and nothing accepts, at least for a while. */
 final class DeafOrigin implements AutoCloseable {
     private static final int TIMEOUT_MILLIS = 200;
     private static final int QUEUE_MAX = 16;
@@ -30,7 +30,7 @@ final class DeafOrigin implements AutoCloseable {
         }
     }
 
-    /** Whoever still tries to connect then has somebody to talk to. */
+    /** Pending connects are served after that. */
     void hearAfter(Duration silence, RawOrigin.Talk talk) throws IOException {
         Pause.of(silence);
         Thread.startVirtualThread(() -> {

@@ -10,22 +10,22 @@ import org.junit.jupiter.api.Timeout;
 @Tag("node")
 @Timeout(30)
 class DrainTest {
-    /** Whoever stops a gateway waits until nothing is under way. */
+    /** Stopping a gateway waits until nothing is in flight. */
     @Test
-    void a_relayed_connection_is_under_way_until_it_ends() throws Exception {
+    void a_relayed_connection_is_in_flight_until_it_closes() throws Exception {
         try (RawOrigin origin = new RawOrigin(gateway -> {
-                    gateway.say("welcome");
-                    gateway.say(gateway.hear(2));
+                    gateway.send("welcome");
+                    gateway.send(gateway.receive(2));
                 });
                 Gateway gateway = Gateways.of("""
                         listeners: {db: {address: "127.0.0.1:0", protocol: tcp, service: db}}
                         services: {db: {endpoints: ["%s"]}}
                         """.formatted(origin.address()))) {
             try (Conversation client = Conversation.with(gateway.address("db").getPort())) {
-                assertThat(client.hear(7)).isEqualTo("welcome");
+                assertThat(client.receive(7)).isEqualTo("welcome");
                 gateway.drain();
                 assertThat(gateway.underWay()).isEqualTo(1);
-                client.say("hi");
+                client.send("hi");
                 assertThat(client.hearRest()).isEqualTo("hi");
             }
             while (gateway.underWay() > 0 && !Thread.currentThread().isInterrupted()) {

@@ -13,26 +13,26 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What passes between a client, the gateway and an origin, to the byte. */
+/** Byte-level tests of the traffic between a client, the gateway and an origin. */
 @Tag("node")
 class ExchangeTest {
     private static final String GET = "GET /%s HTTP/1.1\nHost: a\n\n";
 
-    /** Answers each request with its own first line. */
+    /** Responds to each request with its request line. */
     private static void echo(Conversation gateway) throws IOException {
         for (String head = gateway.hearMessage(); !head.isEmpty(); head = gateway.hearMessage()) {
             String line = head.substring(0, head.indexOf('\n'));
-            gateway.say("HTTP/1.1 200 OK\nContent-Length: " + line.length() + "\n\n"
+            gateway.send("HTTP/1.1 200 OK\nContent-Length: " + line.length() + "\n\n"
                     + (line.startsWith("HEAD") ? "" : line));
         }
     }
 
     @Test
-    void requests_that_come_at_once_are_answered_in_order() throws Exception {
+    void pipelined_requests_are_answered_in_order() throws Exception {
         try (RawOrigin origin = new RawOrigin(ExchangeTest::echo);
                 Gateway gateway = Gateways.to(origin.address());
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say(GET.formatted(1) + GET.formatted(2) + "HEAD /3 HTTP/1.1\nHost: a\n\n" + GET.formatted(4));
+            client.send(GET.formatted(1) + GET.formatted(2) + "HEAD /3 HTTP/1.1\nHost: a\n\n" + GET.formatted(4));
             assertThat(client.hearMessage()).endsWith("GET /1 HTTP/1.1");
             assertThat(client.hearMessage()).endsWith("GET /2 HTTP/1.1");
             assertThat(client.hearHead()).contains("Content-Length: 16");
@@ -42,15 +42,15 @@ class ExchangeTest {
     }
 
     @Test
-    void the_origin_learns_who_asks_and_nothing_that_was_not_meant_for_it() throws Exception {
+    void the_origin_gets_forwarded_headers_and_no_hop_by_hop_headers() throws Exception {
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     String head = gateway.hearMessage();
-                    gateway.say("HTTP/1.1 200 OK\nContent-Length: " + head.length() + "\nKeep-Alive: 5\n\n");
+                    gateway.send("HTTP/1.1 200 OK\nContent-Length: " + head.length() + "\nKeep-Alive: 5\n\n");
                     gateway.sayExactly(head);
                 });
                 Gateway gateway = Gateways.to(origin.address());
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say("""
+            client.send("""
                     GET /a/../b HTTP/1.1
                     Host: a.org
                     Connection: keep-alive, x-secret
@@ -61,18 +61,18 @@ class ExchangeTest {
                     TE: trailers, gzip
 
                     """);
-            String answer = client.hearMessage().toLowerCase(Locale.ROOT);
-            assertThat(answer)
+            String response = client.hearMessage().toLowerCase(Locale.ROOT);
+            assertThat(response)
                     .contains("get /b http/1.1", "host: a.org", "x-forwarded-for: 127.0.0.1", "te: trailers\n")
                     .doesNotContain("secret", "proxy-connection", "6.6.6.6", "upgrade", "gzip", "keep-alive: 5");
         }
     }
 
     @Test
-    void a_proxy_that_is_trusted_cannot_be_talked_over() throws Exception {
+    void a_client_cannot_override_the_headers_of_a_trusted_proxy() throws Exception {
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     String head = gateway.hearMessage();
-                    gateway.say("HTTP/1.1 200 OK\nContent-Length: " + head.length() + "\n\n");
+                    gateway.send("HTTP/1.1 200 OK\nContent-Length: " + head.length() + "\n\n");
                     gateway.sayExactly(head);
                 });
                 Gateway gateway = Gateways.of("""
@@ -82,17 +82,17 @@ class ExchangeTest {
                         provenance: {trusted: [127.0.0.0/8]}
                         """.formatted(origin.address()));
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say("GET / HTTP/1.1\nHost: a\nX-Forwarded-For: 1.1.1.1\nX_Forwarded_For: 6.6.6.6\n\n");
+            client.send("GET / HTTP/1.1\nHost: a\nX-Forwarded-For: 1.1.1.1\nX_Forwarded_For: 6.6.6.6\n\n");
             assertThat(client.hearMessage().toLowerCase(Locale.ROOT))
                     .contains("x-forwarded-for: 1.1.1.1, 127.0.0.1")
                     .doesNotContain("6.6.6.6");
         }
     }
 
-    /** Some proxies tell the port too. If that were not understood, all their clients would pass for the proxy. */
+    /** Some proxies include the port. If that were not parsed, all their clients would appear as the proxy. */
     @ParameterizedTest
     @ValueSource(strings = {"1.1.1.1", "1.1.1.1:50000", "2001:db8::1", "[2001:db8::1]", "[2001:db8::1]:50000"})
-    void who_asks_through_a_trusted_proxy_is_not_taken_for_it(String client) throws Exception {
+    void a_client_behind_a_trusted_proxy_is_not_taken_for_the_proxy(String client) throws Exception {
         try (Gateway gateway = Gateways.of("""
                         listeners: {web: {address: "127.0.0.1:0"}}
                         routes: [{answer: {text: secret}}]
@@ -100,24 +100,24 @@ class ExchangeTest {
                         provenance: {trusted: [127.0.0.0/8]}
                         """);
                 Conversation proxy = Conversation.with(gateway.address("web").getPort())) {
-            proxy.say("GET / HTTP/1.1\nHost: a\nX-Forwarded-For: " + client + "\n\n");
+            proxy.send("GET / HTTP/1.1\nHost: a\nX-Forwarded-For: " + client + "\n\n");
             assertThat(proxy.hearMessage()).startsWith("HTTP/1.1 403 ");
         }
     }
 
     @Test
-    void a_client_hears_that_it_may_go_on_from_the_origin() throws Exception {
+    void a_client_gets_100_continue_from_the_origin() throws Exception {
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     gateway.hearHead();
-                    gateway.say("HTTP/1.1 100 Continue\n\n");
-                    String body = gateway.hear(5);
-                    gateway.say("HTTP/1.1 200 OK\nContent-Length: 5\n\n" + body);
+                    gateway.send("HTTP/1.1 100 Continue\n\n");
+                    String body = gateway.receive(5);
+                    gateway.send("HTTP/1.1 200 OK\nContent-Length: 5\n\n" + body);
                 });
                 Gateway gateway = Gateways.to(origin.address());
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say("POST / HTTP/1.1\nHost: a\nContent-Length: 5\nExpect: 100-continue\n\n");
+            client.send("POST / HTTP/1.1\nHost: a\nContent-Length: 5\nExpect: 100-continue\n\n");
             assertThat(client.hearHead()).isEqualTo("HTTP/1.1 100 Continue\n\n");
-            client.say("hello");
+            client.send("hello");
             assertThat(client.hearMessage()).startsWith("HTTP/1.1 200 OK\n").endsWith("hello");
         }
     }
@@ -126,28 +126,28 @@ class ExchangeTest {
     void an_old_client_gets_no_chunks() throws Exception {
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     gateway.hearHead();
-                    gateway.say("HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n5\nhello\n0\n\n");
+                    gateway.send("HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n5\nhello\n0\n\n");
                 });
                 Gateway gateway = Gateways.to(origin.address());
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say("GET / HTTP/1.0\n\n");
+            client.send("GET / HTTP/1.0\n\n");
             assertThat(client.hearRest()).endsWith("\r\n\r\nhello").doesNotContain("chunked");
         }
     }
 
     @Test
-    void a_connection_can_go_on_with_another_protocol() throws Exception {
+    void a_connection_can_be_upgraded() throws Exception {
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     assertThat(gateway.hearHead().toLowerCase(Locale.ROOT)).contains("upgrade: chat");
-                    gateway.say("HTTP/1.1 101 Switching Protocols\nConnection: upgrade\nUpgrade: chat\n\nwelcome");
-                    gateway.say(gateway.hear(2).equals("hi") ? "bye" : "what?");
+                    gateway.send("HTTP/1.1 101 Switching Protocols\nConnection: upgrade\nUpgrade: chat\n\nwelcome");
+                    gateway.send(gateway.receive(2).equals("hi") ? "bye" : "what?");
                 });
                 Gateway gateway = Gateways.to(origin.address());
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say("GET / HTTP/1.1\nHost: a\nConnection: upgrade\nUpgrade: chat\n\n");
+            client.send("GET / HTTP/1.1\nHost: a\nConnection: upgrade\nUpgrade: chat\n\n");
             assertThat(client.hearHead()).startsWith("HTTP/1.1 101 ");
-            assertThat(client.hear(7)).isEqualTo("welcome");
-            client.say("hi");
+            assertThat(client.receive(7)).isEqualTo("welcome");
+            client.send("hi");
             assertThat(client.hearRest()).isEqualTo("bye");
         }
     }
@@ -163,7 +163,7 @@ class ExchangeTest {
                         """.formatted(broken.address(), origin.address()));
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
             for (int i = 0; i < 4; i++) {
-                client.say(GET.formatted(i));
+                client.send(GET.formatted(i));
                 assertThat(client.hearMessage()).startsWith("HTTP/1.1 200 ").endsWith("GET /" + i + " HTTP/1.1");
             }
             assertThat(broken.connections()).isPositive();
@@ -171,7 +171,7 @@ class ExchangeTest {
     }
 
     @Test
-    void what_may_have_been_done_is_not_done_again() throws Exception {
+    void a_possibly_processed_request_is_not_retried() throws Exception {
         AtomicInteger requests = new AtomicInteger();
         RawOrigin.Talk breaking = gateway -> {
             gateway.hearMessage();
@@ -181,21 +181,21 @@ class ExchangeTest {
                 RawOrigin other = new RawOrigin(breaking);
                 Gateway gateway = Gateways.to(one.address(), other.address());
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say("POST / HTTP/1.1\nHost: a\nContent-Length: 5\n\nhello");
+            client.send("POST / HTTP/1.1\nHost: a\nContent-Length: 5\n\nhello");
             assertThat(client.hearMessage()).startsWith("HTTP/1.1 502 ").contains("it closed the connection");
             assertThat(requests).hasValue(1);
         }
     }
 
     @Test
-    void an_answer_that_breaks_off_does_not_look_whole() throws Exception {
+    void a_truncated_response_does_not_look_complete() throws Exception {
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     gateway.hearHead();
-                    gateway.say("HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n5\nhello\n");
+                    gateway.send("HTTP/1.1 200 OK\nTransfer-Encoding: chunked\n\n5\nhello\n");
                 });
                 Gateway gateway = Gateways.to(origin.address());
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say(GET.formatted(""));
+            client.send(GET.formatted(""));
             assertThat(client.hearRest()).endsWith("\r\n5\r\nhello\r\n");
         }
     }
@@ -203,32 +203,32 @@ class ExchangeTest {
     @Test
     void an_origin_notices_that_the_client_left() throws Exception {
         CountDownLatch noticed = new CountDownLatch(1);
-        CountDownLatch asked = new CountDownLatch(1);
+        CountDownLatch requested = new CountDownLatch(1);
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     gateway.hearHead();
-                    asked.countDown();
+                    requested.countDown();
                     if (gateway.isOver()) {
                         noticed.countDown();
                     }
                 });
                 Gateway gateway = Gateways.to(origin.address())) {
             try (Conversation client = Conversation.with(gateway.address("web").getPort())) {
-                client.say(GET.formatted(""));
-                assertThat(asked.await(10, TimeUnit.SECONDS)).isTrue();
+                client.send(GET.formatted(""));
+                assertThat(requested.await(10, TimeUnit.SECONDS)).isTrue();
             }
             assertThat(noticed.await(10, TimeUnit.SECONDS)).isTrue();
         }
     }
 
     @Test
-    void an_early_answer_to_a_long_request_can_be_read() throws Exception {
+    void an_early_response_to_a_long_request_can_be_read() throws Exception {
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     gateway.hearHead();
-                    gateway.say("HTTP/1.1 413 Too Much\nContent-Length: 2\n\nno");
+                    gateway.send("HTTP/1.1 413 Too Much\nContent-Length: 2\n\nno");
                 });
                 Gateway gateway = Gateways.to(origin.address());
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say("POST / HTTP/1.1\nHost: a\nContent-Length: 1000000\n\n" + "x".repeat(100_000));
+            client.send("POST / HTTP/1.1\nHost: a\nContent-Length: 1000000\n\n" + "x".repeat(100_000));
             assertThat(client.hearRest()).startsWith("HTTP/1.1 413 ").endsWith("no");
         }
     }

@@ -23,15 +23,15 @@ class FileSenderTest {
     }
 
     @Test
-    void a_long_file_comes_as_it_is_one_time_after_the_other(@TempDir Path folder) throws Exception {
+    void a_large_file_is_served_intact_repeatedly(@TempDir Path folder) throws Exception {
         String content = IntStream.range(0, 300_000).mapToObj(i -> i + "\n").collect(Collectors.joining());
         Files.writeString(folder.resolve("numbers"), content);
         try (Gateway gateway = serving(folder);
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
             for (int i = 0; i < 5; i++) {
-                client.say("GET /numbers HTTP/1.1\nHost: a\n\n");
-                String answer = client.hearMessage();
-                assertThat(answer.substring(answer.indexOf("\n\n") + 2).equals(content))
+                client.send("GET /numbers HTTP/1.1\nHost: a\n\n");
+                String response = client.hearMessage();
+                assertThat(response.substring(response.indexOf("\n\n") + 2).equals(content))
                         .as("the content is that of the file")
                         .isTrue();
             }
@@ -41,8 +41,7 @@ class FileSenderTest {
     /** Between the two gateways. */
     @ParameterizedTest
     @ValueSource(strings = {"http1", "http2"})
-    void who_asks_for_the_head_alone_learns_how_long_the_file_is(String protocol, @TempDir Path folder)
-            throws Exception {
+    void a_head_request_gets_the_file_length(String protocol, @TempDir Path folder) throws Exception {
         Files.writeString(folder.resolve("digits"), "0123456789");
         try (Gateway behind = serving(folder);
                 Gateway gateway =
@@ -52,21 +51,21 @@ class FileSenderTest {
                         routes: [{service: files}]
                         """.formatted(behind.address("web").getPort(), protocol));
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say("HEAD /digits HTTP/1.1\nHost: a\n\n");
+            client.send("HEAD /digits HTTP/1.1\nHost: a\n\n");
             assertThat(client.hearHead()).startsWith("HTTP/1.1 200 ").containsIgnoringCase("\ncontent-length: 10\n");
-            client.say("HEAD /missing HTTP/1.1\nHost: a\n\n");
+            client.send("HEAD /missing HTTP/1.1\nHost: a\n\n");
             assertThat(client.hearHead()).startsWith("HTTP/1.1 404 ").containsIgnoringCase("\ncontent-length: 42\n");
         }
     }
 
     @Test
-    void who_has_the_file_is_not_told_that_it_is_empty(@TempDir Path folder) throws Exception {
+    void a_not_modified_response_does_not_report_length_zero(@TempDir Path folder) throws Exception {
         Files.writeString(folder.resolve("digits"), "0123456789");
         try (Gateway gateway = serving(folder);
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say("GET /digits HTTP/1.1\nHost: a\nIf-None-Match: *\n\n");
+            client.send("GET /digits HTTP/1.1\nHost: a\nIf-None-Match: *\n\n");
             assertThat(client.hearHead()).startsWith("HTTP/1.1 304 ").doesNotContainIgnoringCase("content-length");
-            client.say("GET /digits HTTP/1.1\nHost: a\n\n");
+            client.send("GET /digits HTTP/1.1\nHost: a\n\n");
             assertThat(client.hearMessage()).startsWith("HTTP/1.1 200 ").endsWith("0123456789");
         }
     }

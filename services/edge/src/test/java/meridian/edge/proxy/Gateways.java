@@ -22,7 +22,7 @@ final class Gateways {
                 .toList()));
     }
 
-    /** It tells the origin nothing by itself, so that what comes there is what a client sent. */
+    /** It adds no headers, so the origin gets exactly what the client sent. */
     static Gateway silent(String endpoint) {
         return of("""
                 listeners: {web: {address: "127.0.0.1:0"}}

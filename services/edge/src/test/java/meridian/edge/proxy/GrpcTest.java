@@ -52,7 +52,7 @@ class GrpcTest {
         loops.shutdownGracefully();
     }
 
-    /** @param origin gets what comes of each call, and its stream */
+    /** @param origin gets each call's frames, and its stream */
     private Gateway gatewayTo(BiConsumer<Http2StreamFrame, Channel> origin) {
         Channel server = new ServerBootstrap()
                 .group(loops)
@@ -96,16 +96,16 @@ class GrpcTest {
         }
     }
 
-    private static void answer(Channel call, boolean isOver, String name, String value) {
+    private static void respond(Channel call, boolean isOver, String name, String value) {
         call.writeAndFlush(new DefaultHttp2HeadersFrame(new DefaultHttp2Headers().set(name, value), isOver));
     }
 
     /** Clients look for the status of a call only where its stream ends. */
     @Test
-    void a_call_that_fails_at_once_ends_with_the_head_that_says_why() throws Exception {
+    void an_immediate_failure_is_a_trailers_only_response() throws Exception {
         try (Gateway gateway = gatewayTo((frame, call) -> {
                     if (frame instanceof Http2HeadersFrame) {
-                        answer(call, true, ":status", "200");
+                        respond(call, true, ":status", "200");
                     }
                 });
                 Streams client = Streams.with(gateway.address("web").getPort())) {
@@ -114,19 +114,19 @@ class GrpcTest {
         }
     }
 
-    /** Whoever watches something asks once, and hears of it when there is news. */
+    /** A watch sends one request, and gets responses only on changes. */
     @Test
-    void a_client_may_pause_as_long_as_its_origin_once_that_answers() throws Exception {
+    void a_client_may_idle_as_long_as_its_origin_once_the_response_has_started() throws Exception {
         try (Gateway gateway = gatewayTo((frame, call) -> {
                     if (frame instanceof Http2HeadersFrame) {
-                        answer(call, false, ":status", "200");
+                        respond(call, false, ":status", "200");
                     } else if (frame instanceof Http2DataFrame data && data.isEndStream()) {
-                        answer(call, true, "grpc-status", "0");
+                        respond(call, true, "grpc-status", "0");
                     }
                 });
                 Streams client = Streams.with(gateway.address("web").getPort())) {
             client.send(Http2FrameTypes.HEADERS, Streams.END_HEADERS, 1, CALL);
-            assertThat(client.hear(1)).isEqualTo("200");
+            assertThat(client.receive(1)).isEqualTo("200");
             client.send(Http2FrameTypes.DATA, 0, 1, new byte[5]);
             Pause.of(Duration.ofSeconds(1));
             client.send(Http2FrameTypes.DATA, Streams.END_STREAM, 1, new byte[5]);

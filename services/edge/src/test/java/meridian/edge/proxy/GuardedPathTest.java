@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A guarded path is guarded however it is written, and whatever protocol is asked for. */
+/** A guarded path is guarded in any spelling and with any protocol. */
 @Tag("node")
 class GuardedPathTest {
     /** From passlib's documentation: of "password". */
@@ -43,16 +43,16 @@ class GuardedPathTest {
     }
 
     private static Origin telling() throws IOException {
-        return new Origin(exchange -> Origin.say(
+        return new Origin(exchange -> Origin.send(
                 exchange,
                 200,
                 exchange.getRequestURI() + " for "
                         + exchange.getRequestHeaders().getFirst("X-User")));
     }
 
-    private static String answer(Gateway gateway, String request) throws IOException {
+    private static String respond(Gateway gateway, String request) throws IOException {
         try (Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            return client.say(request).hearMessage();
+            return client.send(request).hearMessage();
         }
     }
 
@@ -72,10 +72,10 @@ class GuardedPathTest {
                 "/x//../admin/secret.txt",
                 "http://a//admin/secret.txt"
             })
-    void another_spelling_of_the_path_does_not_pass_by_the_guard(String path) throws IOException {
+    void another_spelling_of_the_path_does_not_bypass_the_guard(String path) throws IOException {
         try (Origin origin = telling();
                 Gateway gateway = gateway(origin, "")) {
-            assertThat(answer(gateway, get(path, ""))).startsWith("HTTP/1.1 401 ");
+            assertThat(respond(gateway, get(path, ""))).startsWith("HTTP/1.1 401 ");
         }
     }
 
@@ -83,44 +83,44 @@ class GuardedPathTest {
     void the_origin_gets_the_path_by_which_the_request_was_routed() throws IOException {
         try (Origin origin = telling();
                 Gateway gateway = gateway(origin, "")) {
-            assertThat(answer(gateway, get("/a%2Fb//c?d=%2F/", ""))).endsWith("/a/b/c?d=%2F/ for null");
-            assertThat(answer(gateway, get("/a%5Cb", ""))).startsWith("HTTP/1.1 400 ");
+            assertThat(respond(gateway, get("/a%2Fb//c?d=%2F/", ""))).endsWith("/a/b/c?d=%2F/ for null");
+            assertThat(respond(gateway, get("/a%5Cb", ""))).startsWith("HTTP/1.1 400 ");
         }
     }
 
     @Test
-    void slashes_and_parameters_are_as_the_configuration_wants_them() throws IOException {
+    void slashes_and_parameters_are_handled_as_configured() throws IOException {
         try (Origin origin = telling();
                 Gateway gateway = gateway(origin, "slashes: keep, path-parameters: false")) {
-            assertThat(answer(gateway, get("/a%2Fb//c", ""))).endsWith("/a%2Fb//c for null");
-            assertThat(answer(gateway, get("/admin;x/secret.txt", ""))).startsWith("HTTP/1.1 400 ");
+            assertThat(respond(gateway, get("/a%2Fb//c", ""))).endsWith("/a%2Fb//c for null");
+            assertThat(respond(gateway, get("/admin;x/secret.txt", ""))).startsWith("HTTP/1.1 400 ");
         }
     }
 
     @Test
-    void who_logs_in_is_named_to_the_origin_though_he_asks_not_to_pass_on_how() throws IOException {
+    void a_client_cannot_strip_its_identity_by_a_connection_header() throws IOException {
         String login = "Authorization: Basic " + CREDENTIALS + "\n";
         try (Origin origin = telling();
                 Gateway gateway = gateway(origin, "")) {
-            assertThat(answer(gateway, get("/admin/a", login + "Connection: Authorization\n")))
+            assertThat(respond(gateway, get("/admin/a", login + "Connection: Authorization\n")))
                     .endsWith("/admin/a for anna");
-            assertThat(answer(gateway, get("/admin/a", login + "Connection: keep-alive\nConnection: X-User\n")))
+            assertThat(respond(gateway, get("/admin/a", login + "Connection: keep-alive\nConnection: X-User\n")))
                     .endsWith("/admin/a for anna");
         }
     }
 
-    /** An origin that takes up HTTP/2 would then answer anything on that connection. */
+    /** An origin that upgraded to HTTP/2 would then serve anything on that connection. */
     @Test
-    void no_other_version_of_http_is_agreed_upon_behind_the_back_of_the_gateway() throws IOException {
+    void an_upgrade_to_another_http_version_is_not_forwarded() throws IOException {
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     String head = gateway.hearHead();
-                    gateway.say("HTTP/1.1 200 OK\nContent-Length: 3\n\n"
+                    gateway.send("HTTP/1.1 200 OK\nContent-Length: 3\n\n"
                             + (head.toLowerCase(Locale.ROOT).contains("upgrade") ? "yes" : "no!"));
                 });
                 Gateway gateway = Gateways.silent(origin.address())) {
             String both =
                     "Connection: Upgrade, HTTP2-Settings\nUpgrade: websocket\nUpgrade: h2c\nHTTP2-Settings: AAMAAABk\n";
-            assertThat(answer(gateway, get("/", both))).endsWith("no!");
+            assertThat(respond(gateway, get("/", both))).endsWith("no!");
         }
     }
 }

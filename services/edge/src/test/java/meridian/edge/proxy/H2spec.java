@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.zip.GZIPInputStream;
 
-/** The conformance suite of HTTP/2 by that name: a program for Linux on x86, which a plugin for Maven has in its jar. */
+/** The h2spec HTTP/2 conformance suite: a Linux x86 binary from the jar of a Maven plugin. */
 final class H2spec {
     private static final String PACKED = "/h2spec/2.2.0/h2spec_linux_amd64.tar.gz";
     private static final int BLOCK = 512;
@@ -29,7 +29,7 @@ final class H2spec {
                 && System.getProperty("os.arch").equals("amd64");
     }
 
-    /** The archive has one file in it: a block that says how long it is, and then its bytes. */
+    /** The archive has one file: a header block with its length, then its bytes. */
     static H2spec unpack(Path folder) throws IOException {
         Path program = folder.resolve("h2spec");
         InputStream packed = Objects.requireNonNull(H2spec.class.getResourceAsStream(PACKED), PACKED);
@@ -44,7 +44,7 @@ final class H2spec {
         return new H2spec(program);
     }
 
-    /** All that it says, with a line about how many cases passed near the end. */
+    /** Its whole output, with the number of passed cases near the end. */
     String run(int port, String... options) throws IOException {
         List<String> command =
                 new ArrayList<>(List.of(program.toString(), "-h", "127.0.0.1", "-p", "" + port, "-S", "-o", "1"));

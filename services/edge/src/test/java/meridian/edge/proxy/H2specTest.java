@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** HTTP/2 and its header compression as their specifications want them, case by case. */
+/** Conformance of HTTP/2 and HPACK. */
 @Tag("conformance")
 class H2specTest {
     private static final String ALL_PASSED = "146 tests, 146 passed, 0 skipped, 0 failed";
@@ -28,7 +28,7 @@ class H2specTest {
 
     @Test
     void all_cases_pass_in_clear_text() throws Exception {
-        try (Origin origin = new Origin(exchange -> Origin.say(exchange, 200, "hello"));
+        try (Origin origin = new Origin(exchange -> Origin.send(exchange, 200, "hello"));
                 Gateway gateway = Gateways.to(origin.address())) {
             assertAllPass(gateway);
         }
@@ -43,7 +43,7 @@ class H2specTest {
                 .buildSelfSigned();
         Path certificate = Files.writeString(folder.resolve("web.crt"), identity.getCertificatePathPEM());
         Path key = Files.writeString(folder.resolve("web.key"), identity.getPrivateKeyPEM());
-        try (Origin origin = new Origin(exchange -> Origin.say(exchange, 200, "hello"));
+        try (Origin origin = new Origin(exchange -> Origin.send(exchange, 200, "hello"));
                 Gateway gateway = Gateways.of("""
                         listeners:
                           web: {address: "127.0.0.1:0", tls: {certificates: [{certificate: "%s", key: "%s"}]}}

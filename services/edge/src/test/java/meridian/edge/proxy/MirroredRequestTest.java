@@ -13,19 +13,19 @@ import org.junit.jupiter.api.Test;
 
 @Tag("node")
 class MirroredRequestTest {
-    /** Nobody could speak the other protocol with whoever gets the copy, and its connection would look free. */
+    /** No client could speak the new protocol with the mirror, and its connection would look idle. */
     @Test
-    void a_request_for_another_protocol_is_not_copied() throws Exception {
+    void an_upgrade_request_is_not_mirrored() throws Exception {
         BlockingQueue<String> copies = new LinkedBlockingQueue<>();
         try (RawOrigin origin = new RawOrigin(gateway -> {
-                    String answer = gateway.hearHead().contains("/chat")
+                    String response = gateway.hearHead().contains("/chat")
                             ? "HTTP/1.1 101 Switching Protocols\nConnection: upgrade\nUpgrade: chat\n\n"
                             : "HTTP/1.1 200 OK\nConnection: close\nContent-Length: 0\n\n";
-                    gateway.say(answer);
+                    gateway.send(response);
                 });
                 RawOrigin copy = new RawOrigin(gateway -> {
                     copies.add(gateway.hearHead().lines().findFirst().orElse("nothing"));
-                    gateway.say("HTTP/1.1 204 No Content\nConnection: close\n\n");
+                    gateway.send("HTTP/1.1 204 No Content\nConnection: close\n\n");
                 });
                 Gateway gateway = Gateways.of("""
                         listeners: {web: {address: "127.0.0.1:0"}}
@@ -36,7 +36,7 @@ class MirroredRequestTest {
             for (String path : List.of("/chat", "/plain")) {
                 try (Conversation client =
                         Conversation.with(gateway.address("web").getPort())) {
-                    client.say("GET " + path + " HTTP/1.1\nHost: a\nConnection: upgrade\n"
+                    client.send("GET " + path + " HTTP/1.1\nHost: a\nConnection: upgrade\n"
                             + (path.equals("/chat") ? "Upgrade: chat\n\n" : "\n"));
                     assertThat(client.hearHead()).startsWith("HTTP/1.1 ");
                 }
@@ -46,11 +46,11 @@ class MirroredRequestTest {
     }
 
     @Test
-    void a_copy_that_nobody_answers_is_given_up() throws Exception {
+    void a_mirrored_request_without_a_response_times_out() throws Exception {
         CountDownLatch givenUp = new CountDownLatch(1);
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     gateway.hearMessage();
-                    gateway.say("HTTP/1.1 200 OK\nContent-Length: 2\n\nok");
+                    gateway.send("HTTP/1.1 200 OK\nContent-Length: 2\n\nok");
                 });
                 RawOrigin silent = new RawOrigin(gateway -> {
                     assertThat(gateway.hearMessage()).endsWith("hello");
@@ -65,7 +65,7 @@ class MirroredRequestTest {
                         routes: [{service: api, mirror: {service: copy}}]
                         """.formatted(origin.address(), silent.address()));
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say("POST / HTTP/1.1\nHost: a\nContent-Length: 5\n\nhello");
+            client.send("POST / HTTP/1.1\nHost: a\nContent-Length: 5\n\nhello");
             assertThat(client.hearMessage()).endsWith("ok");
             assertThat(givenUp.await(10, TimeUnit.SECONDS)).isTrue();
         }

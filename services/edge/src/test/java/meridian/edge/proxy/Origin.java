@@ -12,22 +12,22 @@ import java.util.concurrent.Executors;
 final class Origin implements AutoCloseable {
     private final HttpServer server;
 
-    Origin(Answerer answerer) throws IOException {
+    Origin(Responder answerer) throws IOException {
         server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.setExecutor(Executors.newVirtualThreadPerTaskExecutor());
         server.createContext("/", exchange -> {
             try (exchange) {
-                answerer.answer(exchange);
+                answerer.respond(exchange);
             }
         });
         server.start();
     }
 
-    interface Answerer {
-        void answer(HttpExchange exchange) throws IOException;
+    interface Responder {
+        void respond(HttpExchange exchange) throws IOException;
     }
 
-    static void say(HttpExchange exchange, int status, String text) throws IOException {
+    static void send(HttpExchange exchange, int status, String text) throws IOException {
         byte[] body = text.getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
         exchange.getResponseBody().write(body);

@@ -21,12 +21,12 @@ class OriginStreamsTest {
     private static final int LARGE_BYTES = 20_000_000;
 
     @Test
-    void clients_that_do_not_read_hold_up_no_others() throws Exception {
+    void clients_that_do_not_read_block_no_others() throws Exception {
         String large = "x".repeat(LARGE_BYTES);
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     for (String head = gateway.hearHead(); !head.isEmpty(); head = gateway.hearHead()) {
                         String body = head.startsWith("GET /large") ? large : "small";
-                        gateway.say("HTTP/1.1 200 OK\nContent-Length: " + body.length() + "\n\n" + body);
+                        gateway.send("HTTP/1.1 200 OK\nContent-Length: " + body.length() + "\n\n" + body);
                     }
                 });
                 Gateway behind = Gateways.to(origin.address());
@@ -41,12 +41,12 @@ class OriginStreamsTest {
             List<Conversation> lazy = new ArrayList<>();
             for (int i = 0; i < LAZY; i++) {
                 lazy.add(Conversation.with(gateway.address("web").getPort()));
-                lazy.getLast().say("GET /large HTTP/1.1\nHost: a\n\n");
+                lazy.getLast().send("GET /large HTTP/1.1\nHost: a\n\n");
             }
-            // Time enough for the answer to fill all that lies between.
+            // Long enough for the response to fill all buffers.
             Pause.of(Duration.ofSeconds(1));
             for (int i = 0; i < 20; i++) {
-                client.say("GET /small HTTP/1.1\nHost: a\n\n");
+                client.send("GET /small HTTP/1.1\nHost: a\n\n");
                 assertThat(client.hearMessage()).endsWith("small");
             }
             assertThat(lazy.getFirst().hearMessage()).hasSizeGreaterThan(LARGE_BYTES);
@@ -56,13 +56,13 @@ class OriginStreamsTest {
         }
     }
 
-    /** They come before the origin has said how many it takes on a connection, which is a hundred here. */
+    /** They arrive before the origin has announced its stream limit, which is 100 here. */
     @Test
     void many_first_requests_at_once_are_all_answered() throws Exception {
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     gateway.hearHead();
                     Pause.of(Duration.ofMillis(200));
-                    gateway.say("HTTP/1.1 204 No Content\nConnection: close\n\n");
+                    gateway.send("HTTP/1.1 204 No Content\nConnection: close\n\n");
                 });
                 Gateway behind = Gateways.to(origin.address());
                 Gateway gateway =
@@ -80,17 +80,17 @@ class OriginStreamsTest {
                         Http2FrameTypes.HEADERS, Streams.END_HEADERS | Streams.END_STREAM, 2 * i + 1, GET));
             }
             client.send(requests.toByteArray());
-            List<String> answers = new ArrayList<>();
+            List<String> responses = new ArrayList<>();
             for (int i = 0; i < MANY; i++) {
-                answers.add(client.hearAny());
+                responses.add(client.hearAny());
             }
-            assertThat(answers).containsOnly("204");
+            assertThat(responses).containsOnly("204");
         }
     }
 
-    /** It may be dead, and the kernel can take a quarter of an hour to say so. */
+    /** It may be dead, and the kernel can take 15 minutes to notice. */
     @Test
-    void a_connection_on_which_no_answer_came_in_time_gets_no_more_requests() throws Exception {
+    void a_connection_with_a_timed_out_response_gets_no_more_requests() throws Exception {
         try (RawOrigin silent = new RawOrigin(Conversation::hearRest);
                 Gateway gateway = Gateways.of("""
                         listeners: {web: {address: "127.0.0.1:0"}}
@@ -101,7 +101,7 @@ class OriginStreamsTest {
                         """.formatted(silent.address()));
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
             for (int i = 1; i <= 3; i++) {
-                client.say("GET / HTTP/1.1\nHost: a\n\n");
+                client.send("GET / HTTP/1.1\nHost: a\n\n");
                 assertThat(client.hearMessage()).startsWith("HTTP/1.1 504 ");
                 assertThat(silent.connections()).isEqualTo(i);
             }

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** The slowness of those around the gateway. Nobody waits for the gateway with this. */
+/** Simulates slow clients and origins. Not for waiting on the gateway. */
 final class Pause {
     private static final CountDownLatch NEVER = new CountDownLatch(1);
 

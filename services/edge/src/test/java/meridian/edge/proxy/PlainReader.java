@@ -9,7 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** Reads messages in the simplest way, which is right as long as nothing in them has two meanings. */
+/** A minimal message parser, correct for unambiguous messages. */
 final class PlainReader {
     private static final String LINE_END = "\r\n";
     private static final int HEX = 16;
@@ -20,7 +20,7 @@ final class PlainReader {
         this.in = in;
     }
 
-    /** Its head and then its body, without the lines between chunks; nothing when no more come. */
+    /** The headers and the dechunked body; nothing at EOF. */
     String message(boolean withBody) throws IOException {
         StringBuilder message = new StringBuilder();
         String line = line();

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.slf4j.LoggerFactory;
 
-/** There are many on any open port who want nothing, and each warning takes room on the disk. */
+/** Any open port gets stray connections, and each warning takes disk space. */
 @Isolated("It reads the log of the whole process.")
 @Tag("node")
 class ProtocolDetectorTest {
@@ -40,7 +40,7 @@ class ProtocolDetectorTest {
     }
 
     @Test
-    void who_does_not_speak_tls_is_no_reason_to_warn(@TempDir Path folder) throws Exception {
+    void a_client_without_tls_causes_no_warning(@TempDir Path folder) throws Exception {
         X509Bundle identity = new CertificateBuilder()
                 .subject("CN=localhost")
                 .ecp256()
@@ -54,15 +54,15 @@ class ProtocolDetectorTest {
                         routes: [{answer: {text: hello}}]
                         """.formatted(certificate, key));
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say("GET / HTTP/1.1\nHost: a\n\n");
+            client.send("GET / HTTP/1.1\nHost: a\n\n");
             assertThat(client.hearRest()).doesNotContain("hello");
         }
         assertThat(log.list).noneMatch(event -> event.getLevel().isGreaterOrEqual(Level.WARN));
     }
 
-    /** As balancers do that only look whether somebody listens. */
+    /** As with the TCP health checks of load balancers. */
     @Test
-    void nor_is_who_breaks_off_before_he_says_anything() throws Exception {
+    void a_reset_before_the_first_byte_causes_no_warning() throws Exception {
         try (Gateway gateway = Gateways.of("""
                         listeners: {web: {address: "127.0.0.1:0"}}
                         loops: {threads: 1}
@@ -73,7 +73,7 @@ class ProtocolDetectorTest {
                 check.setSoLinger(true, 0);
             }
             try (Conversation client = Conversation.with(port)) {
-                client.say("GET / HTTP/1.1\nHost: a\n\n");
+                client.send("GET / HTTP/1.1\nHost: a\n\n");
                 assertThat(client.hearMessage()).endsWith("hello");
             }
         }

@@ -21,13 +21,13 @@ class ProxyTest {
     @EnumSource(HttpClient.Version.class)
     void a_request_is_answered_by_its_service(HttpClient.Version version) throws Exception {
         try (Origin origin = new Origin(exchange ->
-                        Origin.say(exchange, 200, exchange.getRequestMethod() + " " + exchange.getRequestURI()));
+                        Origin.send(exchange, 200, exchange.getRequestMethod() + " " + exchange.getRequestURI()));
                 Gateway gateway = Gateways.to(origin.address());
                 HttpClient client = HttpClient.newBuilder().version(version).build()) {
             for (int i = 0; i < 10; i++) {
-                HttpResponse<String> answer = client.send(get(gateway, "/a?b=" + i), BodyHandlers.ofString());
-                assertThat(answer.statusCode()).isEqualTo(200);
-                assertThat(answer.body()).isEqualTo("GET /a?b=" + i);
+                HttpResponse<String> response = client.send(get(gateway, "/a?b=" + i), BodyHandlers.ofString());
+                assertThat(response.statusCode()).isEqualTo(200);
+                assertThat(response.body()).isEqualTo("GET /a?b=" + i);
             }
         }
     }
@@ -52,14 +52,14 @@ class ProxyTest {
     }
 
     @Test
-    void an_origin_that_cannot_be_reached_is_told_of() throws Exception {
+    void an_unreachable_origin_is_reported() throws Exception {
         Origin origin = new Origin(_ -> {});
         origin.close();
         try (Gateway gateway = Gateways.to(origin.address());
                 HttpClient client = HttpClient.newHttpClient()) {
-            HttpResponse<String> answer = client.send(get(gateway, "/"), BodyHandlers.ofString());
-            assertThat(answer.statusCode()).isEqualTo(502);
-            assertThat(answer.body()).contains("The service api did not answer", origin.address());
+            HttpResponse<String> response = client.send(get(gateway, "/"), BodyHandlers.ofString());
+            assertThat(response.statusCode()).isEqualTo(502);
+            assertThat(response.body()).contains("The service api did not answer", origin.address());
         }
     }
 

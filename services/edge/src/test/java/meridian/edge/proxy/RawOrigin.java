@@ -7,12 +7,12 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A server that has each connection with somebody who does as he likes. */
+/** A server with a custom handler for each connection. */
 final class RawOrigin implements AutoCloseable {
     private final ServerSocket socket;
     private final AtomicInteger connections = new AtomicInteger();
 
-    /** What becomes of a connection, which closes afterwards. */
+    /** Handles a connection, which is closed afterwards. */
     interface Talk {
         void with(Conversation gateway) throws IOException;
     }

@@ -10,7 +10,7 @@ import meridian.edge.Gateway;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A client goes on sending a request until he hears that it is refused. His other requests must not suffer from that. */
+/** A client keeps sending a request until it learns of the refusal. Its other requests must not be affected. */
 @Tag("node")
 class RefusedStreamTest {
     private static final int TIMEOUT_SECONDS = 10;
@@ -28,15 +28,15 @@ class RefusedStreamTest {
         void with(Gateway gateway, Streams client) throws Exception;
     }
 
-    /** Begins a request that is good and another that is not, sends all there is on the latter, and wants the former answered. */
+    /** Starts a valid and an invalid request, completes the invalid one, and expects a response to the valid one. */
     private static void refuse(int streamsMax, Deed before, byte[] head, String refusal) throws Exception {
-        CountDownLatch heard = new CountDownLatch(1);
+        CountDownLatch received = new CountDownLatch(1);
         CountDownLatch refused = new CountDownLatch(1);
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     gateway.hearHead();
-                    heard.countDown();
+                    received.countDown();
                     await(refused);
-                    gateway.say("HTTP/1.1 200 OK\nContent-Length: 2\n\nhi");
+                    gateway.send("HTTP/1.1 200 OK\nContent-Length: 2\n\nhi");
                 });
                 Gateway gateway = Gateways.of("""
                         listeners: {web: {address: "127.0.0.1:0"}}
@@ -46,13 +46,13 @@ class RefusedStreamTest {
                         """.formatted(origin.address(), streamsMax, RESETS_MAX));
                 Streams client = Streams.with(gateway.address("web").getPort())) {
             client.send(Http2FrameTypes.HEADERS, Streams.END_HEADERS | Streams.END_STREAM, 1, POST);
-            await(heard);
+            await(received);
             before.with(gateway, client);
             client.send(Http2FrameTypes.HEADERS, Streams.END_HEADERS, 3, head);
             sendRest(client, 3);
-            assertThat(client.hear(3)).isEqualTo(refusal);
+            assertThat(client.receive(3)).isEqualTo(refusal);
             refused.countDown();
-            assertThat(client.hear(1)).isEqualTo("200");
+            assertThat(client.receive(1)).isEqualTo("200");
         }
     }
 
@@ -74,29 +74,29 @@ class RefusedStreamTest {
     }
 
     @Test
-    void one_that_comes_after_the_goodbye() throws Exception {
+    void a_stream_after_goaway() throws Exception {
         refuse(
                 100,
                 (gateway, client) -> {
                     gateway.drain();
-                    assertThat(client.hear(0)).isEqualTo("connection NO_ERROR");
+                    assertThat(client.receive(0)).isEqualTo("connection NO_ERROR");
                 },
                 POST,
                 "REFUSED_STREAM");
     }
 
     @Test
-    void one_too_many() throws Exception {
+    void a_stream_over_the_limit() throws Exception {
         refuse(1, (_, _) -> {}, POST, "REFUSED_STREAM");
     }
 
     @Test
-    void one_that_is_malformed() throws Exception {
+    void a_malformed_stream() throws Exception {
         refuse(100, (_, _) -> {}, NO_METHOD, "PROTOCOL_ERROR");
     }
 
     @Test
-    void one_with_too_many_headers() throws Exception {
+    void a_stream_with_too_many_headers() throws Exception {
         refuse(100, (_, _) -> {}, TOO_LARGE, "431");
     }
 }

@@ -17,8 +17,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Requests that somebody may have made to be misunderstood. Another one follows each of them at once, which both the
- * gateway and the origin must find where it begins.
+ * Request smuggling attempts. Another request follows each immediately, and both gateway and origin must find its
+ * start.
  */
 @Tag("node")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -50,29 +50,29 @@ class RequestTableTest {
         seen.clear();
     }
 
-    /** What does not come whole is not seen. */
+    /** Incomplete requests are not recorded. */
     private void record(Conversation connection) throws IOException {
         PlainReader reader = connection.reader();
         for (String request = reader.message(true); !request.isEmpty(); request = reader.message(true)) {
             seen.add(Case.signs(request));
-            connection.say("HTTP/1.1 200 OK\nFor: " + request.split(" ", 3)[1] + "\nContent-Length: 0\n\n");
+            connection.send("HTTP/1.1 200 OK\nFor: " + request.split(" ", 3)[1] + "\nContent-Length: 0\n\n");
         }
     }
 
     @ParameterizedTest
     @MethodSource("requests")
-    void a_request_means_one_thing_or_is_refused(Case request) throws IOException {
+    void a_request_is_unambiguous_or_refused(Case request) throws IOException {
         try (Conversation client = Conversation.with(gateway.address("web").getPort())) {
             client.sayExactly(Case.bytes(request.sent()) + NEXT);
-            String answer = client.hearMessage();
+            String response = client.hearMessage();
             if (request.isRefused()) {
-                assertThat(answer).startsWith("HTTP/1.1 " + request.expected() + " ");
+                assertThat(response).startsWith("HTTP/1.1 " + request.expected() + " ");
                 assertThat(client.hearRest()).isEmpty();
                 askNext();
                 assertThat(seen).containsExactly(Case.signs(NEXT));
             } else {
-                assertThat(answer).startsWith("HTTP/1.1 200 ");
-                if (answer.contains("connection: close")) {
+                assertThat(response).startsWith("HTTP/1.1 200 ");
+                if (response.contains("connection: close")) {
                     assertThat(client.hearRest()).isEmpty();
                     askNext();
                 } else {

@@ -11,7 +11,7 @@ import meridian.edge.Gateway;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Requests that more than one endpoint gets to see, one after the other or at once. */
+/** Retries and hedged requests. */
 @Tag("node")
 class RetryTest {
     private static final String PUT = "PUT /%s HTTP/1.1\nHost: a\nContent-Length: 5\n\nhello";
@@ -24,10 +24,10 @@ class RetryTest {
                 """.formatted(String.join("\", \"", endpoints), settings));
     }
 
-    /** Answers with the request's body. */
+    /** Responds with the request body. */
     private static void echo(Conversation gateway) throws IOException {
         for (String request = gateway.hearMessage(); !request.isEmpty(); request = gateway.hearMessage()) {
-            gateway.say("HTTP/1.1 200 OK\nContent-Length: 5\n\n" + request.substring(request.length() - 5));
+            gateway.send("HTTP/1.1 200 OK\nContent-Length: 5\n\n" + request.substring(request.length() - 5));
         }
     }
 
@@ -39,7 +39,7 @@ class RetryTest {
     }
 
     @Test
-    void asking_a_second_endpoint_leaves_the_first_its_time() throws Exception {
+    void hedging_does_not_shorten_the_first_attempt() throws Exception {
         try (RawOrigin one = new RawOrigin(after(900, RetryTest::echo));
                 RawOrigin other = new RawOrigin(after(900, RetryTest::echo));
                 Gateway gateway = gateway(
@@ -47,7 +47,7 @@ class RetryTest {
                         one.address(),
                         other.address());
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say(PUT.formatted(1));
+            client.send(PUT.formatted(1));
             assertThat(client.hearMessage()).startsWith("HTTP/1.1 200 ").endsWith("hello");
             assertThat(one.connections() + other.connections()).isEqualTo(2);
         }
@@ -62,7 +62,7 @@ class RetryTest {
             for (int i = 0; i < 4; i++) {
                 try (Conversation client =
                         Conversation.with(gateway.address("web").getPort())) {
-                    client.say(PUT.formatted(i));
+                    client.send(PUT.formatted(i));
                     assertThat(client.hearMessage()).startsWith("HTTP/1.1 200 ").endsWith("hello");
                 }
             }
@@ -76,19 +76,19 @@ class RetryTest {
                 Gateway gateway =
                         gateway("retries: {hedge: {after: 50ms}, attempts-max: 2}", broken.address(), slow.address());
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say(PUT.formatted(1));
+            client.send(PUT.formatted(1));
             slow.hearAfter(Duration.ofMillis(900), RetryTest::echo);
             assertThat(client.hearMessage()).startsWith("HTTP/1.1 200 ").endsWith("hello");
         }
     }
 
-    /** More of the request comes while nobody is connected, so that all of it together is too much to be kept. */
+    /** More of the request arrives between connections, so that the total exceeds the retry buffer. */
     @Test
-    void the_second_endpoint_gets_a_long_request_from_its_begin() throws Exception {
+    void the_second_endpoint_gets_a_long_request_from_its_start() throws Exception {
         CountDownLatch broken = new CountDownLatch(1);
         try (RawOrigin first = new RawOrigin(gateway -> {
                     gateway.hearHead();
-                    gateway.hear(40_000);
+                    gateway.receive(40_000);
                     gateway.sayNoMore();
                     assertThat(gateway.isOver()).isTrue();
                     broken.countDown();
@@ -96,24 +96,24 @@ class RetryTest {
                 DeafOrigin slow = new DeafOrigin();
                 Gateway gateway = gateway("balance: {by: round-robin}", first.address(), slow.address());
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say("PUT / HTTP/1.1\nHost: a\nContent-Length: 100000\n\n" + "x".repeat(40_000));
+            client.send("PUT / HTTP/1.1\nHost: a\nContent-Length: 100000\n\n" + "x".repeat(40_000));
             assertThat(broken.await(10, TimeUnit.SECONDS)).isTrue();
-            client.say("x".repeat(59_995) + "hello");
+            client.send("x".repeat(59_995) + "hello");
             slow.hearAfter(Duration.ofMillis(100), RetryTest::echo);
             assertThat(client.hearMessage()).startsWith("HTTP/1.1 200 ").endsWith("hello");
         }
     }
 
     @Test
-    void what_nobody_can_have_got_is_sent_elsewhere_whatever_it_is() throws Exception {
+    void an_undelivered_request_is_retried_whatever_its_method() throws Exception {
         try (DeafOrigin deaf = new DeafOrigin();
                 RawOrigin origin = new RawOrigin(RetryTest::echo);
                 Gateway gateway = gateway("timeouts: {connect: 300ms}", deaf.address(), origin.address())) {
             for (int i = 0; i < 4; i++) {
                 try (Conversation client =
                         Conversation.with(gateway.address("web").getPort())) {
-                    client.say("POST / HTTP/1.1\nHost: a\nContent-Length: 5\n\nhe");
-                    client.say("llo");
+                    client.send("POST / HTTP/1.1\nHost: a\nContent-Length: 5\n\nhe");
+                    client.send("llo");
                     assertThat(client.hearMessage()).startsWith("HTTP/1.1 200 ").endsWith("hello");
                 }
             }
@@ -121,7 +121,7 @@ class RetryTest {
     }
 
     @Test
-    void all_attempts_together_end_in_time() throws Exception {
+    void the_overall_timeout_covers_all_attempts() throws Exception {
         AtomicInteger requests = new AtomicInteger();
         try (RawOrigin silent = new RawOrigin(gateway -> {
                     gateway.hearMessage();
@@ -130,7 +130,7 @@ class RetryTest {
                 });
                 Gateway gateway = gateway("timeouts: {whole: 700ms, answer: 400ms}", silent.address());
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.say(PUT.formatted(1));
+            client.send(PUT.formatted(1));
             assertThat(client.hearMessage()).startsWith("HTTP/1.1 504 ");
             assertThat(requests).hasValueLessThan(3);
         }

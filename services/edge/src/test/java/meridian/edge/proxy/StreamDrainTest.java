@@ -13,7 +13,7 @@ class StreamDrainTest {
             Streams.headers(":method", "POST", ":scheme", "http", ":path", "/", ":authority", "a");
 
     @Test
-    void who_greets_only_after_the_others_were_told_is_told_too() throws Exception {
+    void a_client_that_sends_its_preface_after_the_drain_gets_goaway_too() throws Exception {
         try (Gateway gateway = Gateways.of("""
                         loops: {threads: 1}
                         listeners: {web: {address: "127.0.0.1:0"}}
@@ -23,10 +23,10 @@ class StreamDrainTest {
                 Streams other = Streams.with(gateway.address("web").getPort())) {
             other.send(Http2FrameTypes.HEADERS, Streams.END_HEADERS | Streams.END_STREAM, 1, HEAD);
             // With one loop the connection before it was accepted, too.
-            assertThat(other.hear(1)).isEqualTo("204");
+            assertThat(other.receive(1)).isEqualTo("204");
             gateway.drain();
             late.greet();
-            assertThat(late.hear(0)).isEqualTo("connection NO_ERROR");
+            assertThat(late.receive(0)).isEqualTo("connection NO_ERROR");
         }
     }
 }

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
-/** Clients that make much work with few bytes lose their connection. */
+/** HTTP/2 floods: clients that cause much work with few bytes are disconnected. */
 @Tag("node")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StreamFloodTest {
@@ -56,15 +56,15 @@ class StreamFloodTest {
             for (int i = 0; i < SOME; i++) {
                 deed.with(client, 2 * i + 1);
             }
-            return client.hear(0);
+            return client.receive(0);
         } catch (SocketException _) {
-            // Who goes on sending to a connection that was closed may lose what he was told before.
+            // A client that keeps sending on a closed connection may lose data that it had received.
             return TOLD;
         }
     }
 
     @Test
-    void requests_may_be_taken_back_only_so_often() throws Exception {
+    void client_resets_are_rate_limited() throws Exception {
         assertThat(repeat((client, stream) -> {
                     client.send(Http2FrameTypes.HEADERS, Streams.END_HEADERS | Streams.END_STREAM, stream, GET);
                     client.send(Http2FrameTypes.RST_STREAM, 0, stream, CANCEL);
@@ -73,7 +73,7 @@ class StreamFloodTest {
     }
 
     @Test
-    void the_gateway_can_be_made_to_end_streams_only_so_often() throws Exception {
+    void provoked_resets_are_rate_limited() throws Exception {
         assertThat(repeat((client, stream) -> {
                     client.send(Http2FrameTypes.HEADERS, Streams.END_HEADERS | Streams.END_STREAM, stream, GET);
                     client.send(Http2FrameTypes.WINDOW_UPDATE, 0, stream, new byte[Integer.BYTES]);
@@ -82,14 +82,14 @@ class StreamFloodTest {
     }
 
     @Test
-    void headers_do_not_go_on_forever() throws Exception {
+    void continuation_frames_are_limited() throws Exception {
         assertThat(repeat((client, stream) ->
                         client.send(stream == 1 ? Http2FrameTypes.HEADERS : Http2FrameTypes.CONTINUATION, 0, 1)))
                 .isEqualTo(TOLD);
     }
 
     @Test
-    void bodies_of_nothing_do_not_go_on_forever() throws Exception {
+    void empty_data_frames_are_limited() throws Exception {
         assertThat(repeat((client, stream) -> {
                     if (stream == 1) {
                         client.send(Http2FrameTypes.HEADERS, Streams.END_HEADERS, 1, GET);
@@ -100,19 +100,19 @@ class StreamFloodTest {
     }
 
     @Test
-    void settings_change_only_so_often() throws Exception {
+    void settings_frames_are_rate_limited() throws Exception {
         assertThat(repeat((client, _) -> client.send(Http2FrameTypes.SETTINGS, 0, 0)))
                 .isEqualTo(TOLD);
     }
 
     @Test
-    void priorities_change_only_so_often() throws Exception {
+    void priority_frames_are_rate_limited() throws Exception {
         assertThat(repeat((client, _) -> client.send(Http2FrameTypes.PRIORITY, 0, 1, new byte[] {0, 0, 0, 3, 1})))
                 .isEqualTo(TOLD);
     }
 
     @Test
-    void who_pings_has_to_read_the_answers() throws Exception {
+    void unread_ping_acknowledgements_are_limited() throws Exception {
         ByteArrayOutputStream pings = new ByteArrayOutputStream();
         for (int i = 0; i < PINGS_AT_ONCE; i++) {
             pings.writeBytes(Streams.frame(Http2FrameTypes.PING, 0, 0, new byte[Long.BYTES]));
@@ -124,13 +124,13 @@ class StreamFloodTest {
                 sent += PINGS_AT_ONCE;
             }
         } catch (SocketException _) {
-            // The gateway has had enough.
+            // The gateway has closed the connection.
         }
         assertThat(sent).isLessThan(PINGS_MAX);
     }
 
     @Test
-    void who_sends_on_until_he_hears_a_refusal_is_no_flood() throws Exception {
+    void frames_in_flight_on_a_refused_stream_are_not_a_flood() throws Exception {
         try (Streams client = Streams.with(gateway.address("web").getPort())) {
             for (int stream = 1; stream < 2 * SOME; stream += 2) {
                 client.send(Http2FrameTypes.HEADERS, Streams.END_HEADERS, stream, GET);
@@ -138,16 +138,16 @@ class StreamFloodTest {
                     client.send(Http2FrameTypes.DATA, 0, stream, new byte[1000]);
                 }
                 client.send(Http2FrameTypes.HEADERS, Streams.END_HEADERS | Streams.END_STREAM, stream, TRAILER);
-                assertThat(client.hear(stream)).isEqualTo("413");
+                assertThat(client.receive(stream)).isEqualTo("413");
             }
         }
     }
 
     @Test
-    void a_connection_without_requests_ends() throws Exception {
+    void a_connection_without_requests_is_closed() throws Exception {
         try (Streams client = Streams.with(gateway.address("web").getPort())) {
-            assertThat(client.hear(0)).isEqualTo("connection NO_ERROR");
-            assertThat(client.hear(0)).isEqualTo("closed");
+            assertThat(client.receive(0)).isEqualTo("connection NO_ERROR");
+            assertThat(client.receive(0)).isEqualTo("closed");
         }
     }
 }

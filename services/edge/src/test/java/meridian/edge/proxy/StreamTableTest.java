@@ -16,7 +16,7 @@ import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Requests of HTTP/2 that would say something else in HTTP/1.1, if they were written down as they are. */
+/** HTTP/2 requests whose meaning would change in a naive translation to HTTP/1.1. */
 @Tag("node")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StreamTableTest {
@@ -37,7 +37,7 @@ class StreamTableTest {
             PlainReader reader = connection.reader();
             for (String request = reader.message(true); !request.isEmpty(); request = reader.message(true)) {
                 seen.add(Case.signs(request));
-                connection.say("HTTP/1.1 200 OK\nContent-Length: 0\n\n");
+                connection.send("HTTP/1.1 200 OK\nContent-Length: 0\n\n");
             }
         });
         gateway = Gateways.silent(origin.address());
@@ -54,19 +54,19 @@ class StreamTableTest {
     void a_stream_becomes_one_request_or_is_refused(Case request) throws Exception {
         seen.clear();
         try (Streams client = Streams.with(gateway.address("web").getPort())) {
-            ask(client, request.sent().replace("usual", USUAL).split("⏎⏎", 3));
-            String heard = client.hear(1);
+            request(client, request.sent().replace("usual", USUAL).split("⏎⏎", 3));
+            String received = client.receive(1);
             if (request.expected().contains("HTTP/1.1")) {
-                assertThat(heard).isEqualTo("200");
+                assertThat(received).isEqualTo("200");
                 assertThat(seen).containsExactly(request.expected());
             } else {
-                assertThat(heard).endsWith(request.expected());
+                assertThat(received).endsWith(request.expected());
                 assertThat(seen).isEmpty();
             }
         }
     }
 
-    private static void ask(Streams client, String... parts) throws IOException {
+    private static void request(Streams client, String... parts) throws IOException {
         byte[] head = block(parts[0]);
         byte[] body = Case.bytes(parts[1]).getBytes(StandardCharsets.ISO_8859_1);
         boolean hasTrailers = parts.length > 2;

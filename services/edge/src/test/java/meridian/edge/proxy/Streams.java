@@ -16,7 +16,7 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 
-/** A client of HTTP/2 that sends whatever frames it is told to. */
+/** An HTTP/2 client that sends arbitrary frames. */
 final class Streams implements AutoCloseable {
     static final int END_STREAM = 1;
     static final int END_HEADERS = 4;
@@ -46,10 +46,10 @@ final class Streams implements AutoCloseable {
         return streams;
     }
 
-    /** Connected, and nothing said yet. */
+    /** Connected, with nothing sent yet. */
     static Streams silent(int port) throws IOException {
         Socket socket = new Socket();
-        // Who does not read is noticed sooner.
+        // So that a client that does not read is noticed sooner.
         socket.setReceiveBufferSize(RECEIVED_MAX);
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
         return new Streams(socket);
@@ -80,7 +80,7 @@ final class Streams implements AutoCloseable {
         return frame.toByteArray();
     }
 
-    /** Names and values in turn, packed without any tricks: each literally and with its length before it. */
+    /** Alternating names and values, encoded as plain length-prefixed literals. */
     static byte[] headers(String... namesAndValues) {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         for (int i = 0; i < namesAndValues.length; i++) {
@@ -103,13 +103,13 @@ final class Streams implements AutoCloseable {
         return block.toByteArray();
     }
 
-    /** As {@link #hear}, of whichever stream is the next. */
+    /** As {@link #receive}, for the next stream. */
     String hearAny() throws IOException, Http2Exception {
-        return hear(ANY);
+        return receive(ANY);
     }
 
-    /** The status of an answer on this stream, or the name of the error that it ends with, or the connection does. */
-    String hear(int stream) throws IOException, Http2Exception {
+    /** The response status on this stream, or the name of the stream or connection error. */
+    String receive(int stream) throws IOException, Http2Exception {
         try {
             while (true) {
                 int length = (in.readUnsignedByte() << 16) | in.readUnsignedShort();

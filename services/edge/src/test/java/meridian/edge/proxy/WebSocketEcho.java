@@ -17,7 +17,7 @@ import io.netty.handler.codec.http.websocketx.WebSocketServerProtocolHandler;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
-/** A server that sends back whatever comes over a WebSocket. */
+/** A WebSocket echo server. */
 final class WebSocketEcho implements AutoCloseable {
     private static final int HEAD_MAX = 65_536;
     private static final int FRAME_MAX = 32 << 20;
@@ -30,7 +30,7 @@ final class WebSocketEcho implements AutoCloseable {
                 .websocketPath("/")
                 .checkStartsWith(true)
                 .maxFramePayloadLength(FRAME_MAX)
-                // The decoder says by itself what was wrong, and nobody else may say that all was well.
+                // The decoder sends its own error, which a normal close frame must not mask.
                 .sendCloseFrame(null)
                 .build();
         server = new ServerBootstrap()

@@ -20,7 +20,7 @@ class TargetTest {
     }
 
     @Test
-    void an_absolute_target_counts_more_than_the_host() {
+    void an_absolute_target_overrides_the_host_header() {
         assertThat(of("http://b.org:81?c", "a.org")).isEqualTo(new Target("b.org", "/", Optional.of("c")));
     }
 
@@ -40,13 +40,13 @@ class TargetTest {
         "/a/.b, /a/.b",
         "/a%3Bb%2525, /a%3Bb%2525"
     })
-    void paths_have_one_spelling(String given, String normal) {
+    void paths_are_normalized(String given, String normal) {
         assertThat(of(given, "a").path()).isEqualTo(normal);
     }
 
     @ParameterizedTest
     @CsvSource({"/a%2fb, /a%2Fb", "//a, //a", "/a%5cb, /a%5Cb", "/a/%2e%2e/b, /b"})
-    void slashes_stay_as_they_came_where_that_is_wanted(String given, String normal) {
+    void slashes_are_kept_if_configured(String given, String normal) {
         assertThat(Target.of(get(given), "a", Slashes.KEEP).path()).isEqualTo(normal);
     }
 
@@ -59,7 +59,7 @@ class TargetTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/%", "/%4", "/%zz", "/%00", "/a#b", "/a\\b", "/a%5Cb", "ftp://a/b", "a/b"})
-    void what_cannot_be_asked_for_is_refused(String uri) {
+    void invalid_targets_are_refused(String uri) {
         assertThatThrownBy(() -> of(uri, "a")).isInstanceOf(IllegalArgumentException.class);
     }
 

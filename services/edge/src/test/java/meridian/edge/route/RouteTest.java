@@ -33,7 +33,7 @@ class RouteTest {
         "~/a(.*), /b/{1}, /a.., /",
         "/*, /{host}{path}, /a, /example.org/a"
     })
-    void the_origin_is_asked_for_another_path(String path, String rewrite, String uri, String expected) {
+    void a_rewrite_changes_the_upstream_path(String path, String rewrite, String uri, String expected) {
         Request request = get(uri);
         Route route =
                 route("- {match: {path: \"%s\"}, rewrite: \"%s\", service: api}".formatted(path, rewrite), request);
@@ -41,7 +41,7 @@ class RouteTest {
     }
 
     @Test
-    void without_a_rewrite_the_uri_goes_on_in_its_one_spelling() {
+    void without_a_rewrite_the_normalized_uri_is_forwarded() {
         Request request = get("/a/./%7eb?c=%7e");
         assertThat(route("- service: api", request).uri(request)).isEqualTo("/a/~b?c=%7e");
     }
@@ -54,26 +54,26 @@ class RouteTest {
         "'{to: \"/{rest}\"}', /old//evil.net, 307, /evil.net",
         "'{to: \"/{rest}\"}', /old/\\evil.net, 307, /evil.net"
     })
-    void a_redirect_says_where_to(String redirect, String uri, int status, String location) {
+    void a_redirect_has_its_location(String redirect, String uri, int status, String location) {
         Request request = get(uri);
         Route route = route("- {match: {path: [/old/*, /a/*]}, redirect: %s}".formatted(redirect), request);
-        Reply reply = ((Action.Answer) route.action(request)).reply();
+        Reply reply = ((Action.Respond) route.action(request)).reply();
         assertThat(reply.status().code()).isEqualTo(status);
         assertThat(reply.headers().get("location")).isEqualTo(location);
     }
 
     @Test
-    void an_answer_is_as_it_stands_there() {
+    void a_fixed_response_is_sent_as_configured() {
         Request request = get("/");
         Route route = route("- {answer: {status: 503, type: application/json, text: '{\"later\": true}'}}", request);
-        Reply reply = ((Action.Answer) route.action(request)).reply();
+        Reply reply = ((Action.Respond) route.action(request)).reply();
         assertThat(reply.status().code()).isEqualTo(503);
         assertThat(reply.headers().get("content-type")).isEqualTo("application/json");
         assertThat(reply.body().toUtf8()).isEqualTo("{\"later\": true}");
     }
 
     @Test
-    void headers_go_are_set_and_added() {
+    void headers_are_removed_set_and_added() {
         Request request = get("/users/7?a=b");
         Route route = route("""
                 - match: {path: "/users/{id}"}
@@ -104,12 +104,12 @@ class RouteTest {
     }
 
     @Test
-    void answers_have_edits_of_their_own() {
+    void responses_have_their_own_edits() {
         Request request = get("/", "X-Request-Id", "0815");
         Route route =
                 route("- {service: api, response-headers: {set: {X-Id: \"{request-id}\"}, remove: Server}}", request);
         HttpHeaders headers = new DefaultHttpHeaders().add("Server", "old");
-        route.editAnswer(request, headers);
+        route.editResponse(request, headers);
         assertThat(headers.names()).containsExactly("X-Id");
         assertThat(headers.get("X-Id")).isEqualTo("0815");
     }
@@ -124,7 +124,7 @@ class RouteTest {
     }
 
     @Test
-    void a_split_keeps_together_what_belongs_together() {
+    void a_split_with_a_hash_key_is_sticky() {
         String yaml = "- {split: [{service: a}, {service: b}], hash-by: cookie session}";
         Route route = route(yaml, get("/"));
         Map<String, Long> counts = counts(i -> {
@@ -143,7 +143,7 @@ class RouteTest {
         "header X-User, true, true, false",
         "cookie id, true, true, false"
     })
-    void the_hash_goes_by_what_is_configured(String by, boolean address, boolean path, boolean user) {
+    void the_hash_uses_the_configured_key(String by, boolean address, boolean path, boolean user) {
         HashBy hashing = HashBy.KIND.parser().apply(by);
         int hash = hashing.of(from("10.0.0.1", "/a", "anna"));
         assertThat(hashing.of(from("10.0.0.2", "/a", "anna")) == hash).isEqualTo(address);
@@ -164,7 +164,7 @@ class RouteTest {
     }
 
     @Test
-    void what_is_different_on_a_route_can_be_read() {
+    void route_overrides_can_be_read() {
         RouteConfig config = Routes.read("""
                 - {service: a, timeout: 5s, body-max: 1KiB, retries: false}
                 """).getFirst();

@@ -41,7 +41,7 @@ class RouterTest {
     private static final List<HttpMethod> METHODS = List.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.POST);
 
     @Test
-    void the_index_finds_what_looking_at_each_route_would_find() {
+    void the_index_agrees_with_a_linear_scan() {
         Property.forAll(traffic(), traffic -> {
             List<RouteConfig> configs = traffic.configs();
             Router router = Routes.router(configs);
@@ -56,7 +56,7 @@ class RouterTest {
     }
 
     @Test
-    void no_route_that_is_found_is_said_to_be_out_of_reach() {
+    void no_matched_route_is_reported_as_unreachable() {
         Property.forAll(traffic(), traffic -> {
             Router router = Routes.router(traffic.configs());
             String warnings = String.join("\n", router.warnings());
@@ -97,7 +97,7 @@ class RouterTest {
     }
 
     @Test
-    void a_route_without_conditions_takes_all() {
+    void a_route_without_conditions_matches_everything() {
         Router router = Routes.router("- service: api");
         assertThat(router.find(get("/a"))).isNotNull();
         assertThat(router.find(request(HttpMethod.OPTIONS, "", "*"))).isNotNull();
@@ -138,7 +138,7 @@ class RouterTest {
         "'scheme: https', false",
         "'methods: [POST, PUT]', false"
     })
-    void all_that_is_said_must_be_met(String match, boolean met) {
+    void all_conditions_must_be_met(String match, boolean met) {
         Request request = get("/?page=a+b", "X-Version", "1", "X-Version", "2");
         assertThat(Routes.router("- {match: {" + match + "}, service: api}").find(request) != null)
                 .isEqualTo(met);
@@ -151,7 +151,7 @@ class RouterTest {
     }
 
     @Test
-    void head_is_taken_where_get_is() {
+    void get_also_matches_head() {
         Router router = Routes.router("- {match: {methods: get}, service: api}");
         assertThat(router.find(request(HttpMethod.HEAD, "a", "/"))).isNotNull();
         assertThat(router.find(request(HttpMethod.POST, "a", "/"))).isNull();
@@ -168,7 +168,7 @@ class RouterTest {
                 "- {match: {path: /a}, service: api}\n- {match: {path: /b}, service: api}\n"
                         + "- {match: {path: [/a, /b], listener: web}, name: web, service: api}"
             })
-    void a_route_that_nothing_reaches_is_told(String yaml) {
+    void an_unreachable_route_is_reported(String yaml) {
         assertThat(Routes.router(yaml).warnings())
                 .singleElement()
                 .asString()
@@ -184,12 +184,12 @@ class RouterTest {
                 "- {match: {path: \"/{x}\"}, service: api}\n- {match: {path: /}, service: api}",
                 "- {match: {path: /a}, service: api}\n- {match: {path: [/a, /b], listener: web}, name: web, service: api}"
             })
-    void a_route_that_something_reaches_is_fine(String yaml) {
+    void a_reachable_route_is_not_reported(String yaml) {
         assertThat(Routes.router(yaml).warnings()).isEmpty();
     }
 
     @Test
-    void other_slips_are_told_too() {
+    void other_likely_mistakes_are_reported() {
         assertThat(Routes.router("""
                 - {match: {path: /a}, redirect: {}}
                 - {name: "/a", match: {path: /b, scheme: http}, redirect: {}}
@@ -210,17 +210,17 @@ class RouterTest {
                 "{match: {path: \"/a{b}\"}, service: a} | take a regular expression",
                 "{match: {path: \"/{a}/{a}\"}, service: a} | uses a name twice",
                 "{match: {path: /a/../b}, service: a} | has dots as a segment",
-                "{match: {path: \"~[\"}, service: a} | is no regular expression",
+                "{match: {path: \"~[\"}, service: a} | is not a regular expression",
                 "{match: {path: '~\\.jpg'}, service: a} | write ~.*\\.jpg",
                 "{match: {host: 'a.org:80'}, service: a} | without a port",
                 "{match: {path: /a/*}, service: a, rewrite: \"/{id}\"} | {id} stands for nothing",
                 "{service: a, rewrite: a} | does not begin with a slash",
                 "{service: a, request-headers: {set: {Content-Length: 1}}} | belongs to the connection",
                 "{service: a, request-headers: {remove: a b}} | cannot be a header's name",
-                "{redirect: {status: 200}} | redirects nobody",
+                "{redirect: {status: 200}} | is not a redirect",
                 "{split: [{service: a, weight: 0}]} | all weights are 0"
             })
-    void a_mistake_is_told_with_what_to_do(String route, String advice) {
+    void an_error_suggests_a_fix(String route, String advice) {
         assertThatThrownBy(() -> Routes.read("- " + route))
                 .hasMessageStartingWith("line 2: routes")
                 .hasMessageContaining(advice);

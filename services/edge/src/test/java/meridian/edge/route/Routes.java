@@ -16,7 +16,7 @@ import meridian.server.config.ConfigFile;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.SimulatedDisk;
 
-/** Makes routes from what stands in a file, and requests for them. */
+/** Builds routes from YAML, and requests for them. */
 final class Routes {
     private static final int PORT = 4711;
 
@@ -42,7 +42,7 @@ final class Routes {
         return new Router(read(yaml), disk, new SeededRandomness(1));
     }
 
-    /** The only route, which must take the request. */
+    /** The only route, which must match the request. */
     static Route route(String yaml, Request request) {
         Route route = router(yaml).find(request);
         if (route == null) {

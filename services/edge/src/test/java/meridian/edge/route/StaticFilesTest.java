@@ -50,14 +50,14 @@ class StaticFilesTest {
 
     private void write(String name, String content) {
         Path file = ROOT.resolve(name).normalize();
-        disk.makeFolders(Objects.requireNonNull(file.getParent()));
+        disk.createFolders(Objects.requireNonNull(file.getParent()));
         try (Disk.Appender appender = disk.create(file)) {
             appender.write(content.getBytes(StandardCharsets.UTF_8));
         }
     }
 
     @Test
-    void a_file_comes_with_all_that_clients_and_caches_want_to_know() {
+    void a_file_has_all_headers_for_clients_and_caches() {
         FileReply reply = find(get("/s/digits.txt"));
         HttpHeaders headers = reply.reply().headers();
         assertThat(reply.reply().status().code()).isEqualTo(200);
@@ -78,7 +78,7 @@ class StaticFilesTest {
     }
 
     @Test
-    void a_folder_without_its_slash_is_elsewhere() {
+    void a_folder_without_its_slash_redirects() {
         FileReply reply = find(get("/s/docs?a=b"));
         assertThat(reply.reply().status().code()).isEqualTo(308);
         assertThat(reply.reply().headers().get("location")).isEqualTo("/s/docs/?a=b");
@@ -100,7 +100,7 @@ class StaticFilesTest {
                 "/s/%ff",
                 "/s/docs//index.html"
             })
-    void nothing_else_is_there(String uri) {
+    void other_paths_are_not_found(String uri) {
         FileReply reply = find(get(uri));
         assertThat(reply.reply().status().code()).isEqualTo(404);
         assertThat(reply.reply().body().toUtf8()).isEqualTo("There is no such file: check the address.\n");
@@ -115,7 +115,7 @@ class StaticFilesTest {
     }
 
     @Test
-    void after_head_comes_no_body_but_its_length() {
+    void head_has_a_length_but_no_body() {
         FileReply reply = find(request(HttpMethod.HEAD, "a", "/s/digits.txt", "Range", "bytes=0-1"));
         assertThat(reply.reply().status().code()).isEqualTo(200);
         assertThat(reply.reply().headers().get("content-length")).isEqualTo("10");
@@ -141,7 +141,7 @@ class StaticFilesTest {
         "'bytes=0-1,3-4', 200, 0123456789, ",
         "lines=0-1, 200, 0123456789, "
     })
-    void a_part_is_sent_to_who_asks_for_it(String range, int status, String content, String contentRange) {
+    void a_requested_range_is_sent(String range, int status, String content, String contentRange) {
         FileReply reply = find(get("/s/digits.txt", "Range", range));
         assertThat(reply.reply().status().code()).isEqualTo(status);
         assertThat(reply.reply().headers().get("content-range")).isEqualTo(contentRange);
@@ -152,7 +152,7 @@ class StaticFilesTest {
     }
 
     @Test
-    void an_empty_file_has_no_parts() {
+    void an_empty_file_has_no_ranges() {
         FileReply reply = find(get("/s/empty.css", "Range", "bytes=0-"));
         assertThat(reply.reply().status().code()).isEqualTo(200);
         assertThat(reply.part()).isEmpty();
@@ -178,14 +178,14 @@ class StaticFilesTest {
         "If-Unmodified-Since, 'Thu, 01 Jan 1970 00:00:00 GMT', 412",
         "If-Unmodified-Since, yesterday, 200"
     })
-    void conditions_hold_or_not(String header, String value, int status) {
+    void preconditions_are_evaluated(String header, String value, int status) {
         FileReply reply = find(get("/s/digits.txt", header, value.replace("TAG", tag("/s/digits.txt"))));
         assertThat(reply.reply().status().code()).isEqualTo(status);
         assertThat(reply.part().isPresent()).isEqualTo(status == 200);
     }
 
     @Test
-    void a_tag_counts_more_than_a_date() {
+    void an_etag_overrides_a_date() {
         assertThat(find(get("/s/digits.txt", "If-None-Match", "\"a\"", "If-Modified-Since", WRITTEN))
                         .reply()
                         .status()
@@ -205,14 +205,14 @@ class StaticFilesTest {
 
     @ParameterizedTest
     @CsvSource({"TAG, 206", "W/TAG, 200", "\"a\", 200", "'Thu, 01 Jan 1970 00:00:01 GMT', 200"})
-    void a_part_of_another_version_is_of_no_use(String condition, int status) {
+    void a_range_of_another_version_is_not_sent(String condition, int status) {
         Request request =
                 get("/s/digits.txt", "Range", "bytes=1-2", "If-Range", condition.replace("TAG", tag("/s/digits.txt")));
         assertThat(find(request).reply().status().code()).isEqualTo(status);
     }
 
     @Test
-    void a_changed_file_has_another_tag() {
+    void a_changed_file_has_another_etag() {
         String before = tag("/s/digits.txt");
         write("digits.txt", "9876543210");
         assertThat(tag("/s/digits.txt")).isNotEqualTo(before);
@@ -229,7 +229,7 @@ class StaticFilesTest {
                 "'*, br;q=0.0', short, gzip",
                 "identity, long script, none"
             })
-    void a_smaller_neighbour_is_sent_to_those_who_can_read_it(String accepted, String content, String encoding) {
+    void a_precompressed_file_is_sent_to_clients_that_accept_it(String accepted, String content, String encoding) {
         FileReply reply = find(get("/s/app.js", "Accept-Encoding", accepted));
         assertThat(content(reply)).isEqualTo(content);
         assertThat(reply.reply().headers().get("content-encoding")).isEqualTo(encoding);
@@ -240,7 +240,7 @@ class StaticFilesTest {
     }
 
     @Test
-    void applications_that_route_by_themselves_get_their_page_everywhere() {
+    void single_page_applications_get_their_fallback_for_any_path() {
         Request request = get("/some/where");
         String yaml = "- files: {folder: www, fallback: index.html, cache-control: max-age=60, precompressed: false}";
         FileReply reply = find(Routes.router(yaml, disk), request);

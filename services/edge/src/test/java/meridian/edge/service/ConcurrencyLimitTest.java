@@ -25,7 +25,7 @@ class ConcurrencyLimitTest {
             ticker.advance(step);
             int active = Math.min(demand, limit.current());
             for (int i = 0; i < 5; i++) {
-                limit.answered(ticker.nanos(), latency(active).toNanos(), active);
+                limit.responded(ticker.nanos(), latency(active).toNanos(), active);
             }
         }
     }
@@ -39,7 +39,7 @@ class ConcurrencyLimitTest {
     }
 
     @Test
-    void the_queue_never_passes_for_the_fastest_time() {
+    void queueing_time_never_becomes_the_minimum_latency() {
         run(Duration.ofMinutes(20), 5000);
         assertThat(limit.current()).isBetween(CAPACITY / 2, 4 * CAPACITY);
     }
@@ -48,7 +48,8 @@ class ConcurrencyLimitTest {
     void it_rises_again_when_the_origin_gets_better() {
         for (int i = 0; i < 1_000; i++) {
             ticker.advance(Duration.ofMillis(10));
-            limit.answered(ticker.nanos(), Duration.ofMillis(i < 100 ? 10 : 500).toNanos(), limit.current());
+            limit.responded(
+                    ticker.nanos(), Duration.ofMillis(i < 100 ? 10 : 500).toNanos(), limit.current());
         }
         int low = limit.current();
         assertThat(low).isLessThan(100);

@@ -27,7 +27,7 @@ class DnsResolverTest {
             new DnsConfig(
                     List.of(server.address()), Duration.ofSeconds(5), Duration.ofMillis(20), Duration.ofSeconds(60)),
             loops.resolver());
-    private final BlockingQueue<List<Place>> heard = new LinkedBlockingQueue<>();
+    private final BlockingQueue<List<Place>> received = new LinkedBlockingQueue<>();
 
     @AfterEach
     void close() {
@@ -37,9 +37,9 @@ class DnsResolverTest {
     }
 
     @Test
-    void a_host_has_the_addresses_that_it_has_now() throws InterruptedException {
+    void a_host_resolves_to_its_current_addresses() throws InterruptedException {
         server.know("api.test.", DnsRecordType.A, SECOND, FIRST);
-        try (EndpointResolver.Watch _ = endpointResolver.watch("api.test:80", heard::add)) {
+        try (EndpointResolver.Watch _ = endpointResolver.watch("api.test:80", received::add)) {
             assertThat(next()).containsExactly(Place.parse("10.0.0.1:80"), Place.parse("10.0.0.2:80"));
             server.know("api.test.", DnsRecordType.A, FIRST, SECOND);
             server.know("api.test.", DnsRecordType.A, SECOND);
@@ -50,19 +50,19 @@ class DnsResolverTest {
     @Test
     void a_failing_lookup_changes_nothing() throws InterruptedException {
         server.know("api.test.", DnsRecordType.A, FIRST);
-        try (EndpointResolver.Watch _ = endpointResolver.watch("api.test:80", heard::add)) {
+        try (EndpointResolver.Watch _ = endpointResolver.watch("api.test:80", received::add)) {
             assertThat(next()).hasSize(1);
             server.forget();
-            int asked = server.asked();
-            awaitMoreThan(asked + 4);
-            assertThat(heard).isEmpty();
+            int requested = server.requested();
+            awaitMoreThan(requested + 4);
+            assertThat(received).isEmpty();
             server.know("api.test.", DnsRecordType.AAAA, SIXTH);
             assertThat(next()).containsExactly(Place.parse("[2001:db8:0:0:0:0:0:6]:80"));
         }
     }
 
     @Test
-    void service_records_say_ports_and_weights() throws InterruptedException {
+    void srv_records_provide_ports_and_weights() throws InterruptedException {
         server.know(
                 "_http._tcp.test.",
                 DnsRecordType.SRV,
@@ -71,14 +71,14 @@ class DnsResolverTest {
                 NameServer.server(2, 9, 8082, "spare.test."));
         server.know("one.test.", DnsRecordType.A, FIRST);
         server.know("two.test.", DnsRecordType.A, SECOND);
-        try (EndpointResolver.Watch _ = endpointResolver.watch("_http._tcp.test", heard::add)) {
+        try (EndpointResolver.Watch _ = endpointResolver.watch("_http._tcp.test", received::add)) {
             assertThat(next())
                     .containsExactly(Place.parse("10.0.0.1:8080 weight 5"), Place.parse("10.0.0.2:8081 weight 1"));
         }
     }
 
     @Test
-    void names_are_asked_for_as_often_as_their_time_to_live_says() {
+    void names_are_refreshed_according_to_their_ttl() {
         DnsConfig config =
                 new DnsConfig(List.of(), Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofMinutes(1));
         assertThat(config.refresh(0)).isEqualTo(Duration.ofSeconds(5));
@@ -87,14 +87,14 @@ class DnsResolverTest {
     }
 
     private List<Place> next() throws InterruptedException {
-        List<Place> places = heard.poll(30, TimeUnit.SECONDS);
+        List<Place> places = received.poll(30, TimeUnit.SECONDS);
         assertThat(places).as("places within 30 s").isNotNull();
         return places;
     }
 
     private void awaitMoreThan(int questions) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (server.asked() <= questions) {
+        while (server.requested() <= questions) {
             assertThat(System.nanoTime()).as("questions to the name server").isLessThan(deadline);
             Thread.onSpinWait();
         }

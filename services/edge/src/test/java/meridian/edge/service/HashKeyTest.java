@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 
 class HashKeyTest {
     @Test
-    void requests_with_the_same_value_belong_together() {
+    void requests_with_the_same_value_have_the_same_hash() {
         assertThat(hash("header x-user", "x-user", "ada")).isEqualTo(hash("header x-user", "x-user", "ada", "a", "b"));
         assertThat(hash("header x-user", "x-user", "ada")).isNotEqualTo(hash("header x-user", "x-user", "bob"));
         assertThat(hash("cookie id", "cookie", "a=b; id=7")).isEqualTo(hash("cookie id", "cookie", "id=7; a=c"));
@@ -15,7 +15,7 @@ class HashKeyTest {
     }
 
     @Test
-    void without_the_value_the_client_counts() {
+    void without_the_value_the_client_address_is_hashed() {
         assertThat(hash("header x-user")).isEqualTo(hash("client")).isEqualTo(hash("cookie id", "cookie", "a=b"));
         assertThat(hash("path")).isNotEqualTo(hash("client"));
     }

@@ -31,7 +31,7 @@ class HealthChecksTest {
     private final SimulatedTicker ticker = new SimulatedTicker();
     private final ServiceEndpoints members = new ServiceEndpoints("api", CONFIG, ticker, new SeededRandomness(1));
     private final Set<Integer> ill = new HashSet<>();
-    private final List<Integer> asked = new ArrayList<>();
+    private final List<Integer> requested = new ArrayList<>();
     private final HealthChecks healthChecks = healthChecks(Runnable::run);
 
     HealthChecksTest() {
@@ -40,17 +40,17 @@ class HealthChecksTest {
 
     private HealthChecks healthChecks(Executor executor) {
         return new HealthChecks(
-                CONFIG.health().orElseThrow(), this::ask, members, executor, ticker, new SeededRandomness(1));
+                CONFIG.health().orElseThrow(), this::request, members, executor, ticker, new SeededRandomness(1));
     }
 
-    private void ask(Address address, Duration timeout) throws IOException {
-        asked.add(address.port());
+    private void request(Address address, Duration timeout) throws IOException {
+        requested.add(address.port());
         if (ill.contains(address.port())) {
             throw new IOException("it has a cold");
         }
     }
 
-    /** As often as it takes until all that is due was asked. */
+    /** Repeats until all due checks have run. */
     private void round() {
         for (int i = 0; i < 3; i++) {
             healthChecks.maintain(ticker.nanos());
@@ -65,10 +65,10 @@ class HealthChecksTest {
     }
 
     @Test
-    void each_is_asked_once_in_an_interval() {
+    void each_endpoint_is_checked_once_per_interval() {
         round();
         round();
-        assertThat(asked).containsExactlyInAnyOrder(1, 2, 3, 1, 2, 3);
+        assertThat(requested).containsExactlyInAnyOrder(1, 2, 3, 1, 2, 3);
     }
 
     @Test
@@ -82,7 +82,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void later_checks_need_others_in_a_row() {
+    void later_changes_need_consecutive_results() {
         round();
         ill.add(2);
         round();
@@ -98,7 +98,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void who_joins_others_is_asked_before_it_gets_requests() {
+    void a_joining_endpoint_is_checked_before_it_gets_requests() {
         List<Place> places = new ArrayList<>(CONFIG.endpoints());
         places.add(Place.parse("127.0.0.1:4"));
         members.place(places);
@@ -108,7 +108,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void who_takes_the_place_of_all_others_is_believed_to_be_well() {
+    void endpoints_that_replace_all_others_are_assumed_healthy() {
         round();
         members.place(List.of(Place.parse("127.0.0.1:4")));
         assertThat(serving()).containsExactly(4);
@@ -116,7 +116,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void when_too_few_are_well_all_get_requests_and_the_log_says_so_once() {
+    void in_panic_mode_all_get_requests_and_it_is_logged_once() {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         Logger logger = (Logger) LoggerFactory.getLogger(ServiceEndpoints.class);
         log.start();
@@ -142,7 +142,7 @@ class HealthChecksTest {
     }
 
     @Test
-    void only_so_many_are_asked_at_the_same_time() {
+    void concurrent_checks_are_limited() {
         List<Runnable> waiting = new ArrayList<>();
         HealthChecks slow = healthChecks(waiting::add);
         slow.maintain(ticker.nanos());

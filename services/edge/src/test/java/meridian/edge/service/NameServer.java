@@ -30,10 +30,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import meridian.base.Address;
 
-/** A name server on this machine that knows what the test tells it. */
+/** A local name server with test-defined records. */
 final class NameServer implements AutoCloseable {
     private final Map<String, List<byte[]>> records = new ConcurrentHashMap<>();
-    private final AtomicInteger asked = new AtomicInteger();
+    private final AtomicInteger requested = new AtomicInteger();
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final Channel channel;
 
@@ -48,7 +48,7 @@ final class NameServer implements AutoCloseable {
                                 .addLast(
                                         new DatagramDnsQueryDecoder(),
                                         new DatagramDnsResponseEncoder(),
-                                        new Answerer());
+                                        new Responder());
                     }
                 })
                 .bind(InetAddress.getLoopbackAddress(), 0)
@@ -56,10 +56,10 @@ final class NameServer implements AutoCloseable {
                 .channel();
     }
 
-    private final class Answerer extends SimpleChannelInboundHandler<DatagramDnsQuery> {
+    private final class Responder extends SimpleChannelInboundHandler<DatagramDnsQuery> {
         @Override
         protected void channelRead0(ChannelHandlerContext context, DatagramDnsQuery query) {
-            asked.incrementAndGet();
+            requested.incrementAndGet();
             DnsQuestion question = query.recordAt(DnsSection.QUESTION);
             InetSocketAddress sender = query.recipient();
             InetSocketAddress recipient = query.sender();
@@ -81,8 +81,8 @@ final class NameServer implements AutoCloseable {
         return new Address("127.0.0.1", ((InetSocketAddress) channel.localAddress()).getPort());
     }
 
-    int asked() {
-        return asked.get();
+    int requested() {
+        return requested.get();
     }
 
     void know(String name, DnsRecordType type, byte[]... data) {

@@ -63,7 +63,7 @@ final class Origin implements AutoCloseable {
         };
     }
 
-    /** What it says to a request. */
+    /** Its response to a request. */
     record Said(HttpResponseStatus status, String text) {
         FullHttpResponse response() {
             ByteBuf content = Unpooled.copiedBuffer(text, StandardCharsets.UTF_8);
@@ -73,19 +73,19 @@ final class Origin implements AutoCloseable {
         }
     }
 
-    static Origin http1(Function<FullHttpRequest, Said> answers) {
+    static Origin http1(Function<FullHttpRequest, Said> responses) {
         return new Origin(channel -> channel.pipeline()
                 .addLast(new HttpServerCodec())
                 .addLast(new HttpObjectAggregator(REQUEST_MAX))
-                .addLast(answering(answers.andThen(Said::response))));
+                .addLast(responding(responses.andThen(Said::response))));
     }
 
-    static Origin http2(Function<FullHttpRequest, Said> answers) {
-        return new Origin(channel -> speakHttp2(channel, answers.andThen(Said::response)));
+    static Origin http2(Function<FullHttpRequest, Said> responses) {
+        return new Origin(channel -> speakHttp2(channel, responses.andThen(Said::response)));
     }
 
     /** Has a certificate for {@code origin.test} that it leaves in the folder. */
-    static Origin secure(Path folder, Function<FullHttpRequest, Said> answers) throws Exception {
+    static Origin secure(Path folder, Function<FullHttpRequest, Said> responses) throws Exception {
         X509Bundle bundle = new CertificateBuilder()
                 .subject("CN=origin.test")
                 .addSanDnsName("origin.test")
@@ -98,7 +98,7 @@ final class Origin implements AutoCloseable {
                 .addLast(tls.newHandler(channel.alloc()))
                 .addLast(new HttpServerCodec())
                 .addLast(new HttpObjectAggregator(REQUEST_MAX))
-                .addLast(answering(answers.andThen(Said::response))));
+                .addLast(responding(responses.andThen(Said::response))));
     }
 
     /** Knows the service that is given, which serves, and one called {@code closed}, which does not. */
@@ -118,21 +118,21 @@ final class Origin implements AutoCloseable {
         }));
     }
 
-    private static void speakHttp2(Channel channel, Function<FullHttpRequest, FullHttpResponse> answers) {
+    private static void speakHttp2(Channel channel, Function<FullHttpRequest, FullHttpResponse> responses) {
         channel.pipeline()
                 .addLast(Http2FrameCodecBuilder.forServer().build())
                 .addLast(new Http2MultiplexHandler(initializer(stream -> stream.pipeline()
                         .addLast(new Http2StreamFrameToHttpObjectCodec(true))
                         .addLast(new HttpObjectAggregator(REQUEST_MAX))
-                        .addLast(answering(answers)))));
+                        .addLast(responding(responses)))));
     }
 
-    private static SimpleChannelInboundHandler<FullHttpRequest> answering(
-            Function<FullHttpRequest, FullHttpResponse> answers) {
+    private static SimpleChannelInboundHandler<FullHttpRequest> responding(
+            Function<FullHttpRequest, FullHttpResponse> responses) {
         return new SimpleChannelInboundHandler<>() {
             @Override
             protected void channelRead0(ChannelHandlerContext context, FullHttpRequest request) {
-                context.writeAndFlush(answers.apply(request));
+                context.writeAndFlush(responses.apply(request));
             }
 
             @Override

@@ -18,11 +18,11 @@ class OutlierDetectorTest {
             """);
 
     @Test
-    void who_does_not_answer_is_left_alone_for_a_while() {
-        services.ask(service, 1, 2, FAST, 503);
+    void an_unresponsive_endpoint_is_ejected_temporarily() {
+        services.query(service, 1, 2, FAST, 503);
         service.maintain();
         assertThat(Services.ports(service)).containsExactly(1, 2, 3);
-        services.ask(service, 1, 1, FAST, 503);
+        services.query(service, 1, 1, FAST, 503);
         service.maintain();
         assertThat(Services.ports(service)).containsExactly(2, 3);
         services.ticker.advance(Duration.ofSeconds(30));
@@ -31,17 +31,17 @@ class OutlierDetectorTest {
     }
 
     @Test
-    void a_good_answer_between_bad_ones_counts() {
+    void a_success_resets_the_consecutive_failures() {
         for (int i = 0; i < 5; i++) {
-            services.ask(service, 1, 2, FAST, 503);
-            services.ask(service, 1, 1, FAST, 200);
+            services.query(service, 1, 2, FAST, 503);
+            services.query(service, 1, 1, FAST, 200);
         }
         service.maintain();
         assertThat(Services.ports(service)).containsExactly(1, 2, 3);
     }
 
     @Test
-    void each_time_that_follows_soon_is_longer() {
+    void repeated_ejections_get_longer() {
         assertThat(ejectedFor()).isEqualTo(Duration.ofSeconds(30));
         services.ticker.advance(Duration.ofSeconds(30));
         service.maintain();
@@ -49,16 +49,16 @@ class OutlierDetectorTest {
     }
 
     private Duration ejectedFor() {
-        services.ask(service, 1, 3, FAST, 502);
+        services.query(service, 1, 3, FAST, 502);
         service.maintain();
         return service.status().endpoints().getFirst().ejectedFor().orElseThrow();
     }
 
     @Test
-    void no_more_than_a_share_is_left_alone() {
-        services.ask(service, 1, 3, FAST, 503);
-        services.ask(service, 2, 3, FAST, 503);
-        services.ask(service, 3, 3, FAST, 503);
+    void no_more_than_the_maximum_share_is_ejected() {
+        services.query(service, 1, 3, FAST, 503);
+        services.query(service, 2, 3, FAST, 503);
+        services.query(service, 3, 3, FAST, 503);
         service.maintain();
         assertThat(service.status().endpoints())
                 .extracting(ServiceStatus.EndpointStatus::ejectedFor)
@@ -67,57 +67,57 @@ class OutlierDetectorTest {
     }
 
     @Test
-    void the_only_endpoint_is_never_left_alone() {
+    void the_only_endpoint_is_never_ejected() {
         Service alone = services.service("{endpoints: '127.0.0.1:1', outliers: {share-max: 100}}");
-        services.ask(alone, 1, 100, FAST, 503);
+        services.query(alone, 1, 100, FAST, 503);
         alone.maintain();
         assertThat(Services.ports(alone)).containsExactly(1);
     }
 
     @Test
-    void who_fails_more_often_than_the_others_is_left_alone() {
-        askAll(FAST, 200);
-        services.ask(service, 1, 25, FAST, 500);
+    void an_endpoint_with_more_failures_than_the_others_is_ejected() {
+        queryAll(FAST, 200);
+        services.query(service, 1, 25, FAST, 500);
         compare();
         assertThat(Services.ports(service)).containsExactly(2, 3);
     }
 
     @Test
     void when_all_fail_the_endpoints_are_not_to_blame() {
-        askAll(FAST, 500);
+        queryAll(FAST, 500);
         compare();
         assertThat(Services.ports(service)).containsExactly(1, 2, 3);
     }
 
     @Test
-    void who_is_far_slower_than_the_others_is_left_alone() {
-        askAll(FAST, 200);
-        services.ask(service, 3, 100, Duration.ofMillis(20), 200);
+    void an_endpoint_far_slower_than_the_others_is_ejected() {
+        queryAll(FAST, 200);
+        services.query(service, 3, 100, Duration.ofMillis(20), 200);
         compare();
         assertThat(Services.ports(service)).containsExactly(1, 2);
     }
 
     @Test
-    void who_fails_fast_does_not_make_the_others_look_slow() {
-        services.ask(service, 1, 25, Duration.ofMillis(50), 200);
-        services.ask(service, 2, 25, Duration.ofNanos(10_000), 500);
-        services.ask(service, 3, 25, Duration.ofNanos(10_000), 500);
+    void fast_failures_do_not_make_the_others_look_slow() {
+        services.query(service, 1, 25, Duration.ofMillis(50), 200);
+        services.query(service, 2, 25, Duration.ofNanos(10_000), 500);
+        services.query(service, 3, 25, Duration.ofNanos(10_000), 500);
         compare();
         assertThat(Services.ports(service)).contains(1).hasSize(2);
     }
 
     @Test
-    void a_few_requests_say_nothing() {
-        services.ask(service, 1, 2, Duration.ofSeconds(1), 500);
-        services.ask(service, 2, 25, FAST, 200);
-        services.ask(service, 3, 25, FAST, 200);
+    void too_few_requests_are_not_evaluated() {
+        services.query(service, 1, 2, Duration.ofSeconds(1), 500);
+        services.query(service, 2, 25, FAST, 200);
+        services.query(service, 3, 25, FAST, 200);
         compare();
         assertThat(Services.ports(service)).containsExactly(1, 2, 3);
     }
 
-    private void askAll(Duration latency, int status) {
+    private void queryAll(Duration latency, int status) {
         for (int port = 1; port <= 3; port++) {
-            services.ask(service, port, 20, latency, status);
+            services.query(service, port, 20, latency, status);
         }
     }
 

@@ -5,7 +5,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.edge.balance.Place;
 
-/** A directory that says what the test says. */
+/** A test-controlled discovery source. */
 final class Places implements EndpointResolver {
     private Consumer<List<Place>> listener = places -> {};
     private boolean watched;
@@ -21,8 +21,8 @@ final class Places implements EndpointResolver {
         return watched;
     }
 
-    /** Also to those who no longer listen, as may happen at the moment when they stop. */
-    void tell(String... places) {
+    /** Also notifies closed watches, as may happen in a race with closing. */
+    void report(String... places) {
         listener.accept(Stream.of(places).map(Place::parse).toList());
     }
 }

@@ -40,7 +40,7 @@ class ServiceConfigTest {
     }
 
     @Test
-    void what_does_not_go_together_is_told() {
+    void conflicting_settings_are_reported() {
         assertThatThrownBy(() -> Services.config("""
                         tls: {key: k.pem}
                         discover: {name: api}

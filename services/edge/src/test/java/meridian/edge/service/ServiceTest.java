@@ -61,7 +61,7 @@ class ServiceTest {
     }
 
     @Test
-    void connections_are_only_as_many_requests_where_each_needs_its_own() {
+    void the_connection_limit_bounds_requests_only_without_multiplexing() {
         String limit = ", breaker: {connections-max: 1}";
         Service http1 = services.service("{endpoints: '127.0.0.1:1'" + limit + "}");
         Services.attempt(http1);
@@ -72,7 +72,7 @@ class ServiceTest {
     }
 
     @Test
-    void unimportant_requests_are_refused_first() {
+    void low_priority_requests_are_refused_first() {
         Service service = services.service(
                 TWO + ", breaker: {requests-max: 10}, priority: {header: importance, low: 50, normal: 80}}");
         for (int i = 0; i < 5; i++) {
@@ -119,13 +119,13 @@ class ServiceTest {
     }
 
     @Test
-    void who_left_says_nothing_about_the_endpoint() {
+    void a_client_disconnect_does_not_count_against_the_endpoint() {
         Service service = services.service("{endpoints: '127.0.0.1:1'}");
         Services.attempt(service).ended(AttemptOutcome.CLIENT_LEFT);
         Services.attempt(service).ended(AttemptOutcome.BROKEN);
-        Attempt answered = Services.attempt(service);
-        answered.answered(200);
-        answered.ended(AttemptOutcome.CLIENT_LEFT);
+        Attempt responded = Services.attempt(service);
+        responded.responded(200);
+        responded.ended(AttemptOutcome.CLIENT_LEFT);
         ServiceStatus.EndpointStatus status = service.status().endpoints().getFirst();
         assertThat(status.ended()).isEqualTo(2);
         assertThat(status.failed()).isEqualTo(1);
@@ -140,11 +140,11 @@ class ServiceTest {
     }
 
     @Test
-    void endpoints_that_stay_keep_what_is_known_of_them() {
+    void remaining_endpoints_keep_their_state() {
         Service service = services.service(TWO + "}");
         Endpoint stays = Services.endpoint(service, 2);
         Attempt underWay = Services.attempt(service, Services.endpoint(service, 1));
-        services.ask(service, 2, 3, Duration.ofMillis(5), 200);
+        services.query(service, 2, 3, Duration.ofMillis(5), 200);
         service.update(Services.config("{endpoints: ['127.0.0.1:2 weight 7', '127.0.0.1:3']}"));
         assertThat(Services.endpoint(service, 2)).isSameAs(stays);
         assertThat(stays.place().weight()).isEqualTo(7);
@@ -171,7 +171,7 @@ class ServiceTest {
     }
 
     @Test
-    void an_endpoint_ejected_by_hand_returns_by_itself() {
+    void a_manual_ejection_expires() {
         Service service = services.service(TWO + "}");
         service.eject(Services.endpoint(service, 1), Duration.ofMinutes(1));
         assertThat(Services.ports(service)).containsExactly(2);
@@ -182,7 +182,7 @@ class ServiceTest {
     }
 
     @Test
-    void a_weight_given_by_hand_holds_until_the_configured_one_changes() {
+    void a_manual_weight_holds_until_the_configured_one_changes() {
         Service service = services.service(TWO + "}");
         Endpoint endpoint = Services.endpoint(service, 1);
         service.weigh(endpoint, 0);
@@ -194,7 +194,7 @@ class ServiceTest {
     }
 
     @Test
-    void a_directory_that_is_not_there_is_told() {
+    void a_missing_discovery_source_is_reported() {
         Service service = services.service("{discover: {by: store, name: api}}");
         assertThatThrownBy(() -> service.start(Map.of()))
                 .hasMessageContaining("service api looks for its endpoints in store")
@@ -202,41 +202,41 @@ class ServiceTest {
     }
 
     @Test
-    void endpoints_come_and_go_as_a_directory_says() {
+    void endpoints_follow_discovery() {
         Service service = services.service("{endpoints: '127.0.0.1:1', discover: {by: store, name: api}}");
         Places places = new Places();
         service.start(Map.of(Discovery.By.STORE, places));
-        places.tell("127.0.0.1:2 region eu", "127.0.0.1:3");
+        places.report("127.0.0.1:2 region eu", "127.0.0.1:3");
         assertThat(Services.ports(service)).containsExactly(1, 2, 3);
         Endpoint stays = Services.endpoint(service, 3);
-        places.tell("127.0.0.1:3");
+        places.report("127.0.0.1:3");
         assertThat(Services.ports(service)).containsExactly(1, 3);
         assertThat(Services.endpoint(service, 3)).isSameAs(stays);
         service.update(Services.config(TWO + "}"));
         assertThat(places.isWatched()).isFalse();
-        places.tell("127.0.0.1:4");
+        places.report("127.0.0.1:4");
         assertThat(Services.ports(service)).containsExactly(1, 2);
         service.close();
     }
 
     @Test
-    void endpoints_stay_until_a_directory_knows_those_that_follow() {
+    void endpoints_stay_until_discovery_provides_their_replacements() {
         Service service = services.service("{endpoints: '127.0.0.1:1'}");
         Places places = new Places();
         service.start(Map.of(Discovery.By.STORE, places));
         service.update(Services.config("{discover: {by: store, name: old}}"));
         assertThat(Services.ports(service)).containsExactly(1);
-        places.tell("127.0.0.1:2");
+        places.report("127.0.0.1:2");
         assertThat(Services.ports(service)).containsExactly(2);
         service.update(Services.config("{discover: {by: store, name: new}}"));
         assertThat(Services.ports(service)).containsExactly(2);
-        places.tell("127.0.0.1:3");
+        places.report("127.0.0.1:3");
         assertThat(Services.ports(service)).containsExactly(3);
         service.close();
     }
 
     @Test
-    void a_started_service_finds_out_who_is_well_and_who_does_not_answer() {
+    void a_started_service_detects_healthy_and_unresponsive_endpoints() {
         try (Origin good = Origin.http1(_ -> new Origin.Said(HttpResponseStatus.OK, ""));
                 Origin other = Origin.http1(_ -> new Origin.Said(HttpResponseStatus.OK, ""));
                 Origin ill = Origin.http1(_ -> new Origin.Said(HttpResponseStatus.INTERNAL_SERVER_ERROR, ""));

@@ -49,7 +49,7 @@ final class Services {
         };
     }
 
-    /** The sentence with which the service refuses a request. */
+    /** The message with which the service refuses a request. */
     static String refusal(Service service, String... headers) {
         return switch (service.choose(request(headers), List.of())) {
             case Attempt attempt -> throw new AssertionError("it was sent to " + attempt.endpoint());
@@ -62,8 +62,8 @@ final class Services {
         return service.find(new Address("127.0.0.1", port)).orElseThrow();
     }
 
-    /** So many requests for one endpoint, each of which takes so long. */
-    void ask(Service service, int port, int times, Duration latency, int status) {
+    /** Sends requests with a given latency to one endpoint. */
+    void query(Service service, int port, int times, Duration latency, int status) {
         Endpoint wanted = endpoint(service, port);
         Endpoint[] others = service.status().endpoints().stream()
                 .map(other -> service.find(other.place().address()).orElseThrow())
@@ -73,12 +73,12 @@ final class Services {
             Attempt attempt = attempt(service, others);
             assertThat(attempt.endpoint()).isSameAs(wanted);
             ticker.advance(latency);
-            attempt.answered(status);
+            attempt.responded(status);
             attempt.ended(AttemptOutcome.COMPLETE);
         }
     }
 
-    /** Who gets the next requests. */
+    /** The endpoints that get the next requests. */
     static Set<Integer> ports(Service service) {
         Set<Integer> ports = new TreeSet<>();
         for (int i = 0; i < 50; i++) {

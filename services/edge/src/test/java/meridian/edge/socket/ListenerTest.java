@@ -60,13 +60,13 @@ class ListenerTest {
 
     @ParameterizedTest
     @EnumSource
-    void connections_are_carried_however_the_kernel_is_asked(EventLoops.Io io) throws IOException {
+    void connections_work_with_every_io_mechanism(EventLoops.Io io) throws IOException {
         try (Loops own = Loops.start(loops(io), Optional.empty());
                 Listener listener =
                         Listener.open(own, limited(8, 8, Optional.empty()), List.of(), Machine.disk(), new WhoAmI())) {
             for (int i = 0; i < 20; i++) {
                 try (Socket client = WhoAmI.connect(listener.address().getPort())) {
-                    assertThat(WhoAmI.ask(client)).isEqualTo("127.0.0.1");
+                    assertThat(WhoAmI.request(client)).isEqualTo("127.0.0.1");
                 }
                 Await.until("it is counted no more", () -> listener.connections() == 0);
             }
@@ -85,17 +85,17 @@ class ListenerTest {
     }
 
     @Test
-    void more_connections_than_there_may_be_are_closed_at_once() throws IOException {
+    void connections_over_the_limit_are_closed_at_once() throws IOException {
         try (Listener listener = listen(limited(2, 10, Optional.empty()));
                 Socket first = WhoAmI.connect(listener.address().getPort())) {
-            assertThat(WhoAmI.ask(first)).isNotEmpty();
+            assertThat(WhoAmI.request(first)).isNotEmpty();
             try (Socket second = WhoAmI.connect(listener.address().getPort())) {
-                assertThat(WhoAmI.ask(second)).isNotEmpty();
+                assertThat(WhoAmI.request(second)).isNotEmpty();
                 assertThatOneMoreIsRefused(listener);
             }
             Await.until("there is room again", () -> listener.connections() == 1);
             try (Socket third = WhoAmI.connect(listener.address().getPort())) {
-                assertThat(WhoAmI.ask(third)).isNotEmpty();
+                assertThat(WhoAmI.request(third)).isNotEmpty();
             }
         }
     }
@@ -103,21 +103,21 @@ class ListenerTest {
     private static void assertThatOneMoreIsRefused(Listener listener) throws IOException {
         long before = listener.refused();
         try (Socket more = WhoAmI.connect(listener.address().getPort())) {
-            assertThat(WhoAmI.ask(more)).isEmpty();
+            assertThat(WhoAmI.request(more)).isEmpty();
         }
         assertThat(listener.refused()).isEqualTo(before + 1);
     }
 
     @Test
-    void nobody_takes_more_than_his_share() throws IOException {
+    void the_per_client_limit_is_enforced() throws IOException {
         try (Listener listener = listen(limited(10, 1, Optional.empty()));
                 Socket first = WhoAmI.connect(listener.address().getPort())) {
-            assertThat(WhoAmI.ask(first)).isNotEmpty();
+            assertThat(WhoAmI.request(first)).isNotEmpty();
             assertThatOneMoreIsRefused(listener);
             assertThat(listener.connections()).isEqualTo(1);
             listener.change(limited(10, 2, Optional.empty()));
             try (Socket second = WhoAmI.connect(listener.address().getPort())) {
-                assertThat(WhoAmI.ask(second))
+                assertThat(WhoAmI.request(second))
                         .as("with a limit that was raised")
                         .isNotEmpty();
             }
@@ -125,19 +125,19 @@ class ListenerTest {
     }
 
     @Test
-    void behind_a_proxy_clients_are_those_it_names() throws IOException {
+    void behind_a_proxy_the_client_address_comes_from_the_header() throws IOException {
         try (Listener listener = listen(limited(10, 1, LOCAL_PROXIES));
                 Socket first = WhoAmI.connect(listener.address().getPort());
                 Socket second = WhoAmI.connect(listener.address().getPort());
                 Socket again = WhoAmI.connect(listener.address().getPort());
                 Socket itself = WhoAmI.connect(listener.address().getPort())) {
-            assertThat(WhoAmI.ask(first, "PROXY TCP4 192.0.2.1 192.0.2.9 4711 80\r\n?"))
+            assertThat(WhoAmI.request(first, "PROXY TCP4 192.0.2.1 192.0.2.9 4711 80\r\n?"))
                     .isEqualTo("192.0.2.1");
-            assertThat(WhoAmI.ask(second, "PROXY TCP6 2001:db8::1 2001:db8::9 4711 80\r\n?"))
+            assertThat(WhoAmI.request(second, "PROXY TCP6 2001:db8::1 2001:db8::9 4711 80\r\n?"))
                     .isEqualTo("2001:db8:0:0:0:0:0:1");
-            assertThat(WhoAmI.ask(again, "PROXY TCP4 192.0.2.1 192.0.2.9 4712 80\r\n?"))
+            assertThat(WhoAmI.request(again, "PROXY TCP4 192.0.2.1 192.0.2.9 4712 80\r\n?"))
                     .isEmpty();
-            assertThat(WhoAmI.ask(itself, "PROXY UNKNOWN\r\n?")).isEqualTo("127.0.0.1");
+            assertThat(WhoAmI.request(itself, "PROXY UNKNOWN\r\n?")).isEqualTo("127.0.0.1");
         }
     }
 
@@ -152,7 +152,7 @@ class ListenerTest {
     void a_proxy_that_sends_no_valid_header_is_cut_off(String sent) throws IOException {
         try (Listener listener = listen(config(Optional.empty(), LOCAL_PROXIES));
                 Socket proxy = WhoAmI.connect(listener.address().getPort())) {
-            assertThat(WhoAmI.ask(proxy, sent)).isEmpty();
+            assertThat(WhoAmI.request(proxy, sent)).isEmpty();
         }
     }
 
@@ -161,16 +161,16 @@ class ListenerTest {
         ProxyConfig hasty = new ProxyConfig(List.of(Network.parse("127.0.0.1")), Duration.ofMillis(50));
         try (Listener listener = listen(config(Optional.empty(), Optional.of(hasty)));
                 Socket proxy = WhoAmI.connect(listener.address().getPort())) {
-            assertThat(WhoAmI.ask(proxy, "PROXY")).isEmpty();
+            assertThat(WhoAmI.request(proxy, "PROXY")).isEmpty();
         }
     }
 
     @Test
-    void who_is_no_proxy_cannot_say_that_it_is_somebody_else() throws IOException {
+    void an_untrusted_client_cannot_send_a_proxy_header() throws IOException {
         ProxyConfig elsewhere = new ProxyConfig(List.of(Network.parse("192.0.2.0/24")), Duration.ofSeconds(5));
         try (Listener listener = listen(config(Optional.empty(), Optional.of(elsewhere)));
                 Socket client = WhoAmI.connect(listener.address().getPort())) {
-            assertThat(WhoAmI.ask(client, "PROXY TCP4 192.0.2.1 192.0.2.9 4711 80\r\n?"))
+            assertThat(WhoAmI.request(client, "PROXY TCP4 192.0.2.1 192.0.2.9 4711 80\r\n?"))
                     .isEqualTo("127.0.0.1");
         }
     }

@@ -60,29 +60,29 @@ class ListenerTlsTest {
         "example.org, first",
         "'', first"
     })
-    void clients_see_the_certificate_for_the_name_they_ask_for(String asked, String shown) throws Exception {
+    void the_certificate_is_selected_by_sni(String requested, String shown) throws Exception {
         KeyFiles first = papers.files("first", "first.net");
         KeyFiles wild = papers.files("wild", "*.example.org");
         KeyFiles exact = papers.files("a", "a.example.org");
         try (Listener listener = listen(Papers.tls(first, wild, exact));
                 SSLSocket client =
-                        Papers.connect(papers.trusting(), listener.address().getPort(), asked)) {
+                        Papers.connect(papers.trusting(), listener.address().getPort(), requested)) {
             X509Certificate certificate = (X509Certificate) client.getSession().getPeerCertificates()[0];
             assertThat(certificate.getSubjectX500Principal().getName()).isEqualTo("CN=" + shown);
-            assertThat(WhoAmI.ask(client)).startsWith("127.0.0.1 over TLSv1.3");
+            assertThat(WhoAmI.request(client)).startsWith("127.0.0.1 over TLSv1.3");
         }
     }
 
     @Test
-    void the_protocol_above_is_agreed_on() throws Exception {
+    void the_protocol_is_negotiated_by_alpn() throws Exception {
         try (Listener listener = listen(Papers.tls(papers.files("a", "a.org")))) {
             int port = listener.address().getPort();
             try (SSLSocket both = Papers.connect(papers.trusting(), port, "a.org", "http/1.1", "h2");
                     SSLSocket old = Papers.connect(papers.trusting(), port, "a.org", "http/1.1");
                     SSLSocket other = Papers.connect(papers.trusting(), port, "a.org")) {
-                assertThat(WhoAmI.ask(both)).endsWith("for h2");
-                assertThat(WhoAmI.ask(old)).endsWith("for http/1.1");
-                assertThat(WhoAmI.ask(other)).endsWith("over TLSv1.3");
+                assertThat(WhoAmI.request(both)).endsWith("for h2");
+                assertThat(WhoAmI.request(old)).endsWith("for http/1.1");
+                assertThat(WhoAmI.request(other)).endsWith("over TLSv1.3");
             }
         }
     }
@@ -96,7 +96,7 @@ class ListenerTlsTest {
         try (Listener any = listen(Papers.tls(files));
                 Listener strict = listen(newest);
                 SSLSocket client = Papers.connect(old, any.address().getPort(), "a.org")) {
-            assertThat(WhoAmI.ask(client)).contains("over TLSv1.2");
+            assertThat(WhoAmI.request(client)).contains("over TLSv1.2");
             assertThatThrownBy(() -> Papers.connect(old, strict.address().getPort(), "a.org"))
                     .isInstanceOf(IOException.class);
         }
@@ -104,17 +104,17 @@ class ListenerTlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TLSv1.2", "TLSv1.3"})
-    void who_comes_again_need_not_agree_on_keys_anew(String version) throws Exception {
+    void sessions_are_resumed(String version) throws Exception {
         try (Listener listener = listen(Papers.tls(papers.files("a", "a.org"), papers.files("b", "b.org")))) {
             SSLContext context = papers.trusting(version);
             int port = listener.address().getPort();
             try (SSLSocket first = Papers.connect(context, port, "a.org")) {
-                assertThat(WhoAmI.ask(first)).isNotEmpty();
+                assertThat(WhoAmI.request(first)).isNotEmpty();
                 first.getSession().putValue("seen", "before");
             }
             try (SSLSocket second = Papers.connect(context, port, "a.org")) {
                 assertThat(second.getSession().getValue("seen")).isEqualTo("before");
-                assertThat(WhoAmI.ask(second)).isNotEmpty();
+                assertThat(WhoAmI.request(second)).isNotEmpty();
             }
         }
     }
@@ -127,11 +127,11 @@ class ListenerTlsTest {
                 Listener lenient = listen(knowing(files, false));
                 SSLSocket known = connect(strict, papers.showing(papers.issue("known")));
                 SSLSocket unknown = connect(lenient, papers.trusting())) {
-            assertThat(WhoAmI.ask(known)).startsWith("127.0.0.1 as CN=known over");
-            assertThat(WhoAmI.ask(unknown)).startsWith("127.0.0.1 over");
-            assertThat(answer(strict, papers.trusting())).isEmpty();
-            assertThat(answer(strict, papers.showing(stranger))).isEmpty();
-            assertThat(answer(lenient, papers.showing(stranger))).isEmpty();
+            assertThat(WhoAmI.request(known)).startsWith("127.0.0.1 as CN=known over");
+            assertThat(WhoAmI.request(unknown)).startsWith("127.0.0.1 over");
+            assertThat(respond(strict, papers.trusting())).isEmpty();
+            assertThat(respond(strict, papers.showing(stranger))).isEmpty();
+            assertThat(respond(lenient, papers.showing(stranger))).isEmpty();
         }
     }
 
@@ -147,10 +147,10 @@ class ListenerTlsTest {
         return Papers.connect(context, listener.address().getPort(), "a.org");
     }
 
-    /** With TLS 1.3 a client learns only by its first answer that its certificate is refused. */
-    private static String answer(Listener listener, SSLContext context) {
+    /** With TLS 1.3 a client learns only on its first read that its certificate was refused. */
+    private static String respond(Listener listener, SSLContext context) {
         try (SSLSocket client = connect(listener, context)) {
-            return WhoAmI.ask(client);
+            return WhoAmI.request(client);
         } catch (IOException _) {
             return "";
         }
@@ -179,7 +179,7 @@ class ListenerTlsTest {
 
     private String names(Listener listener) {
         try (SSLSocket client = connect(listener, papers.trusting())) {
-            assertThat(WhoAmI.ask(client)).contains("TLSv1.3");
+            assertThat(WhoAmI.request(client)).contains("TLSv1.3");
             X509Certificate certificate = (X509Certificate) client.getSession().getPeerCertificates()[0];
             return certificate.getSubjectAlternativeNames().toString();
         } catch (Exception e) {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
-/** Fails a test class that lets go of buffers without releasing them. */
+/** Fails a test class that leaks buffers. */
 public final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
     private final Queue<String> leaks = new ConcurrentLinkedQueue<>();
 
@@ -23,7 +23,7 @@ public final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
         ByteBufUtil.setLeakListener((type, records) -> leaks.add(type + records));
     }
 
-    /** Buffers are missed when they are collected, and told of when the next one is made. */
+    /** Leaks are detected at garbage collection, and reported at the next allocation. */
     @Override
     public void afterAll(ExtensionContext context) {
         awaitCollection();
@@ -32,7 +32,7 @@ public final class NoLeaks implements BeforeAllCallback, AfterAllCallback {
         assertThat(leaks).isEmpty();
     }
 
-    /** When the second one is over, all that the first has found is known. */
+    /** After the second collection, the results of the first are available. */
     private static void awaitCollection() {
         ReferenceQueue<Object> collected = new ReferenceQueue<>();
         WeakReference<Object> canary = new WeakReference<>(new Object(), collected);

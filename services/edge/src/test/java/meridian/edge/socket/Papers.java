@@ -91,7 +91,7 @@ final class Papers {
         return trusting("TLS");
     }
 
-    /** @param version the newest that is spoken */
+    /** @param version the maximum TLS version */
     SSLContext trusting(String version) throws Exception {
         return trusting(version, new KeyManager[0]);
     }
@@ -117,7 +117,7 @@ final class Papers {
         return context;
     }
 
-    /** Connected, with keys agreed on; asks for a host if one is given. */
+    /** Connected, with the handshake done; sends SNI if a host is given. */
     static SSLSocket connect(SSLContext context, int port, String host, String... protocols) throws IOException {
         SSLSocket socket = (SSLSocket) context.getSocketFactory().createSocket();
         socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));

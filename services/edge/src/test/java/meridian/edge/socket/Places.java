@@ -9,7 +9,7 @@ import meridian.base.Invariant;
 import meridian.edge.balance.Endpoint;
 import meridian.edge.request.Client;
 
-/** Sends everybody to the first endpoint that was not tried, and remembers how that went. */
+/** Sends every client to the first untried endpoint, and records the outcomes. */
 final class Places implements Destinations {
     private final List<Endpoint> endpoints;
     private final AtomicInteger open = new AtomicInteger();

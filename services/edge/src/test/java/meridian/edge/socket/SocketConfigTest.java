@@ -9,9 +9,9 @@ import java.time.Duration;
 import meridian.base.Address;
 import meridian.base.Network;
 import meridian.server.EventLoops;
-import meridian.server.config.InvalidConfigException;
 import meridian.server.config.ConfigFile;
 import meridian.server.config.Fields;
+import meridian.server.config.InvalidConfigException;
 import org.junit.jupiter.api.Test;
 
 class SocketConfigTest {
@@ -20,7 +20,7 @@ class SocketConfigTest {
     }
 
     @Test
-    void what_is_not_said_has_a_default() {
+    void omitted_settings_have_defaults() {
         assertThat(read("", LoopsConfig::read).io()).isEqualTo(EventLoops.Io.AUTO);
         assertThat(read("", TcpRelayConfig::read).idleMax()).isEqualTo(Duration.ofHours(1));
         assertThat(read("", UdpRelayConfig::read).datagramMax()).isEqualTo(4_096);
@@ -31,7 +31,7 @@ class SocketConfigTest {
     }
 
     @Test
-    void files_are_looked_for_beside_the_configuration() {
+    void paths_are_relative_to_the_configuration() {
         ListenerConfig listener = read("""
             address: 127.0.0.1:443
             tls:
@@ -45,7 +45,7 @@ class SocketConfigTest {
     }
 
     @Test
-    void only_proxies_on_this_machine_are_believed_unless_others_are_named() {
+    void only_local_proxies_are_trusted_by_default() {
         String listener = "{address: 'a:80', proxy-protocol: {%s}}";
         ProxyConfig own =
                 read(listener.formatted(""), ListenerConfig::read).proxies().orElseThrow();

@@ -9,11 +9,11 @@ import meridian.base.Address;
 import meridian.edge.balance.Endpoint;
 import meridian.edge.balance.Place;
 
-/** A server that treats each connection as it is told, each on a thread of its own. */
+/** A server that runs a handler for each connection, each on its own thread. */
 final class TcpOrigin implements AutoCloseable {
     private final ServerSocket server;
 
-    /** What happens to a connection, which is closed afterwards. */
+    /** Handles a connection, which is closed afterwards. */
     interface Treatment {
         void apply(Socket connection) throws IOException;
     }
@@ -54,7 +54,7 @@ final class TcpOrigin implements AutoCloseable {
         return new Endpoint(new Place(new Address("localhost", port), 1, ""));
     }
 
-    /** Where nobody listens. */
+    /** An endpoint without a listener. */
     static Endpoint absent() {
         try (ServerSocket socket = new ServerSocket(0, 0, InetAddress.getLoopbackAddress())) {
             return endpoint(socket.getLocalPort());

@@ -65,13 +65,13 @@ class TcpRelayTest {
     }
 
     @Test
-    void what_both_ends_say_is_passed_on() throws IOException {
+    void data_is_relayed_in_both_directions() throws IOException {
         try (TcpOrigin origin = TcpOrigin.echo()) {
             Places places = new Places(origin.endpoint());
             try (Listener listener = relay(places);
                     Socket client = connect(listener)) {
-                assertThat(WhoAmI.ask(client, "one\n")).isEqualTo("one");
-                assertThat(WhoAmI.ask(client, "three\n")).isEqualTo("three");
+                assertThat(WhoAmI.request(client, "one\n")).isEqualTo("one");
+                assertThat(WhoAmI.request(client, "three\n")).isEqualTo("three");
             }
             assertThat(places.endings()).containsExactly("reached, COMPLETE");
             assertThat(places.passed()).containsExactly(new Destinations.Passed(10, 10));
@@ -90,7 +90,7 @@ class TcpRelayTest {
 
     @ParameterizedTest
     @EnumSource(names = {"AUTO", "NIO"})
-    void who_has_said_everything_may_still_listen(EventLoops.Io io) throws IOException {
+    void a_half_closed_end_can_still_read(EventLoops.Io io) throws IOException {
         loops.close();
         loops = Loops.start(ListenerTest.loops(io), Optional.empty());
         try (TcpOrigin origin = new TcpOrigin(connection ->
@@ -112,7 +112,7 @@ class TcpRelayTest {
     }
 
     @Test
-    void who_listens_slowly_is_not_spoken_to_faster() throws IOException {
+    void a_slow_reader_applies_back_pressure() throws IOException {
         int all = 128 * MEBIBYTE;
         AtomicLong written = new AtomicLong();
         try (TcpOrigin origin = new TcpOrigin(connection -> flood(connection.getOutputStream(), all, written));
@@ -143,24 +143,24 @@ class TcpRelayTest {
             Places places = new Places(TcpOrigin.absent(), origin.endpoint());
             try (Listener listener = relay(places);
                     Socket client = connect(listener)) {
-                assertThat(WhoAmI.ask(client, "hello\n")).isEqualTo("hello");
+                assertThat(WhoAmI.request(client, "hello\n")).isEqualTo("hello");
             }
             assertThat(places.endings()).containsExactly("CONNECT_FAILED", "reached, COMPLETE");
         }
     }
 
     @Test
-    void a_client_is_turned_away_when_its_attempts_are_used_up() throws IOException {
+    void a_client_is_refused_when_its_attempts_are_used_up() throws IOException {
         Places places = new Places(TcpOrigin.absent(), TcpOrigin.absent(), TcpOrigin.absent());
         try (Listener listener = relay(places);
                 Socket client = connect(listener)) {
-            assertThat(WhoAmI.ask(client, "hello\n")).isEmpty();
+            assertThat(WhoAmI.request(client, "hello\n")).isEmpty();
         }
         assertThat(places.endings()).containsExactly("CONNECT_FAILED", "CONNECT_FAILED");
     }
 
     @Test
-    void an_origin_that_breaks_off_is_told_from_one_that_ends() throws IOException {
+    void an_origin_reset_is_distinguished_from_a_close() throws IOException {
         try (TcpOrigin origin = new TcpOrigin(connection -> {
             connection.getInputStream().read();
             connection.setSoLinger(true, 0);
@@ -168,27 +168,27 @@ class TcpRelayTest {
             Places places = new Places(origin.endpoint());
             try (Listener listener = relay(places);
                     Socket client = connect(listener)) {
-                assertThat(WhoAmI.ask(client)).isEmpty();
+                assertThat(WhoAmI.request(client)).isEmpty();
                 assertThat(places.endings()).containsExactly("reached, BROKEN");
             }
         }
     }
 
     @Test
-    void silence_ends_a_connection() throws IOException {
+    void an_idle_connection_is_closed() throws IOException {
         TcpRelayConfig impatient =
                 new TcpRelayConfig(Duration.ofSeconds(5), 1, Duration.ofMillis(100), 1 << 16, Optional.empty());
         try (TcpOrigin origin = TcpOrigin.echo();
                 Listener listener = relay(impatient, new Places(origin.endpoint()));
                 Socket client = connect(listener)) {
-            assertThat(WhoAmI.ask(client, "hello\n")).isEqualTo("hello");
+            assertThat(WhoAmI.request(client, "hello\n")).isEqualTo("hello");
             assertThat(client.getInputStream().read()).isEqualTo(-1);
         }
     }
 
-    /** The second relay believes what the first says, and says it to the origin. */
+    /** The second relay trusts the first one's PROXY header, and passes it to the origin. */
     @Test
-    void origins_are_told_who_the_client_is() throws IOException {
+    void origins_get_the_client_address() throws IOException {
         ProxyConfig trusting = new ProxyConfig(List.of(Network.parse("127.0.0.1")), Duration.ofSeconds(5));
         try (TcpOrigin origin = TcpOrigin.echo();
                 Listener second = relay(
@@ -198,7 +198,7 @@ class TcpRelayTest {
                         Optional.empty());
                 Listener first = relay(announcing(ProxyVersion.V2), new Places(endpoint(second)));
                 Socket client = connect(first)) {
-            assertThat(WhoAmI.ask(client, "hello\n"))
+            assertThat(WhoAmI.request(client, "hello\n"))
                     .isEqualTo("PROXY TCP4 127.0.0.1 127.0.0.1 " + client.getLocalPort() + " "
                             + second.address().getPort() + "\r");
             assertThat(WhoAmI.line(client.getInputStream())).isEqualTo("hello");
@@ -215,7 +215,7 @@ class TcpRelayTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost", "elsewhere.org"})
-    void tls_ends_at_the_gateway_and_begins_anew_for_origins_that_prove_who_they_are(String host) throws Exception {
+    void tls_is_terminated_and_re_originated_to_verified_origins(String host) throws Exception {
         Papers papers = new Papers(folder);
         ListenerConfig outside =
                 ListenerTest.config(Optional.of(Papers.tls(papers.files("outside", "a.org"))), Optional.empty());
@@ -229,7 +229,7 @@ class TcpRelayTest {
                 Listener first = relay(outside, CONFIG, new Places(endpoint(second)), Optional.of(tls));
                 SSLSocket client =
                         Papers.connect(papers.trusting(), first.address().getPort(), "a.org")) {
-            assertThat(WhoAmI.ask(client, "hello\n")).isEqualTo(host.equals("localhost") ? "hello" : "");
+            assertThat(WhoAmI.request(client, "hello\n")).isEqualTo(host.equals("localhost") ? "hello" : "");
         }
     }
 }

@@ -79,14 +79,14 @@ class UdpRelayTest {
         return new String(packet.getData(), 0, packet.getLength(), StandardCharsets.US_ASCII);
     }
 
-    private static String ask(UdpRelay relay, DatagramSocket client, String text) throws IOException {
+    private static String request(UdpRelay relay, DatagramSocket client, String text) throws IOException {
         send(relay, client, text);
         return receive(client, 10_000);
     }
 
     @ParameterizedTest
     @EnumSource(names = {"AUTO", "NIO"})
-    void each_client_gets_its_own_answers(EventLoops.Io io) throws IOException {
+    void each_client_gets_its_own_responses(EventLoops.Io io) throws IOException {
         loops.close();
         loops = Loops.start(ListenerTest.loops(io), Optional.empty());
         Places places = places();
@@ -94,8 +94,8 @@ class UdpRelayTest {
                 DatagramSocket one = socket();
                 DatagramSocket two = socket()) {
             for (int i = 0; i < 20; i++) {
-                assertThat(ask(relay, one, "one " + i)).isEqualTo("one " + i);
-                assertThat(ask(relay, two, "two " + i)).isEqualTo("two " + i);
+                assertThat(request(relay, one, "one " + i)).isEqualTo("one " + i);
+                assertThat(request(relay, two, "two " + i)).isEqualTo("two " + i);
             }
             assertThat(relay.sessions()).isEqualTo(2);
         }
@@ -103,19 +103,19 @@ class UdpRelayTest {
     }
 
     @Test
-    void silent_clients_are_forgotten() throws IOException {
+    void idle_sessions_expire() throws IOException {
         Places places = places();
         try (UdpRelay relay = relay(10, Duration.ofMillis(50), places);
                 DatagramSocket client = socket()) {
-            Await.until("a client is answered", () -> isAnswered(relay, client));
+            Await.until("a client is answered", () -> hasResponse(relay, client));
             Await.until("it is forgotten", () -> relay.sessions() == 0);
-            Await.until("it is answered as a new one", () -> isAnswered(relay, client));
+            Await.until("it is answered as a new one", () -> hasResponse(relay, client));
         }
         assertThat(places.endings()).hasSizeGreaterThanOrEqualTo(2).contains("reached, COMPLETE");
     }
 
-    /** Where the machine is busy, a client may be forgotten before its answer comes. */
-    private static boolean isAnswered(UdpRelay relay, DatagramSocket client) {
+    /** On a busy machine a session may expire before its response arrives. */
+    private static boolean hasResponse(UdpRelay relay, DatagramSocket client) {
         try {
             send(relay, client, "hello");
             return receive(client, 200).equals("hello");
@@ -125,29 +125,29 @@ class UdpRelayTest {
     }
 
     @Test
-    void more_clients_than_there_may_be_are_not_heard() throws IOException {
+    void clients_over_the_session_limit_are_dropped() throws IOException {
         try (UdpRelay relay = relay(1, Duration.ofSeconds(30), places());
                 DatagramSocket one = socket();
                 DatagramSocket two = socket()) {
-            assertThat(ask(relay, one, "one")).isEqualTo("one");
+            assertThat(request(relay, one, "one")).isEqualTo("one");
             send(relay, two, "two");
             assertThatThrownBy(() -> receive(two, 100)).isInstanceOf(SocketTimeoutException.class);
-            assertThat(ask(relay, one, "one again")).isEqualTo("one again");
+            assertThat(request(relay, one, "one again")).isEqualTo("one again");
         }
     }
 
     @Test
-    void datagrams_that_are_too_long_are_dropped_and_not_cut() throws IOException {
+    void oversized_datagrams_are_dropped_and_not_truncated() throws IOException {
         try (UdpRelay relay = relay(1, Duration.ofSeconds(30), places());
                 DatagramSocket client = socket()) {
             String longest = "a".repeat(DATAGRAM_MAX);
             send(relay, client, longest + "a");
-            assertThat(ask(relay, client, longest)).isEqualTo(longest);
+            assertThat(request(relay, client, longest)).isEqualTo(longest);
         }
     }
 
     @Test
-    void an_endpoint_where_nobody_listens_is_left() throws IOException {
+    void an_endpoint_without_a_listener_is_abandoned() throws IOException {
         DatagramSocket nobody = socket();
         int port = nobody.getLocalPort();
         nobody.close();

@@ -13,13 +13,13 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import meridian.edge.request.Client;
 
-/** Answers whatever it gets with what is known of who sent it. */
+/** Responds to any input with the client's identity. */
 @Sharable
 final class WhoAmI extends ChannelInboundHandlerAdapter {
     @Override
     public void channelRead(ChannelHandlerContext context, Object message) {
         ReferenceCountUtil.release(message);
-        Clients.asked(context.channel());
+        Clients.requested(context.channel());
         Client client = Clients.of(context.channel());
         SslHandler tls = context.pipeline().get(SslHandler.class);
         String text = client.address().getAddress().getHostAddress()
@@ -41,12 +41,12 @@ final class WhoAmI extends ChannelInboundHandlerAdapter {
         return socket;
     }
 
-    /** The answer, or nothing if the connection is closed instead. */
-    static String ask(Socket socket) {
-        return ask(socket, "?");
+    /** The response, or nothing if the connection is closed instead. */
+    static String request(Socket socket) {
+        return request(socket, "?");
     }
 
-    static String ask(Socket socket, String question) {
+    static String request(Socket socket, String question) {
         try {
             socket.getOutputStream().write(question.getBytes(StandardCharsets.ISO_8859_1));
             return line(socket.getInputStream());

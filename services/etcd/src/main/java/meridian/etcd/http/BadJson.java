@@ -1,6 +1,6 @@
 package meridian.etcd.http;
 
-/** A body is not the JSON of the request that its path asks for. */
+/** A body is not valid JSON for its path's request type. */
 final class BadJson extends RuntimeException {
     BadJson(String message) {
         super(message, null, false, false);

@@ -31,13 +31,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection that speaks HTTP/1.1. It answers one request after the other; what comes meanwhile waits, and when too
- * much waits the connection is not read from.
+ * An HTTP/1.1 connection. It serves requests sequentially; pipelined ones are queued, and reading pauses when the queue
+ * is full.
  */
 public final class HttpConnection extends ChannelDuplexHandler {
     private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
 
-    /** How long a client may go on to send a body that was answered already, so that it reads the answer first. */
+    /** How long a client may keep sending a body after its response, so that it can read the response first. */
     private static final long LEFTOVER_SECONDS_MAX = 5;
 
     private final JsonGateway gateway;
@@ -47,15 +47,15 @@ public final class HttpConnection extends ChannelDuplexHandler {
     private Attributes attributes = Attributes.EMPTY;
     private @Nullable HttpTask task;
 
-    /** Is there more of the body of the request that was begun? */
+    /** Whether more of the current request's body is expected. */
     private boolean bodyComes;
 
-    /** The answer was the last one: whatever comes is thrown away. */
+    /** The last response was sent: further input is discarded. */
     private boolean finished;
 
     private @Nullable ChannelPromise closing;
 
-    /** @param place hears when something was asked */
+    /** @param place notified when a request arrives */
     public HttpConnection(JsonGateway gateway, ConnectionLimit.Connection place) {
         this.gateway = gateway;
         this.place = place;
@@ -98,11 +98,11 @@ public final class HttpConnection extends ChannelDuplexHandler {
                 begin(context, request);
             }
             if (part instanceof HttpContent content && task != null) {
-                // First: an answer that is given now is given to a complete request.
+                // First: a response sent now is for a complete request.
                 bodyComes = !(content instanceof LastHttpContent);
                 task.take(content.content());
                 if (!bodyComes && task != null) {
-                    place.asked();
+                    place.requested();
                     task.end();
                 }
             }
@@ -111,11 +111,11 @@ public final class HttpConnection extends ChannelDuplexHandler {
         }
     }
 
-    /** What is no HTTP; whatever stands behind it cannot be understood either. */
+    /** Invalid HTTP; the input after it cannot be parsed either. */
     private void refuse(ChannelHandlerContext context, Throwable cause) {
         LOG.info("{} sent invalid HTTP: {}", Peer.address(attributes), cause.getMessage());
         boolean tooLong = cause instanceof TooLongHttpHeaderException || cause instanceof TooLongHttpLineException;
-        giveUp();
+        abort();
         finished = true;
         var response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1,
@@ -150,7 +150,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
         } else if (!keepsAlive) {
             finish(lastWrite, context::close);
         } else {
-            // Not at once: the answer may have been given while the request was still being looked at.
+            // Deferred: the response may have been sent while the request was still being processed.
             context.executor().execute(() -> proceed(context));
         }
     }
@@ -179,7 +179,7 @@ public final class HttpConnection extends ChannelDuplexHandler {
         waiting.clear();
     }
 
-    private void giveUp() {
+    private void abort() {
         HttpTask current = task;
         task = null;
         if (current != null) {
@@ -198,18 +198,18 @@ public final class HttpConnection extends ChannelDuplexHandler {
     @Override
     public void channelInactive(ChannelHandlerContext context) {
         finished = true;
-        giveUp();
+        abort();
     }
 
     @Override
     public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
         LOG.debug("{}", Peer.address(attributes), cause);
         finished = true;
-        giveUp();
+        abort();
         context.close();
     }
 
-    /** The server stops, and wants what is under way to end well. */
+    /** The server is stopping, and lets in-flight requests finish. */
     @Override
     public void close(ChannelHandlerContext context, ChannelPromise promise) {
         if (task != null && task.isServed() && closing == null) {
@@ -219,12 +219,12 @@ public final class HttpConnection extends ChannelDuplexHandler {
         }
     }
 
-    /** Our own answers begin below this handler, so this is the server's command to stop at once. */
+    /** Our own responses are written below this handler, so this is the server's command to stop immediately. */
     @Override
     public void write(ChannelHandlerContext context, Object command, ChannelPromise promise) {
         ReferenceCountUtil.release(command);
         finished = true;
-        giveUp();
+        abort();
         context.close(promise);
     }
 }

@@ -5,7 +5,7 @@ import meridian.server.config.Description;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
-/** What a connection that speaks HTTP/1.1 is granted. */
+/** Limits of an HTTP/1.1 connection. */
 public record HttpLimits(int waiting, Duration idleMax) {
     public static final HttpLimits DEFAULT = Description.defaults(HttpLimits::read);
 
@@ -15,12 +15,11 @@ public record HttpLimits(int waiting, Duration idleMax) {
                         "http-waiting-max",
                         Kinds.COUNT,
                         "16",
-                        "Requests that a connection which speaks HTTP/1.1 may have waiting behind the one that is served."),
+                        "Maximum pipelined requests queued on an HTTP/1.1 connection."),
                 fields.value(
                         "http-idle-max",
                         Kinds.PERIOD,
                         "1m",
-                        "How long such a connection may be silent while nothing is served on it, and any connection before its"
-                                + " first bytes."));
+                        "Idle timeout of such a connection, and of any connection before its first bytes."));
     }
 }

@@ -17,7 +17,7 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 
-/** The answer to one request: whole, or in parts. Used on the connection's event loop only. */
+/** The response to one request: complete or chunked. Used on the connection's event loop only. */
 final class HttpReply {
     static final String JSON = "application/json";
     static final String PLAIN = "text/plain; charset=utf-8";
@@ -36,13 +36,13 @@ final class HttpReply {
         this.ended = ended;
     }
 
-    /** Hears that the answer is complete. */
+    /** Notified when the response is complete. */
     interface Ended {
-        /** @param lastWrite done when the answer is sent */
+        /** @param lastWrite completes when the response is sent */
         void ended(ChannelFuture lastWrite, boolean keepsAlive);
     }
 
-    /** Has a part been sent? Then it is too late for a status. */
+    /** Whether a part was sent, after which the status cannot change. */
     boolean hasBegun() {
         return begun;
     }
@@ -69,7 +69,7 @@ final class HttpReply {
         return end(context.writeAndFlush(response), keepsAlive);
     }
 
-    /** One more part of an answer that goes well. */
+    /** Sends one more part of a successful response. */
     ChannelFuture part(String text) {
         begin();
         return context.writeAndFlush(new DefaultHttpContent(ByteBufUtil.writeUtf8(context.alloc(), text)));
@@ -99,7 +99,7 @@ final class HttpReply {
         }
     }
 
-    /** Clients of HTTP/1.0 know the end of an answer by the end of the connection. */
+    /** HTTP/1.0 clients detect the end of a response by the connection closing. */
     private boolean canChunk() {
         return version.equals(HttpVersion.HTTP_1_1);
     }
@@ -107,7 +107,7 @@ final class HttpReply {
     private void describe(HttpResponse response, String type) {
         response.headers()
                 .set(HttpHeaderNames.CONTENT_TYPE, type)
-                // Answers are for programs: no browser should see a page in them.
+                // Responses are for programs: no browser should render them as a page.
                 .set("x-content-type-options", "nosniff");
         HttpUtil.setKeepAlive(response.headers(), version, keepsAlive);
     }

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import meridian.etcd.EtcdServer;
+import meridian.base.Version;
 import meridian.server.trace.Tracer;
 
-/** Finds what answers a request. */
+/** Routes a request to its handler. */
 final class HttpRouter {
     private static final String METADATA_PREFIX = "grpc-metadata-";
     private static final Set<String> AS_THEY_ARE =
@@ -27,12 +27,13 @@ final class HttpRouter {
         this.gateway = gateway;
     }
 
-    /** @param drained runs when parts of the request were taken that had to wait */
+    /** @param drained runs when queued parts of the request were consumed */
     HttpTask route(HttpRequest request, JsonCall.Origin origin, Runnable drained) {
         QueryStringDecoder uri = new QueryStringDecoder(request.uri());
         HttpReply reply = origin.reply();
         if (isFromPage(request)) {
-            return page(reply, HttpResponseStatus.FORBIDDEN, "Web pages may not ask this node: leave out the Origin.");
+            return page(
+                    reply, HttpResponseStatus.FORBIDDEN, "Browser requests are not allowed: omit the Origin header.");
         }
         Optional<JsonRoutes.Route> route = gateway.routes().find(uri.path());
         if (route.isPresent()) {
@@ -53,15 +54,15 @@ final class HttpRouter {
     }
 
     /**
-     * A browser says which site a request comes from. No page has business here, and one could otherwise use a node on
-     * loopback that asks nobody for a login. That the site has the node's own name says nothing: its owner decides which
-     * address that name has.
+     * A browser sends the origin of a request. No web page needs this API, and one could otherwise use an
+     * unauthenticated node on loopback. An origin with the node's own name proves nothing: its owner controls the
+     * name's address.
      */
     private static boolean isFromPage(HttpRequest request) {
         return request.headers().contains(HttpHeaderNames.ORIGIN);
     }
 
-    /** What grpc-gateway makes of headers, where a client of ours has use for it. */
+    /** Maps headers to metadata as grpc-gateway does, where our clients need it. */
     private static Metadata metadata(HttpRequest request) {
         Metadata metadata = new Metadata();
         for (Map.Entry<String, String> header : request.headers()) {
@@ -90,22 +91,22 @@ final class HttpRouter {
                 || character == '.';
     }
 
-    private static HttpTask onlyGet(HttpRequest request, HttpReply reply, Runnable answer) {
+    private static HttpTask onlyGet(HttpRequest request, HttpReply reply, Runnable response) {
         return request.method().equals(HttpMethod.GET)
-                ? new PageTask(reply, _ -> answer.run())
+                ? new PageTask(reply, _ -> response.run())
                 : notAllowed(reply, HttpMethod.GET);
     }
 
     private static HttpTask notAllowed(HttpReply reply, HttpMethod allowed) {
-        return new PageTask(reply, answer -> answer.refuseMethod(allowed));
+        return new PageTask(reply, response -> response.refuseMethod(allowed));
     }
 
     private static HttpTask page(HttpReply reply, HttpResponseStatus status, String text) {
-        return new PageTask(reply, answer -> answer.whole(status, HttpReply.PLAIN, text + "\n"));
+        return new PageTask(reply, response -> response.whole(status, HttpReply.PLAIN, text + "\n"));
     }
 
     private static void version(HttpReply reply) {
-        String full = EtcdServer.ETCD_VERSION;
+        String full = Version.ETCD_API;
         String cluster = full.substring(0, full.lastIndexOf('.')) + ".0";
         reply.whole(
                 HttpResponseStatus.OK,
@@ -121,10 +122,7 @@ final class HttpRouter {
                                 origin.reply().whole(HttpResponseStatus.OK, HttpReply.PROMETHEUS, text);
                             } else {
                                 origin.reply()
-                                        .whole(
-                                                HttpResponseStatus.INTERNAL_SERVER_ERROR,
-                                                HttpReply.PLAIN,
-                                                error + "\n");
+                                        .whole(HttpResponseStatus.INTERNAL_SERVER_ERROR, HttpReply.PLAIN, error + "\n");
                             }
                         },
                         origin.loop());

@@ -2,20 +2,20 @@ package meridian.etcd.http;
 
 import io.netty.buffer.ByteBuf;
 
-/** Takes one request and answers it. Used on the connection's event loop only. */
+/** Receives one request and responds to it. Used on the connection's event loop only. */
 interface HttpTask {
-    /** Some of the body. */
+    /** A chunk of the body. */
     void take(ByteBuf part);
 
-    /** There is no more of it. */
+    /** The end of the body. */
     void end();
 
-    /** The client will not hear the answer. */
+    /** The client will not receive the response. */
     void cancel();
 
-    /** Parts of the request that nobody took yet. */
+    /** Unconsumed parts of the request. */
     int waiting();
 
-    /** Is it served already, and not only received? */
+    /** Whether it is being served, not only received. */
     boolean isServed();
 }

@@ -5,9 +5,9 @@ import java.io.ByteArrayOutputStream;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Cuts a body, as it comes in, into the JSON values that stand in it one after the other. */
+/** Incrementally splits a body into its consecutive JSON values. */
 final class JsonBody {
-    /** Only these say where a value ends, and there may be megabytes of others. */
+    /** Only these bytes delimit a value, and there may be megabytes of others. */
     private static final boolean[] SIGNS = new boolean[256];
 
     static {
@@ -26,7 +26,7 @@ final class JsonBody {
         this.valueBytesMax = valueBytesMax;
     }
 
-    /** The values that are whole now. Throws {@link TooLarge}. */
+    /** The values that are now complete. Throws {@link TooLarge}. */
     List<byte[]> take(ByteBuf bytes) {
         byte[] part = new byte[bytes.readableBytes()];
         bytes.readBytes(part);
@@ -73,7 +73,11 @@ final class JsonBody {
         value.write(part, begin, end - begin);
     }
 
-    /** Follows quotes and braces. @return whether a value with braces has ended here */
+    /**
+     * Tracks quotes and braces.
+     *
+     * @return whether a value with braces has ended here
+     */
     private boolean closes(byte next) {
         if (quoted) {
             boolean endsQuote = next == '"' && !escaped;
@@ -89,7 +93,7 @@ final class JsonBody {
                 return false;
             }
         }
-        // A brace too many also ends what it stands in, which then is no JSON.
+        // An extra closing brace also ends the current value, which is then invalid JSON.
         boolean ended = next != '"' && depth <= 0;
         depth = Math.max(0, depth);
         return ended;
@@ -106,7 +110,7 @@ final class JsonBody {
         return character == ' ' || character == '\n' || character == '\r' || character == '\t';
     }
 
-    /** More than may be read. */
+    /** The value exceeds the size limit. */
     static final class TooLarge extends RuntimeException {
         TooLarge(String message) {
             super(message, null, false, false);

@@ -24,22 +24,22 @@ import meridian.etcd.RequestObserver;
 import meridian.etcd.Staleness;
 
 /**
- * A call that came as JSON. Whoever serves it sees a call like those of gRPC: its listener hears of everything on the
- * connection's event loop, and what it does from other threads is done there, in the same order.
+ * A call received as JSON. Its handler sees an ordinary gRPC call: the listener is called on the connection's event
+ * loop, and calls from other threads are executed there, in order.
  */
 public final class JsonCall<Q, R> extends ServerCall<Q, R> {
-    /** What may be on its way to the client before the call is not ready for more; as gRPC has it. */
+    /** Unsent bytes at which the call is no longer ready; as in gRPC. */
     private static final int READY_BYTES = 32 << 10;
 
     private final MethodDescriptor<Q, R> method;
-    private final Descriptor answers;
+    private final Descriptor responses;
     private final Attributes attributes;
     private final EventExecutor loop;
     private final HttpReply reply;
     private final Runnable drained;
     private final RequestObserver.Call observed;
 
-    /** Bytes of messages that were sent here and did not leave for the client yet. */
+    /** Bytes of messages that were sent but not yet written to the client. */
     private final AtomicInteger unsent = new AtomicInteger();
 
     private volatile boolean cancelled;
@@ -50,19 +50,19 @@ public final class JsonCall<Q, R> extends ServerCall<Q, R> {
     private long wanted;
     private boolean complete;
     private boolean over;
-    private String answer = "{}";
+    private String response = "{}";
 
     /** The connection that a call comes from. */
     record Origin(Attributes attributes, EventExecutor loop, HttpReply reply) {}
 
     private JsonCall(
             MethodDescriptor<Q, R> method,
-            Descriptor answers,
+            Descriptor responses,
             Origin origin,
             RequestObserver.Call observed,
             Runnable drained) {
         this.method = method;
-        this.answers = answers;
+        this.responses = responses;
         this.attributes = origin.attributes();
         this.loop = origin.loop();
         this.reply = origin.reply();
@@ -70,17 +70,17 @@ public final class JsonCall<Q, R> extends ServerCall<Q, R> {
         this.observed = observed;
     }
 
-    /** @param drained runs when requests were taken that had to wait */
+    /** @param drained runs when queued requests were consumed */
     static <Q, R> JsonCall<Q, R> open(
             ServerMethodDefinition<Q, R> method,
-            Descriptor answers,
+            Descriptor responses,
             Origin origin,
             Metadata headers,
             RequestObserver observer,
             Runnable drained) {
         RequestObserver.Call observed =
                 observer.began(method.getMethodDescriptor().getFullMethodName(), headers);
-        var call = new JsonCall<>(method.getMethodDescriptor(), answers, origin, observed, drained);
+        var call = new JsonCall<>(method.getMethodDescriptor(), responses, origin, observed, drained);
         call.guarded(() -> call.listener = method.getServerCallHandler().startCall(call, headers));
         return call;
     }
@@ -97,13 +97,13 @@ public final class JsonCall<Q, R> extends ServerCall<Q, R> {
         deliver();
     }
 
-    /** Requests that nobody asked for yet. */
+    /** Received requests that the handler has not requested yet. */
     int waiting() {
         return requests.size();
     }
 
     /**
-     * Ends the call for its server; its client hears what the connection says, or is gone.
+     * Cancels the call for its handler; its client gets the connection's response, or has disconnected.
      *
      * @return whether it was still open
      */
@@ -135,7 +135,7 @@ public final class JsonCall<Q, R> extends ServerCall<Q, R> {
         }
     }
 
-    /** What a service throws is a bug of ours: it ends the call and nothing else. */
+    /** An exception from a service is our bug: it ends only this call. */
     private void guarded(Runnable step) {
         try {
             step.run();
@@ -154,14 +154,14 @@ public final class JsonCall<Q, R> extends ServerCall<Q, R> {
 
     @Override
     public void sendHeaders(Metadata headers) {
-        // There are none that a client of JSON would want, and the status is not known yet.
+        // A JSON client needs none of them, and the status is not known yet.
     }
 
-    /** The text is made here, where nobody else has to wait for a long one. */
+    /** Serialized on the calling thread, where a long message delays no other connection. */
     @Override
     public void sendMessage(R message) {
         byte[] bytes = bytes(message);
-        String text = JsonText.print(answers, bytes);
+        String text = JsonText.print(responses, bytes);
         unsent.addAndGet(bytes.length);
         loop.execute(() -> send(text, bytes.length));
     }
@@ -179,7 +179,7 @@ public final class JsonCall<Q, R> extends ServerCall<Q, R> {
             return;
         }
         if (method.getType().serverSendsOneMessage()) {
-            answer = text;
+            response = text;
         } else {
             reply.part(JsonText.ofStream(text)).addListener(_ -> sent(bytes));
         }
@@ -212,7 +212,7 @@ public final class JsonCall<Q, R> extends ServerCall<Q, R> {
                 ? reply.whole(
                         HttpStatus.of(status.getCode()),
                         HttpReply.JSON,
-                        status.isOk() ? answer : JsonText.error(status),
+                        status.isOk() ? response : JsonText.error(status),
                         headers(trailers))
                 : endStream(status);
         written.addListener(_ -> guarded(listener::onComplete));

@@ -7,9 +7,9 @@ import meridian.etcd.RequestObserver;
 import meridian.etcd.UnfinishedRequests;
 
 /**
- * What serves requests that come as HTTP/1.1.
+ * The gateway for HTTP/1.1 requests.
  *
- * @param messageBytesMax the largest request, as gRPC would carry it
+ * @param messageBytesMax the largest request, in its gRPC encoding
  */
 public record JsonGateway(
         JsonRoutes routes,

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which path calls which method: as etcd's {@code google.api.http} options have it. */
+/** Maps paths to methods, as etcd's {@code google.api.http} options do. */
 public final class JsonRoutes {
     private static final List<String> PREFIXES = List.of("/v3/", "/v3beta/");
 
@@ -66,13 +66,13 @@ public final class JsonRoutes {
 
     private final Map<String, Route> routes = new HashMap<>();
 
-    /** A method, with the names of what goes in and what comes out. */
+    /** A method, with its request and response descriptors. */
     record Route(ServerMethodDefinition<?, ?> method, MethodDescriptor names) {
         boolean takesStream() {
             return !method.getMethodDescriptor().getType().clientSendsOneMessage();
         }
 
-        boolean givesStream() {
+        boolean isStreaming() {
             return !method.getMethodDescriptor().getType().serverSendsOneMessage();
         }
     }
@@ -85,7 +85,7 @@ public final class JsonRoutes {
         METHODS.forEach((path, name) -> {
             ServerMethodDefinition<?, ?> method = served.get(name);
             if (method == null) {
-                throw new IllegalArgumentException("nobody serves " + name);
+                throw new IllegalArgumentException("no handler for " + name);
             }
             Route route = new Route(method, schema.method(name));
             PREFIXES.forEach(prefix -> routes.put(prefix + path, route));

@@ -18,8 +18,8 @@ import java.util.Map;
 import meridian.etcd.service.LaterFields;
 
 /**
- * etcd's methods and messages with the names that JSON needs. What is younger than the stubs we use is added to the
- * stubs' own description: gRPC carries it by number, but in JSON everything has to have a name.
+ * Descriptors of etcd's methods and messages, for JSON. Fields newer than our stubs are added to the stubs'
+ * descriptors: gRPC identifies them by number, but JSON needs names.
  */
 final class JsonSchema {
     private static final String HEADER = ".etcdserverpb.ResponseHeader";
@@ -67,8 +67,8 @@ final class JsonSchema {
         file.getMessageTypeBuilderList().forEach(JsonSchema::addLaterFields);
         file.getServiceBuilderList().forEach(service -> {
             switch (service.getName()) {
-                case "Lease" -> service.addMethod(asked("LeaseLeases"));
-                case "Auth" -> service.addMethod(asked("AuthStatus"));
+                case "Lease" -> service.addMethod(requested("LeaseLeases"));
+                case "Auth" -> service.addMethod(requested("AuthStatus"));
                 default -> {
                     // All of it is in the stubs.
                 }
@@ -127,7 +127,7 @@ final class JsonSchema {
         }
     }
 
-    private static MethodDescriptorProto.Builder asked(String name) {
+    private static MethodDescriptorProto.Builder requested(String name) {
         return MethodDescriptorProto.newBuilder()
                 .setName(name)
                 .setInputType(".etcdserverpb." + name + "Request")

@@ -9,7 +9,7 @@ import meridian.etcd.LargeRequests;
 import meridian.etcd.UnfinishedRequests;
 import org.jspecify.annotations.Nullable;
 
-/** A request that calls a method. What comes as a stream is passed on as it comes, everything else when it is whole. */
+/** An HTTP request that calls a method. Streamed requests are forwarded as they arrive, others when complete. */
 final class JsonTask implements HttpTask {
     private final JsonRoutes.Route route;
     private final Metadata headers;
@@ -26,14 +26,14 @@ final class JsonTask implements HttpTask {
 
     private final UnfinishedRequests.Request unfinished;
 
-    /** @param drained runs when parts of the request were taken that had to wait */
+    /** @param drained runs when queued parts of the request were consumed */
     JsonTask(JsonRoutes.Route route, Metadata headers, JsonCall.Origin origin, JsonGateway gateway, Runnable drained) {
         this.route = route;
         this.headers = headers;
         this.origin = origin;
         this.gateway = gateway;
         this.drained = drained;
-        // Base64 takes a third more than what it says, and whoever writes JSON by hand adds spaces.
+        // Base64 adds a third, and hand-written JSON adds whitespace.
         this.body = new JsonBody(2 * gateway.messageBytesMax());
         this.unfinished = gateway.unfinished().begin(0, () -> origin.loop().execute(() -> refuse(EtcdErrors.TOO_SLOW)));
         if (route.takesStream()) {
@@ -114,7 +114,7 @@ final class JsonTask implements HttpTask {
         try {
             step.run();
         } catch (BadJson e) {
-            // etcd's gateway says so, too, where it reads a stream.
+            // etcd's gateway does the same when it reads a stream.
             refuse((route.takesStream() ? Status.UNKNOWN : Status.INVALID_ARGUMENT).withDescription(e.getMessage()));
         } catch (StatusRuntimeException e) {
             refuse(e.getStatus());

@@ -10,7 +10,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import java.nio.charset.StandardCharsets;
 import meridian.etcd.EtcdErrors;
 
-/** Messages and errors as the JSON that grpc-gateway makes of them, in the version that etcd 3.4 has. */
+/** Converts messages and errors to grpc-gateway's JSON, in the version that etcd 3.4 has. */
 final class JsonText {
     private static final JsonFormat.Parser PARSER = JsonFormat.parser().ignoringUnknownFields();
     private static final JsonFormat.Printer PRINTER =
@@ -18,7 +18,7 @@ final class JsonText {
 
     private JsonText() {}
 
-    /** What a request says, as gRPC would carry it. Throws {@link BadJson}. */
+    /** Converts a request to its gRPC encoding. Throws {@link BadJson}. */
     static byte[] parse(Descriptor type, byte[] json) {
         DynamicMessage.Builder message = DynamicMessage.newBuilder(type);
         try {
@@ -33,7 +33,7 @@ final class JsonText {
         try {
             return PRINTER.print(DynamicMessage.parseFrom(type, message));
         } catch (InvalidProtocolBufferException e) {
-            throw new IllegalStateException("an answer of ours cannot be read", e);
+            throw new IllegalStateException("cannot parse our own response", e);
         }
     }
 

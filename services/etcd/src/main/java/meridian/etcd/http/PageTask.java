@@ -3,7 +3,7 @@ package meridian.etcd.http;
 import io.netty.buffer.ByteBuf;
 import java.util.function.Consumer;
 
-/** A request whose body says nothing. */
+/** A request whose body is ignored. */
 record PageTask(HttpReply reply, Consumer<HttpReply> page) implements HttpTask {
     @Override
     public void take(ByteBuf part) {

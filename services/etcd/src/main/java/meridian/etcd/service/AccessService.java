@@ -32,11 +32,11 @@ import meridian.protocol.RevokeTokenRequest;
 import meridian.protocol.RevokeTokenResponse;
 import meridian.protocol.Token;
 
-/** What etcd does not have: tokens for programs, and permissions on what is no key. */
+/** Meridian's access extensions: API tokens, and permissions on resources other than keys. */
 public final class AccessService {
     private static final long SECONDS_MAX = Duration.ofDays(36_525).toSeconds();
     private static final Status BAD_TIME = Status.INVALID_ARGUMENT.withDescription(
-            "meridian: a token's time is 0, for one without end, or up to " + SECONDS_MAX + " seconds");
+            "meridian: a token's lifetime must be 0, for no expiry, or up to " + SECONDS_MAX + " seconds");
 
     private final Optional<ResourceKinds> kinds;
 
@@ -168,7 +168,7 @@ public final class AccessService {
                 .setUser(token.user())
                 .setTitle(token.title())
                 .setCreatedMillis(token.createdMillis())
-                .setEndsMillis(token.endsMillis())
+                .setEndsMillis(token.expiresMillis())
                 .build();
     }
 }

@@ -28,15 +28,15 @@ final class Alarms {
     }
 
     private static Alarm alarm(AlarmRequest request, Replicator.Status group) {
-        // etcd raises an alarm of member 0, too. Here it is the one that was asked.
+        // etcd also raises an alarm for member 0. Here that means the contacted node.
         NodeId node = request.getMemberID() == 0
                 ? group.self()
                 : Members.find(group.members(), request.getMemberID()).node();
         return new Alarm(node, kind(request.getAlarmValue()));
     }
 
-    /** What there is for a question; for a change, the alarm that was raised or cleared, if it was there. */
-    static List<AlarmMember> answer(AlarmRequest request, Store.StoreStatus before, List<Alarm> now) {
+    /** For a query, all alarms; for a change, the alarm that was raised or cleared, if any. */
+    static List<AlarmMember> respond(AlarmRequest request, Store.StoreStatus before, List<Alarm> now) {
         Replicator.Status group = before.group();
         return switch (request.getAction()) {
             case ACTIVATE -> List.of(translate(group, alarm(request, group)));

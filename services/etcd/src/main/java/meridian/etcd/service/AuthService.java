@@ -67,7 +67,7 @@ public final class AuthService {
                 .addMethod(ServedMethod.of(AuthGrpc.getAuthDisableMethod(), new Unary<>(this::disable, interceptor)))
                 .addMethod(ServedMethod.of(AuthStatus.METHOD, new Unary<>(this::status, interceptor)))
                 .addMethod(ServedMethod.of(
-                        AuthGrpc.getAuthenticateMethod(), Unary.forStrangers(this::authenticate, interceptor)));
+                        AuthGrpc.getAuthenticateMethod(), Unary.unauthenticated(this::authenticate, interceptor)));
     }
 
     private void addUsers(ServerServiceDefinition.Builder service, AuthInterceptor interceptor) {
@@ -95,7 +95,7 @@ public final class AuthService {
     }
 
     private CompletableFuture<AuthEnableResponse> enable(CallContext context, AuthEnableRequest request) {
-        return answer(
+        return respond(
                 context.store().accounts().enable(),
                 header -> AuthEnableResponse.newBuilder().setHeader(header).build());
     }
@@ -132,7 +132,7 @@ public final class AuthService {
 
     private CompletableFuture<AuthUserAddResponse> addUser(CallContext context, AuthUserAddRequest request) {
         String password = LaterFields.isWithoutPassword(request) ? "" : request.getPassword();
-        return answer(
+        return respond(
                 context.store().accounts().addUser(request.getName(), password),
                 header -> AuthUserAddResponse.newBuilder().setHeader(header).build());
     }
@@ -166,7 +166,7 @@ public final class AuthService {
 
     private CompletableFuture<AuthUserChangePasswordResponse> changePassword(
             CallContext context, AuthUserChangePasswordRequest request) {
-        return answer(
+        return respond(
                 context.store().accounts().changePassword(request.getName(), request.getPassword()),
                 header -> AuthUserChangePasswordResponse.newBuilder()
                         .setHeader(header)
@@ -258,10 +258,10 @@ public final class AuthService {
 
     private <R> CompletableFuture<R> change(
             CallContext context, AccessChange change, Function<ResponseHeader, R> response) {
-        return answer(context.store().accounts().change(change), response);
+        return respond(context.store().accounts().change(change), response);
     }
 
-    private <R> CompletableFuture<R> answer(
+    private <R> CompletableFuture<R> respond(
             CompletableFuture<Reply<Long>> changed, Function<ResponseHeader, R> response) {
         return changed.thenApply(outcome ->
                 response.apply(identity.header(EtcdErrors.done(outcome).header())));

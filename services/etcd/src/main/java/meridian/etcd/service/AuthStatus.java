@@ -23,7 +23,7 @@ record AuthStatus(ResponseHeader header, boolean enabled, long revision) {
     private static final int ENABLED = 2;
     private static final int REVISION = 3;
 
-    /** Asks for nothing in particular. */
+    /** An empty request. */
     record Request() {}
 
     private static final class RequestMarshaller implements MethodDescriptor.Marshaller<Request> {

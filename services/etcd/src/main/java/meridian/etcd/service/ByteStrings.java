@@ -8,7 +8,7 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import meridian.base.Bytes;
 
-/** Hands bytes over between protobuf and the store. Both sides never change them, so one array serves both. */
+/** Passes bytes between protobuf and the store without copying; neither side modifies them. */
 final class ByteStrings {
     private ByteStrings() {}
 
@@ -29,7 +29,7 @@ final class ByteStrings {
         return Bytes.wrap(capture.array);
     }
 
-    /** Takes an array that holds the whole string as it is, and collects anything else. */
+    /** Keeps an array that holds the whole string as is, and copies anything else. */
     private static final class Capture extends ByteOutput {
         private final int size;
         private byte[] array = Bytes.EMPTY.array();
@@ -55,23 +55,23 @@ final class ByteStrings {
 
         @Override
         public void write(byte value) {
-            room()[filled++] = value;
+            capacity()[filled++] = value;
         }
 
         @Override
         public void write(byte[] value, int offset, int length) {
-            System.arraycopy(value, offset, room(), filled, length);
+            System.arraycopy(value, offset, capacity(), filled, length);
             filled += length;
         }
 
         @Override
         public void write(ByteBuffer value) {
             int length = value.remaining();
-            value.get(room(), filled, length);
+            value.get(capacity(), filled, length);
             filled += length;
         }
 
-        private byte[] room() {
+        private byte[] capacity() {
             if (array.length == 0) {
                 array = new byte[size];
             }

@@ -27,7 +27,7 @@ import meridian.raft.UnstartedMember;
 import meridian.store.Reply;
 import meridian.store.Store;
 
-/** Who belongs to the cluster. */
+/** etcd's Cluster service: membership. */
 public final class ClusterService {
     private static final Status NO_UPDATE = Status.UNIMPLEMENTED.withDescription(
             "meridian: a member's addresses cannot be changed: remove the member and add it with the new ones");
@@ -35,7 +35,7 @@ public final class ClusterService {
     private final Identity identity;
     private final int portShift;
 
-    /** @param portShift how far the port on which this is served lies behind that of the default space */
+    /** @param portShift the offset of this port from the default space's port */
     public ClusterService(Identity identity, int portShift) {
         this.portShift = portShift;
         this.identity = identity;

@@ -20,21 +20,21 @@ import meridian.etcd.EtcdErrors;
 import meridian.etcd.EtcdException;
 import meridian.store.Reply;
 
-/** What locks and elections have in common on their way between etcd's messages and the recipes. */
+/** Shared translation between etcd's messages and the lock and election recipes. */
 final class Contenders {
-    /** What etcd grants who names no lease. Nobody renews it unless the client finds out which it is. */
+    /** The TTL that etcd grants if no lease is given. It is not renewed unless the client finds out its ID. */
     private static final Duration LEASE_DEFAULT = Duration.ofSeconds(60);
 
     private static final Bytes SEPARATOR = Bytes.utf8("/");
 
     private final Status sessionEnded;
 
-    /** @param sessionEnded what a client hears whose lease ended while it waited */
+    /** @param sessionEnded the error for a client whose lease expired while it waited */
     Contenders(Status sessionEnded) {
         this.sessionEnded = sessionEnded;
     }
 
-    /** The keys under a name, one for each who holds or waits. */
+    /** The keys under a name, one for each holder or waiter. */
     static KeyRange keys(ByteString name) {
         return KeyRange.prefix(ByteStrings.toBytes(name.concat(ByteStrings.of(SEPARATOR))));
     }
@@ -48,7 +48,7 @@ final class Contenders {
                         .thenApply(outcome -> EtcdErrors.done(outcome).value().id());
     }
 
-    /** The recipe writes with the node's own rights, so the caller's are asked before it begins. */
+    /** The recipe writes with the node's own permissions, so the caller's are checked first. */
     <R> WaitingCall.Wait<R> enter(
             CallContext context,
             ByteString name,
@@ -59,14 +59,14 @@ final class Contenders {
                 .thenCompose(_ -> lease(context, lease))
                 .thenApply(enter::apply);
         WaitingCall.Wait<R> wait = waiting(claim, reply -> response.apply(held(reply.value()), reply.header()));
-        return new WaitingCall.Wait<>(inEtcdsWords(wait.answer()), wait.giveUp());
+        return new WaitingCall.Wait<>(inEtcdsWords(wait.reply()), wait.abort());
     }
 
-    /** A call that is answered when the claim has ended. */
+    /** A call that responds when the claim completes. */
     static <T, R> WaitingCall.Wait<R> waiting(CompletableFuture<Claim<T>> claim, Function<Reply.Done<T>, R> response) {
-        CompletableFuture<R> answer =
+        CompletableFuture<R> reply =
                 claim.thenCompose(Claim::outcome).thenApply(outcome -> response.apply(EtcdErrors.done(outcome)));
-        return new WaitingCall.Wait<>(answer, () -> claim.thenAccept(Claim::cancel));
+        return new WaitingCall.Wait<>(reply, () -> claim.thenAccept(Claim::cancel));
     }
 
     private Hold held(Acquisition acquisition) {
@@ -78,11 +78,11 @@ final class Contenders {
     }
 
     /**
-     * etcd's server asks itself as a client here, and passes its own errors on by their text alone. So does this for
-     * mistakes; that nobody leads keeps its code, by which clients know that trying again may help.
+     * etcd's server calls itself as a client here, and passes on only the text of its own errors. This does the same
+     * for client errors; "no leader" keeps its code, from which clients know that a retry may help.
      */
-    static <R> CompletableFuture<R> inEtcdsWords(CompletableFuture<R> answer) {
-        return answer.exceptionally(failure -> {
+    static <R> CompletableFuture<R> inEtcdsWords(CompletableFuture<R> response) {
+        return response.exceptionally(failure -> {
             CallOutcome ending = EtcdErrors.of(failure);
             throw new CompletionException(
                     new EtcdException(new CallOutcome(inEtcdsWords(ending.status()), ending.mayBeDone())));

@@ -12,16 +12,16 @@ import meridian.protocol.AcquireRequest;
 import meridian.protocol.Hold;
 import meridian.protocol.Value;
 
-/** What the requests of coordination say, checked. Throws {@link EtcdException} for what makes no sense in any state. */
+/** Validates coordination requests. Throws {@link EtcdException} for a request that is invalid in any state. */
 final class CoordinationRequests {
-    /** No session lives as long, so nobody's patience needs to; and it is few enough nanoseconds. */
+    /** Longer than any session, and still fits into nanoseconds. */
     private static final Duration TIMEOUT_MAX = Duration.ofDays(36_500);
 
     private CoordinationRequests() {}
 
     static Bytes name(ByteString name) {
         if (name.isEmpty()) {
-            throw invalid("name is empty: say which one you mean");
+            throw invalid("name is empty: specify one");
         }
         return ByteStrings.toBytes(name);
     }
@@ -50,7 +50,7 @@ final class CoordinationRequests {
 
     static meridian.coordination.Hold hold(Hold hold) {
         if (hold.getKey().isEmpty()) {
-            throw invalid("hold is missing, or has no key: give back what Acquire gave");
+            throw invalid("hold is missing, or has no key: pass the result of Acquire");
         }
         return new meridian.coordination.Hold(
                 ByteStrings.toBytes(hold.getKey()),

@@ -2,9 +2,9 @@ package meridian.etcd.service;
 
 import static meridian.etcd.service.CoordinationRequests.hold;
 import static meridian.etcd.service.CoordinationRequests.name;
-import static meridian.etcd.service.CoordinationRequests.timeout;
 import static meridian.etcd.service.CoordinationRequests.positive;
 import static meridian.etcd.service.CoordinationRequests.session;
+import static meridian.etcd.service.CoordinationRequests.timeout;
 import static meridian.etcd.service.CoordinationRequests.value;
 
 import com.google.protobuf.ByteString;
@@ -21,11 +21,11 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.coordination.Acquisition;
 import meridian.coordination.Barrier;
+import meridian.coordination.BarrierResult;
 import meridian.coordination.Claim;
 import meridian.coordination.Coordination;
 import meridian.coordination.FencedLock;
 import meridian.coordination.Latch;
-import meridian.coordination.BarrierResult;
 import meridian.coordination.Semaphore;
 import meridian.coordination.SharedLong;
 import meridian.coordination.SharedReference;
@@ -60,8 +60,8 @@ import meridian.protocol.SetPermitsResponse;
 import meridian.store.Reply;
 
 /**
- * Coordination beyond etcd's services. The recipes write with the node's own rights, so the caller's are asked before
- * they begin.
+ * Coordination beyond etcd's services. The recipes write with the node's own permissions, so the caller's are checked
+ * first.
  */
 public final class CoordinationService {
     private static final Status SESSION_ENDED = Status.NOT_FOUND.withDescription(
@@ -78,17 +78,17 @@ public final class CoordinationService {
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
         Definition definition = new Definition(interceptor);
         definition.waits(CoordinationGrpc.getAcquireMethod(), this::acquire);
-        definition.answers(CoordinationGrpc.getReleaseMethod(), this::release);
-        definition.answers(CoordinationGrpc.getSetPermitsMethod(), this::setPermits);
-        definition.answers(CoordinationGrpc.getGetPermitsMethod(), this::getPermits);
-        definition.answers(CoordinationGrpc.getDrainPermitsMethod(), this::drainPermits);
-        definition.answers(CoordinationGrpc.getSetLatchMethod(), this::setLatch);
-        definition.answers(CoordinationGrpc.getCountDownLatchMethod(), this::countDownLatch);
-        definition.answers(CoordinationGrpc.getGetLatchMethod(), this::getLatch);
+        definition.responses(CoordinationGrpc.getReleaseMethod(), this::release);
+        definition.responses(CoordinationGrpc.getSetPermitsMethod(), this::setPermits);
+        definition.responses(CoordinationGrpc.getGetPermitsMethod(), this::getPermits);
+        definition.responses(CoordinationGrpc.getDrainPermitsMethod(), this::drainPermits);
+        definition.responses(CoordinationGrpc.getSetLatchMethod(), this::setLatch);
+        definition.responses(CoordinationGrpc.getCountDownLatchMethod(), this::countDownLatch);
+        definition.responses(CoordinationGrpc.getGetLatchMethod(), this::getLatch);
         definition.waits(CoordinationGrpc.getAwaitLatchMethod(), this::awaitLatch);
         definition.waits(CoordinationGrpc.getAwaitBarrierMethod(), this::awaitBarrier);
-        definition.answers(CoordinationGrpc.getChangeNumberMethod(), this::changeNumber);
-        definition.answers(CoordinationGrpc.getChangeReferenceMethod(), this::changeReference);
+        definition.responses(CoordinationGrpc.getChangeNumberMethod(), this::changeNumber);
+        definition.responses(CoordinationGrpc.getChangeReferenceMethod(), this::changeReference);
         return definition.service.build();
     }
 
@@ -101,7 +101,7 @@ public final class CoordinationService {
             this.interceptor = interceptor;
         }
 
-        <Q, R> void answers(MethodDescriptor<Q, R> method, Unary.Method<Q, R> served) {
+        <Q, R> void responses(MethodDescriptor<Q, R> method, Unary.Method<Q, R> served) {
             service.addMethod(ServedMethod.of(method, new Unary<>(served, interceptor)));
         }
 
@@ -110,7 +110,9 @@ public final class CoordinationService {
         }
     }
 
-    /** All keys under a name. Whoever may use a lock's keys may also use a semaphore, a latch or a barrier of that name. */
+    /**
+     * All keys under a name. Permission on a lock's keys also covers a semaphore, a latch or a barrier of that name.
+     */
     private static KeyRange under(ByteString name) {
         return Contenders.keys(name);
     }
@@ -176,14 +178,17 @@ public final class CoordinationService {
         return mayEnter(context, request.getName(), request.getSession(), recipe, CoordinationService::acquired);
     }
 
-    /** It does not wait, so there is nothing to give up; whoever goes before the answer does not know whether it holds. */
+    /**
+     * It does not wait, so there is nothing to cancel; a client that disconnects early does not know whether it holds
+     * the lock.
+     */
     private static WaitingCall.Wait<AcquireResponse> tryExclusive(
             CallContext context, AcquireRequest request, FencedLock lock) {
-        CompletableFuture<AcquireResponse> answer = context.may(
+        CompletableFuture<AcquireResponse> response = context.may(
                         Action.READ_WRITE, under(request.getName()), request.getSession())
                 .thenCompose(_ -> lock.tryAcquire(request.getSession()))
                 .thenApply(outcome -> acquired(EtcdErrors.done(outcome).value()));
-        return new WaitingCall.Wait<>(answer, () -> {});
+        return new WaitingCall.Wait<>(response, () -> {});
     }
 
     private static AcquireResponse acquired(Acquisition acquisition) {
@@ -195,7 +200,7 @@ public final class CoordinationService {
         };
     }
 
-    /** Whoever knows the key may let go of it who may also delete it. */
+    /** Any caller that knows the key and may delete it can release it. */
     private CompletableFuture<ReleaseResponse> release(CallContext context, ReleaseRequest request) {
         meridian.coordination.Hold hold = hold(request.getHold());
         FencedLock lock = coordination.lock(hold.key());

@@ -112,7 +112,7 @@ public final class ElectionService {
                 .build();
     }
 
-    /** Whoever does not lead resigns successfully, as in etcd. */
+    /** Resigning succeeds for a non-leader too, as in etcd. */
     private CompletableFuture<ResignResponse> resign(CallContext context, ResignRequest request) {
         LeaderKey leader = named(request.hasLeader(), request.getLeader());
         return Contenders.inEtcdsWords(context.may(Permission.Action.READ_WRITE, keys(leader))
@@ -141,7 +141,7 @@ public final class ElectionService {
         return leader;
     }
 
-    /** The key is the client's word, and need not lie under the name. */
+    /** The key is supplied by the client, and need not be under the name. */
     private static KeyRange keys(LeaderKey leader) {
         return KeyRange.single(ByteStrings.toBytes(leader.getKey()));
     }

@@ -8,7 +8,7 @@ import meridian.etcd.EtcdErrors;
 public final class EtcdPermission {
     private EtcdPermission() {}
 
-    /** Whether etcd knows such permissions; its users have no other resources than keys. */
+    /** Whether etcd can represent the permission; it has no resources other than keys. */
     public static boolean isKnown(Permission permission) {
         return permission.kind().equals(Permission.KEYS);
     }

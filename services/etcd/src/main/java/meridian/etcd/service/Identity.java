@@ -12,7 +12,9 @@ import meridian.raft.Replicator;
 import meridian.store.Reply;
 import meridian.store.Store;
 
-/** Who answers, in etcd's terms: clusters and members are 64-bit numbers, made from their names. */
+/**
+ * The responding node's identity in etcd's terms: cluster and member IDs are 64-bit numbers derived from their names.
+ */
 public final class Identity {
     private static final long UNKNOWN = 0;
 
@@ -40,13 +42,13 @@ public final class Identity {
                 .build();
     }
 
-    /** For answers that the store gives no header for. */
+    /** For responses without a header from the store. */
     ResponseHeader header() {
         Store.StoreStatus status = store.status();
         return header(status.revision(), status.group().term());
     }
 
-    /** The number of this node; while it is no member of the group, that of its name alone. */
+    /** This node's member ID; while it is not a member, derived from its name alone. */
     long self() {
         long known = self;
         return known != UNKNOWN ? known : find();
@@ -63,7 +65,7 @@ public final class Identity {
         return number("node " + group.self());
     }
 
-    /** The number of a member, or 0 if the node is none. */
+    /** A member's ID, or 0 if the node is not a member. */
     public static long number(Replicator.Status group, NodeId node) {
         for (Member member : group.members()) {
             if (member.node().equals(node)) {
@@ -84,7 +86,7 @@ public final class Identity {
             long number = ByteBuffer.wrap(hash).getLong();
             return number == UNKNOWN ? 1 : number;
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 }

@@ -19,17 +19,17 @@ import meridian.store.StoreError;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Renews the leases that a client names. Several renewals wait for the leader at a time, so their answers may overtake
- * each other; each names its lease. A client that does not read its answers is not read from either.
+ * The lease keep-alive stream. Several renewals are in flight at a time, so responses may be reordered; each names its
+ * lease. A client that does not read its responses is not read from either.
  */
 final class KeepAliveStream extends RequestListener<LeaseKeepAliveRequest> implements OpenStream {
     private final ServerCall<?, LeaseKeepAliveResponse> call;
-    private final boolean demandsLeader;
+    private final boolean requiresLeader;
     private final AuthInterceptor interceptor;
     private final Identity identity;
     private final OpenStreams streams;
 
-    /** Guards the call, which only puts what it is given into the connection's queue, and the fields below. */
+    /** Guards the call, which only enqueues on the connection, and the fields below. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private Optional<CallContext> context = Optional.empty();
@@ -40,12 +40,12 @@ final class KeepAliveStream extends RequestListener<LeaseKeepAliveRequest> imple
 
     private KeepAliveStream(
             ServerCall<?, LeaseKeepAliveResponse> call,
-            boolean demandsLeader,
+            boolean requiresLeader,
             AuthInterceptor interceptor,
             Identity identity,
             OpenStreams streams) {
         this.call = call;
-        this.demandsLeader = demandsLeader;
+        this.requiresLeader = requiresLeader;
         this.interceptor = interceptor;
         this.identity = identity;
         this.streams = streams;
@@ -71,7 +71,7 @@ final class KeepAliveStream extends RequestListener<LeaseKeepAliveRequest> imple
 
     private void begin(@Nullable CallContext admitted, @Nullable Throwable error, int requests) {
         if (admitted == null || error != null) {
-            end(EtcdErrors.of(error == null ? new IllegalStateException("nobody was let in") : error)
+            end(EtcdErrors.of(error == null ? new IllegalStateException("the call was not admitted") : error)
                     .status());
             return;
         }
@@ -88,8 +88,8 @@ final class KeepAliveStream extends RequestListener<LeaseKeepAliveRequest> imple
     }
 
     @Override
-    public boolean demandsLeader() {
-        return demandsLeader;
+    public boolean requiresLeader() {
+        return requiresLeader;
     }
 
     @Override
@@ -97,7 +97,7 @@ final class KeepAliveStream extends RequestListener<LeaseKeepAliveRequest> imple
         end(CallOutcome.refused(status), 0);
     }
 
-    /** @param over how many requests of those that wait it is an answer to; of any others nobody knows */
+    /** @param over how many pending requests this responds to; the outcome of any others is unknown */
     private void end(CallOutcome ending, int over) {
         lock.lock();
         try {
@@ -118,15 +118,15 @@ final class KeepAliveStream extends RequestListener<LeaseKeepAliveRequest> imple
         lock.lock();
         try {
             waiting++;
-            // Requests come only once there is a visit, because only then they are asked for.
+            // Requests arrive only once there is a context, because only then are they requested.
             store = context.orElseThrow().store();
         } finally {
             lock.unlock();
         }
-        store.keepAlive(request.getID()).whenComplete((reply, failure) -> answer(request.getID(), reply, failure));
+        store.keepAlive(request.getID()).whenComplete((reply, failure) -> respond(request.getID(), reply, failure));
     }
 
-    private void answer(long id, @Nullable Reply<Store.Lease> reply, @Nullable Throwable failure) {
+    private void respond(long id, @Nullable Reply<Store.Lease> reply, @Nullable Throwable failure) {
         try {
             if (reply == null || failure != null) {
                 throw failure == null ? new IllegalStateException("no answer") : failure;
@@ -181,7 +181,7 @@ final class KeepAliveStream extends RequestListener<LeaseKeepAliveRequest> imple
         proceed();
     }
 
-    /** Takes as many further requests as answers are on their way to a client that reads them, or ends. */
+    /** Requests as many further messages as responses were sent to a reading client, or closes. */
     private void proceed() {
         boolean over;
         lock.lock();

@@ -53,7 +53,7 @@ public final class KvService {
                 .readRecent(
                         Requests.range(request.toBuilder().clearSerializable().build()), maxAge.get())
                 .thenApply(reply -> {
-                    context.tellAge(EtcdErrors.done(reply).value().age());
+                    context.reportAge(EtcdErrors.done(reply).value().age());
                     return replies.range(reply.map(Store.RecentRead::read));
                 });
     }

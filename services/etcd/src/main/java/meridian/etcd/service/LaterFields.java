@@ -11,8 +11,8 @@ import io.etcd.jetcd.api.WatchResponse;
 import meridian.etcd.EtcdErrors;
 
 /**
- * Fields of etcd's messages that are younger than the stubs we use. Protobuf keeps what it does not know, by number;
- * here the numbers have names.
+ * Fields of etcd's messages that are newer than our stubs. Protobuf keeps unknown fields by number; this class names
+ * them.
  */
 public final class LaterFields {
     /** {@code Compare.CompareTarget.LEASE} */
@@ -42,7 +42,7 @@ public final class LaterFields {
         return number(request, WATCH_CREATE_FRAGMENT) != 0;
     }
 
-    /** Says that the rest of the revision follows in the next response. */
+    /** Marks that the rest of the revision follows in the next response. */
     static WatchResponse.Builder asFragment(WatchResponse.Builder response) {
         return response.setUnknownFields(single(WATCH_RESPONSE_FRAGMENT, 1));
     }
@@ -51,7 +51,7 @@ public final class LaterFields {
         return response.setUnknownFields(single(HASH_KV_REVISION, revision));
     }
 
-    /** Says that the user has no password and cannot log in with one. */
+    /** Whether the user has no password and cannot log in with one. */
     static boolean isWithoutPassword(AuthUserAddRequest request) {
         var options = request.getUnknownFields().getField(USER_ADD_OPTIONS).getLengthDelimitedList();
         try {

@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks now and then whether the group has a leader. When it has had none for a while, the streams of clients that
- * demand one end, and the node's health says so. It sees too when permissions have changed, for calls that go on.
+ * Polls whether the group has a leader. After a period without one, it closes the streams that require a leader, and
+ * the node reports unhealthy. It also detects permission changes, for long-running calls.
  */
 public final class LeaderWatch implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatch.class);
@@ -35,7 +35,7 @@ public final class LeaderWatch implements Runnable {
         this.health = health;
     }
 
-    /** The term of the last look, for answers that the store gives no header for. */
+    /** The term at the last poll, for responses without a header from the store. */
     long term() {
         return term;
     }
@@ -44,18 +44,18 @@ public final class LeaderWatch implements Runnable {
         return "true".equals(headers.get(HAS_LEADER));
     }
 
-    /** Does the client want no service without a leader, and is there none? */
+    /** Whether the client requires a leader and there is none. */
     public boolean refuses(Metadata headers) {
         return leaderless && isDemandedBy(headers);
     }
 
-    /** Goes on whatever happens: nobody would start it again. */
+    /** Must not throw: it would not be rescheduled. */
     @Override
     public void run() {
         try {
             poll();
         } catch (RuntimeException e) {
-            LOG.warn("could not see whether the group has a leader", e);
+            LOG.warn("failed to check whether the group has a leader", e);
         }
     }
 
@@ -67,7 +67,7 @@ public final class LeaderWatch implements Runnable {
         }
         Replicator.Status group = status.group();
         term = group.term();
-        boolean led = group.leader().isPresent() && group.sinceLeaderHeard().compareTo(times.leaderTimeout()) <= 0;
+        boolean led = group.leader().isPresent() && group.sinceLeaderContact().compareTo(times.leaderTimeout()) <= 0;
         checksWithoutLeader = led ? 0 : checksWithoutLeader + 1;
         leaderless =
                 times.leaderCheckInterval().multipliedBy(checksWithoutLeader).compareTo(times.leaderTimeout()) >= 0;
@@ -75,7 +75,7 @@ public final class LeaderWatch implements Runnable {
                 HealthStatusManager.SERVICE_NAME_ALL_SERVICES,
                 leaderless ? ServingStatus.NOT_SERVING : ServingStatus.SERVING);
         if (leaderless) {
-            streams.endThoseThatDemandLeader(EtcdErrors.NO_LEADER);
+            streams.closeThoseRequiringLeader(EtcdErrors.NO_LEADER);
         }
     }
 }

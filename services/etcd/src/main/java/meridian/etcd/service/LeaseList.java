@@ -24,7 +24,7 @@ record LeaseList(ResponseHeader header, List<Long> ids) {
     private static final int LEASES = 2;
     private static final int LEASE_ID = 1;
 
-    /** Asks for nothing in particular. */
+    /** An empty request. */
     record Request() {}
 
     private static final class RequestMarshaller implements MethodDescriptor.Marshaller<Request> {

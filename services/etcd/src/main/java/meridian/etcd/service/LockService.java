@@ -62,7 +62,7 @@ public final class LockService {
                 .build();
     }
 
-    /** Whoever knows the key may unlock, as in etcd: the request carries no fence. */
+    /** Any caller that knows the key may unlock, as in etcd: the request carries no fence. */
     private CompletableFuture<UnlockResponse> unlock(CallContext context, UnlockRequest request) {
         KeyRange key = KeyRange.single(ByteStrings.toBytes(request.getKey()));
         if (key.start().isEmpty()) {

@@ -23,10 +23,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import meridian.base.NodeId;
+import meridian.base.Version;
 import meridian.etcd.AuthInterceptor;
 import meridian.etcd.CallContext;
 import meridian.etcd.EtcdErrors;
-import meridian.etcd.EtcdServer;
 import meridian.etcd.EtcdTimes;
 import meridian.etcd.RequestListener;
 import meridian.etcd.ServedMethod;
@@ -37,7 +37,7 @@ import meridian.raft.Role;
 import meridian.store.Reply;
 import meridian.store.Store;
 
-/** What operators ask a node. */
+/** etcd's Maintenance service. */
 public final class MaintenanceService {
     private final Identity identity;
     private final EtcdTimes times;
@@ -73,7 +73,7 @@ public final class MaintenanceService {
         Replicator.Status group = status.group();
         StatusResponse.Builder response = StatusResponse.newBuilder()
                 .setHeader(identity.header(status.revision(), group.term()))
-                .setVersion(EtcdServer.ETCD_VERSION)
+                .setVersion(Version.ETCD_API)
                 .setDbSize(status.sizeOnDisk())
                 .setDbSizeInUse(status.sizeInUse())
                 .setLeader(group.leader()
@@ -103,7 +103,7 @@ public final class MaintenanceService {
             Reply.Done<List<Store.Alarm>> done = EtcdErrors.done(outcome);
             return AlarmResponse.newBuilder()
                     .setHeader(identity.header(done.header()))
-                    .addAllAlarms(Alarms.answer(request, before, done.value()))
+                    .addAllAlarms(Alarms.respond(request, before, done.value()))
                     .build();
         });
     }

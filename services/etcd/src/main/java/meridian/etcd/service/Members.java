@@ -12,7 +12,7 @@ import meridian.raft.Member;
 import meridian.raft.UnstartedMember;
 import meridian.store.Store;
 
-/** Translates members. As in etcd, one is added by the address of its peers, and has a name once it has started. */
+/** Translates members. As in etcd, a member is added by its peer address, and has a name once it has started. */
 public final class Members {
     private Members() {}
 
@@ -52,7 +52,7 @@ public final class Members {
         throw EtcdErrors.because(EtcdErrors.MEMBER_NOT_FOUND);
     }
 
-    /** Where the member of this number is, or will be. */
+    /** The peer address of the member with this ID. */
     static Address peer(Store.Members members, long number) {
         return peers(members)
                 .filter(peer -> Identity.number(peer) == number)
@@ -66,7 +66,7 @@ public final class Members {
                 members.unstarted().stream().map(UnstartedMember::peer));
     }
 
-    /** The member that a request describes, which is none of those there are. */
+    /** The new member that a request describes; it must not exist yet. */
     static UnstartedMember toAdd(MemberAddRequest request, Store.Members members) {
         if (request.getPeerURLsCount() != 1) {
             throw EtcdErrors.because(EtcdErrors.BAD_MEMBER_URLS);

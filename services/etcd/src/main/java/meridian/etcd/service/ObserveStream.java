@@ -21,21 +21,21 @@ import meridian.store.StoreError;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a client who leads, and again when that changes or the leader says something else. A client that reads slowly
- * hears the newest and not everything in between; while nobody leads it hears nothing.
+ * Streams an election's leader to a client, again on each leader change or proclamation. A slow client gets only the
+ * latest state; nothing is sent while there is no leader.
  */
 final class ObserveStream extends RequestListener<LeaderRequest> implements OpenStream, LeaderObserver {
     private final ServerCall<?, LeaderResponse> call;
-    private final boolean demandsLeader;
+    private final boolean requiresLeader;
 
-    /** Until the caller is known: they would stay in memory as long as the call takes. */
+    /** Kept only until the caller is known: they would otherwise stay in memory for the whole call. */
     private Metadata headers;
 
     private final ElectionService service;
     private final AuthInterceptor interceptor;
     private final OpenStreams streams;
 
-    /** Guards the call, which only puts what it is given into the connection's queue, and the fields below. */
+    /** Guards the call, which only enqueues on the connection, and the fields below. */
     private final ReentrantLock lock = new ReentrantLock();
 
     private @Nullable LeaderRequest request;
@@ -53,7 +53,7 @@ final class ObserveStream extends RequestListener<LeaderRequest> implements Open
             OpenStreams streams) {
         this.call = call;
         this.headers = headers;
-        this.demandsLeader = LeaderWatch.isDemandedBy(headers);
+        this.requiresLeader = LeaderWatch.isDemandedBy(headers);
         this.service = service;
         this.interceptor = interceptor;
         this.streams = streams;
@@ -78,8 +78,8 @@ final class ObserveStream extends RequestListener<LeaderRequest> implements Open
     }
 
     @Override
-    public boolean demandsLeader() {
-        return demandsLeader;
+    public boolean requiresLeader() {
+        return requiresLeader;
     }
 
     @Override

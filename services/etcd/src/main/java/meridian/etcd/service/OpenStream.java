@@ -4,16 +4,16 @@ import io.grpc.Status;
 import java.util.Optional;
 import meridian.etcd.CallContext;
 
-/** A stream that stays open until its client or the node ends it. */
+/** A stream that stays open until its client or the node closes it. */
 interface OpenStream {
-    /** Does its client want it to end when nobody leads? */
-    boolean demandsLeader();
+    /** Whether its client wants it closed when there is no leader. */
+    boolean requiresLeader();
 
-    /** Who makes the call, if what he asked for was checked once when it began and has to be checked again. */
+    /** The call's context, if its permissions were checked at the start and must be rechecked. */
     default Optional<CallContext> context() {
         return Optional.empty();
     }
 
-    /** Ends it soon; may come from any thread, and more than once. */
+    /** Closes it soon; may be called from any thread, and more than once. */
     void end(Status status);
 }

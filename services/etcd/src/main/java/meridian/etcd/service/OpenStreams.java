@@ -5,7 +5,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import meridian.etcd.EtcdErrors;
 
-/** The streams that are open, so that they can be counted and ended. */
+/** Registry of open streams, to count and close them. */
 public final class OpenStreams {
     private final int max;
     private final Set<OpenStream> open = ConcurrentHashMap.newKeySet();
@@ -14,7 +14,7 @@ public final class OpenStreams {
         this.max = max;
     }
 
-    /** Is there room for one more? Streams that open at the same moment may exceed the limit by a few. */
+    /** Admits a stream if under the limit. Streams that open concurrently may exceed the limit by a few. */
     boolean admit(OpenStream stream) {
         return open.size() < max && open.add(stream);
     }
@@ -27,7 +27,7 @@ public final class OpenStreams {
         open.forEach(stream -> stream.end(status));
     }
 
-    /** Users, roles or permissions have changed: ends what its caller may no longer do. */
+    /** Users, roles or permissions have changed: closes the streams that are no longer authorized. */
     void checkPermissions() {
         open.forEach(stream -> stream.context()
                 .ifPresent(context -> context.mayStill().whenComplete((_, error) -> {
@@ -38,9 +38,9 @@ public final class OpenStreams {
                 })));
     }
 
-    void endThoseThatDemandLeader(Status status) {
+    void closeThoseRequiringLeader(Status status) {
         open.forEach(stream -> {
-            if (stream.demandsLeader()) {
+            if (stream.requiresLeader()) {
                 stream.end(status);
             }
         });

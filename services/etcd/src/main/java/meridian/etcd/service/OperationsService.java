@@ -31,7 +31,7 @@ public record OperationsService(Operations operations) {
     }
 
     private CompletableFuture<OperationReport> inspect(CallContext context) {
-        // Throws for who has not logged in.
+        // Throws for an unauthenticated client.
         context.store().group();
         return run(Operations.INSPECT, "{}");
     }

@@ -32,13 +32,13 @@ final class Replies {
 
     PutResponse put(Reply<Store.TransactionResult> outcome) {
         Reply.Done<Store.TransactionResult> done = EtcdErrors.done(outcome);
-        Invariant.check(only(done) instanceof Result.Put, "a put was answered with something else");
+        Invariant.check(only(done) instanceof Result.Put, "a put returned an unexpected result");
         return put(identity.header(done.header()), (Result.Put) only(done));
     }
 
     DeleteRangeResponse delete(Reply<Store.TransactionResult> outcome) {
         Reply.Done<Store.TransactionResult> done = EtcdErrors.done(outcome);
-        Invariant.check(only(done) instanceof Result.Delete, "a delete was answered with something else");
+        Invariant.check(only(done) instanceof Result.Delete, "a delete returned an unexpected result");
         return delete(identity.header(done.header()), (Result.Delete) only(done));
     }
 
@@ -86,7 +86,7 @@ final class Replies {
     private static TxnResponse transaction(ResponseHeader header, boolean succeeded, List<Result> results) {
         TxnResponse.Builder response =
                 TxnResponse.newBuilder().setHeader(header).setSucceeded(succeeded);
-        // As etcd does it: the steps' own headers say the revision and nothing else.
+        // As in etcd, the steps' own headers contain only the revision.
         ResponseHeader inner =
                 ResponseHeader.newBuilder().setRevision(header.getRevision()).build();
         for (Result result : results) {

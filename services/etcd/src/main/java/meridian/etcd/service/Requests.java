@@ -19,8 +19,8 @@ import meridian.store.RangeQuery;
 import meridian.store.Transaction;
 
 /**
- * From etcd's requests to the store's. Throws {@link EtcdException} for what the store's records cannot say; all other
- * checks are the store's.
+ * From etcd's requests to the store's. Throws {@link EtcdException} for what the store's records cannot represent; all
+ * other checks are the store's.
  */
 final class Requests {
     private Requests() {}

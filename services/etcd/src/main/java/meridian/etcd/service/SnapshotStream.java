@@ -111,7 +111,7 @@ final class SnapshotStream extends RequestListener<SnapshotRequest> {
         try (StateMachine.Snapshot snapshot = admitted.store().snapshot()) {
             ResponseHeader header = identity.header();
             new SnapshotArchive(Machine.disk()).write(snapshot, (piece, remaining) -> {
-                awaitRoom();
+                awaitCapacity();
                 call.sendMessage(SnapshotResponse.newBuilder()
                         .setHeader(header)
                         .setRemainingBytes(remaining)
@@ -121,7 +121,7 @@ final class SnapshotStream extends RequestListener<SnapshotRequest> {
         }
     }
 
-    private void awaitRoom() {
+    private void awaitCapacity() {
         lock.lock();
         try {
             long nanos = stallMax.toNanos();

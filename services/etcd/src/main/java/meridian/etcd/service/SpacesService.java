@@ -14,7 +14,7 @@ import meridian.protocol.SurveyResponse;
 import meridian.spaces.Spaces;
 import meridian.store.Reply;
 
-/** Makes, shows and deletes spaces. */
+/** Creates, shows and deletes spaces. */
 public record SpacesService(Spaces spaces) {
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
         return ServerServiceDefinition.builder(SpacesGrpc.SERVICE_NAME)
@@ -45,7 +45,7 @@ public record SpacesService(Spaces spaces) {
     }
 
     private CompletableFuture<SurveyResponse> survey(CallContext context) {
-        // Throws for who has not logged in.
+        // Throws for an unauthenticated client.
         context.store().group();
         return spaces.survey();
     }

@@ -16,16 +16,16 @@ import meridian.etcd.Unary;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A method with one request and one answer that may take as long as somebody else holds a lock. Unlike a {@link Unary}
- * one it counts as a stream, and ends when its client goes or the node stops: then what it waits for is given up.
+ * A unary method that may wait as long as another client holds a lock. Unlike a {@link Unary} one it counts as a
+ * stream, and closes when its client disconnects or the node stops, which cancels the wait.
  */
 final class WaitingCall<Q, R> extends RequestListener<Q> implements OpenStream {
     private final Method<Q, R> method;
     private final AuthInterceptor interceptor;
     private final ServerCall<?, R> call;
-    private final boolean demandsLeader;
+    private final boolean requiresLeader;
 
-    /** Until the caller is known: they would stay in memory as long as the call takes. */
+    /** Kept only until the caller is known: they would otherwise stay in memory for the whole call. */
     private Metadata headers;
 
     private final OpenStreams streams;
@@ -48,17 +48,17 @@ final class WaitingCall<Q, R> extends RequestListener<Q> implements OpenStream {
         this.interceptor = interceptor;
         this.call = call;
         this.headers = headers;
-        this.demandsLeader = LeaderWatch.isDemandedBy(headers);
+        this.requiresLeader = LeaderWatch.isDemandedBy(headers);
         this.streams = streams;
     }
 
-    /** What a method does. It must not block. */
+    /** A method's handler. It must not block. */
     interface Method<Q, R> {
         Wait<R> call(CallContext context, Q request);
     }
 
-    /** @param giveUp ends the wait soon, and may come after its end */
-    record Wait<R>(CompletableFuture<R> answer, Runnable giveUp) {}
+    /** @param abort cancels the wait soon; may be called after it has completed */
+    record Wait<R>(CompletableFuture<R> reply, Runnable abort) {}
 
     static <Q, R> ServedMethod.Opening<Q, R> opening(
             Method<Q, R> method, AuthInterceptor interceptor, OpenStreams streams) {
@@ -67,7 +67,7 @@ final class WaitingCall<Q, R> extends RequestListener<Q> implements OpenStream {
             if (interceptor.refuses(headers)) {
                 waiting.end(EtcdErrors.NO_LEADER);
             } else if (streams.admit(waiting)) {
-                // A second one would be a client's mistake, which is only seen by asking for it.
+                // A second message would be a client error, which is only detected by requesting it.
                 call.request(2);
             } else {
                 waiting.end(EtcdErrors.TOO_MANY_REQUESTS);
@@ -77,8 +77,8 @@ final class WaitingCall<Q, R> extends RequestListener<Q> implements OpenStream {
     }
 
     @Override
-    public boolean demandsLeader() {
-        return demandsLeader;
+    public boolean requiresLeader() {
+        return requiresLeader;
     }
 
     @Override
@@ -119,7 +119,7 @@ final class WaitingCall<Q, R> extends RequestListener<Q> implements OpenStream {
         headers = new Metadata();
         interceptor.admit(call, known).whenComplete((admitted, error) -> {
             if (admitted == null || error != null) {
-                end(EtcdErrors.of(error == null ? new IllegalStateException("nobody was let in") : error));
+                end(EtcdErrors.of(error == null ? new IllegalStateException("the call was not admitted") : error));
             } else {
                 context = admitted;
                 begin(admitted, complete);
@@ -144,14 +144,14 @@ final class WaitingCall<Q, R> extends RequestListener<Q> implements OpenStream {
             lock.unlock();
         }
         if (late) {
-            begun.giveUp.run();
+            begun.abort.run();
         }
-        begun.answer.whenComplete(this::answer);
+        begun.reply.whenComplete(this::respond);
     }
 
-    private void answer(@Nullable R response, @Nullable Throwable failure) {
+    private void respond(@Nullable R response, @Nullable Throwable failure) {
         if (response == null) {
-            end(EtcdErrors.of(failure == null ? new IllegalStateException("a method had no answer") : failure));
+            end(EtcdErrors.of(failure == null ? new IllegalStateException("a method returned no response") : failure));
         } else if (finish()) {
             call.sendHeaders(new Metadata());
             call.sendMessage(response);
@@ -159,7 +159,7 @@ final class WaitingCall<Q, R> extends RequestListener<Q> implements OpenStream {
         }
     }
 
-    /** What has begun is given up, but that takes a while, and nobody waits for what becomes of it. */
+    /** A started wait is canceled asynchronously; its outcome is not awaited. */
     @Override
     public void end(Status status) {
         end(context == null ? CallOutcome.refused(status) : CallOutcome.unknown(status));
@@ -168,7 +168,7 @@ final class WaitingCall<Q, R> extends RequestListener<Q> implements OpenStream {
     private void end(CallOutcome ending) {
         if (finish()) {
             close(ending);
-            giveUp();
+            abort();
         }
     }
 
@@ -176,7 +176,7 @@ final class WaitingCall<Q, R> extends RequestListener<Q> implements OpenStream {
         interceptor.close(call, Optional.ofNullable(context), Optional.ofNullable(request), ending);
     }
 
-    private void giveUp() {
+    private void abort() {
         Wait<R> begun;
         lock.lock();
         try {
@@ -185,7 +185,7 @@ final class WaitingCall<Q, R> extends RequestListener<Q> implements OpenStream {
             lock.unlock();
         }
         if (begun != null) {
-            begun.giveUp.run();
+            begun.abort.run();
         }
     }
 
@@ -194,7 +194,7 @@ final class WaitingCall<Q, R> extends RequestListener<Q> implements OpenStream {
         end(Status.CANCELLED);
     }
 
-    /** True for the first one who ends the call. */
+    /** True for the first caller only. */
     private boolean finish() {
         lock.lock();
         try {

@@ -6,23 +6,23 @@ import meridian.store.Store;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
 
-/** One watch of a stream. Belongs to the stream's turns, except for {@link #queued}. */
+/** One watch of a stream. Confined to the stream's turns, except for {@link #queued}. */
 final class Watch {
     final long id;
     final boolean wantsProgress;
     final boolean wantsFragments;
     final Watcher watcher;
 
-    /** Is it in the stream's queue of watches that may have something? Set by whoever puts it there. */
+    /** Whether it is in the stream's ready queue. Set by the thread that enqueues it. */
     final AtomicBoolean queued = new AtomicBoolean();
 
-    /** Nothing was sent since progress was last told. */
+    /** Nothing was sent since the last progress notification. */
     boolean quiet;
 
-    /** The client is to be told how far the watch is once it has nothing more. */
+    /** A progress notification is due once the watch has no more events. */
     boolean owesProgress;
 
-    /** Everything up to here was looked at. */
+    /** Everything up to this revision was scanned. */
     long seen;
 
     /** @param ready called from any thread, possibly before the constructor returns */

@@ -11,9 +11,9 @@ import meridian.store.StoreError;
 import meridian.store.WatchEvent;
 import meridian.store.Watcher;
 
-/** Builds what a watch stream sends. */
+/** Builds a watch stream's responses. */
 public final class WatchReplies {
-    /** The id in answers that belong to no watch, or to all of the stream. */
+    /** The ID in responses that belong to no watch, or to the whole stream. */
     static final long NO_WATCH = -1;
 
     private final Identity identity;
@@ -63,7 +63,7 @@ public final class WatchReplies {
         return response(watchId, revision).build();
     }
 
-    /** How far a stream without watches is: as far as the store. */
+    /** The progress of a stream without watches is the store's revision. */
     WatchResponse progressOfStore() {
         return WatchResponse.newBuilder()
                 .setHeader(identity.header())
@@ -71,7 +71,7 @@ public final class WatchReplies {
                 .build();
     }
 
-    /** One response, or several when the client wants large ones in pieces. */
+    /** One response, or several if the client wants large ones in fragments. */
     List<WatchResponse> events(Watch watch, Watcher.Batch batch) {
         List<Event> events = new ArrayList<>(batch.events().size());
         for (WatchEvent event : batch.events()) {

@@ -19,7 +19,7 @@ import meridian.etcd.RequestListener;
 import meridian.etcd.ServedMethod;
 import meridian.server.EventLoops;
 
-/** Watches. What the streams have in common. */
+/** etcd's Watch service: the state shared by all streams. */
 public final class WatchService {
     private final AuthInterceptor interceptor;
     private final WatchReplies replies;

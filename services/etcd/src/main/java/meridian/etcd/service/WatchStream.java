@@ -28,21 +28,21 @@ import meridian.store.Watcher;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A client's stream of watches. Whatever happens to it (a request, events, room in the connection, the end) is noted
- * and signalled; {@link SerialTask} do all the work and own all the state.
+ * A client's stream of watches. Every event (a request, watch events, writability, close) is recorded and signalled; a
+ * {@link SerialTask} does all the work and owns all the state.
  *
- * <p>A client that does not read costs what the connection holds back plus one batch: events are pulled from the
- * watchers, and requests from the client, only while there is room to send.
+ * <p>A client that does not read costs the connection's buffer plus one batch: events are pulled from the watchers, and
+ * requests from the client, only while the call is ready to send.
  */
 final class WatchStream extends RequestListener<WatchRequest> implements OpenStream {
-    /** Requests that are taken from the connection before the first of them is answered. */
+    /** Requests read from the connection before the first of them gets its response. */
     private static final int REQUESTS_WAITING_MAX = 16;
 
-    /** Batches sent in one turn, so that one stream does not keep the event loop from the others. */
+    /** Batches sent in one turn, so that one stream does not monopolize the event loop. */
     private static final int BATCHES_PER_TURN_MAX = 64;
 
     private final ServerCall<?, WatchResponse> call;
-    private final boolean demandsLeader;
+    private final boolean requiresLeader;
     private final WatchService service;
     private final WatchReplies replies;
     private final SerialTask turns;
@@ -51,7 +51,7 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
     private volatile @Nullable CallContext context;
     private final Queue<WatchRequest> requests = new ConcurrentLinkedQueue<>();
 
-    /** Watches that may have something, each at most once. */
+    /** Watches that may have events, each at most once. */
     private final Queue<Watch> ready = new ConcurrentLinkedQueue<>();
 
     private volatile boolean progressDue;
@@ -61,13 +61,13 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
     private final Map<Long, Watch> watches = new HashMap<>();
     private boolean begun;
     private Optional<Future<?>> progressTimer = Optional.empty();
-    private boolean progressAsked;
+    private boolean progressRequested;
     private boolean finished;
     private long nextId;
 
-    WatchStream(ServerCall<?, WatchResponse> call, boolean demandsLeader, WatchService service) {
+    WatchStream(ServerCall<?, WatchResponse> call, boolean requiresLeader, WatchService service) {
         this.call = call;
-        this.demandsLeader = demandsLeader;
+        this.requiresLeader = requiresLeader;
         this.service = service;
         this.replies = service.replies();
         this.turns = service.turns(this::turn);
@@ -84,8 +84,8 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
     }
 
     @Override
-    public boolean demandsLeader() {
-        return demandsLeader;
+    public boolean requiresLeader() {
+        return requiresLeader;
     }
 
     @Override
@@ -128,13 +128,13 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
         }
         try {
             welcome();
-            answerRequests();
+            handleRequests();
             if (mayBlock) {
                 sendFromDisk();
             } else {
                 sendFromMemory();
             }
-            tellProgress();
+            sendProgress();
         } catch (RuntimeException e) {
             finish(EtcdErrors.of(e).status());
         }
@@ -162,22 +162,22 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
         service.interceptor().close(call, Optional.ofNullable(context), Optional.empty(), CallOutcome.refused(status));
     }
 
-    private void answerRequests() {
+    private void handleRequests() {
         while (call.isReady()) {
             WatchRequest request = requests.poll();
             if (request == null) {
                 return;
             }
-            answer(request);
+            respond(request);
             call.request(1);
         }
     }
 
-    private void answer(WatchRequest request) {
+    private void respond(WatchRequest request) {
         switch (request.getRequestUnionCase()) {
             case CREATE_REQUEST -> create(request.getCreateRequest());
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
-            case PROGRESS_REQUEST -> askProgress();
+            case PROGRESS_REQUEST -> requestProgress();
             case REQUESTUNION_NOT_SET -> {
                 // etcd ignores it too: a request that a later version of the protocol may know.
             }
@@ -210,7 +210,7 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
     }
 
     private void begin(long id, WatchCreateRequest request, WatchQuery query) {
-        Store store = Objects.requireNonNull(context, "requests come once somebody was let in")
+        Store store = Objects.requireNonNull(context, "requests arrive only after admission")
                 .store();
         Watch watch = new Watch(
                 id, request.getProgressNotify(), LaterFields.wantsFragments(request), store, query, this::wake);
@@ -290,19 +290,19 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
         call.sendMessage(replies.ended(watch, why));
     }
 
-    /** Every watch is looked at again, so that the answer says how far the stream is now. */
-    private void askProgress() {
-        progressAsked = true;
+    /** Polls every watch again, so that the response reports the stream's current progress. */
+    private void requestProgress() {
+        progressRequested = true;
         watches.values().forEach(this::wake);
     }
 
-    private void tellProgress() {
+    private void sendProgress() {
         if (progressDue) {
             progressDue = false;
             watches.values().forEach(this::noteQuiet);
         }
-        if (progressAsked && ready.isEmpty() && onDisk.isEmpty() && call.isReady()) {
-            progressAsked = false;
+        if (progressRequested && ready.isEmpty() && onDisk.isEmpty() && call.isReady()) {
+            progressRequested = false;
             call.sendMessage(
                     watches.isEmpty()
                             ? replies.progressOfStore()

@@ -2,7 +2,7 @@ package meridian.etcd.snapshot;
 
 import java.nio.ByteBuffer;
 
-/** Numbers of bbolt's file format, as its {@code page.go} and {@code db.go} have them. All are little-endian. */
+/** Constants of bbolt's file format, from its {@code page.go} and {@code db.go}. All are little-endian. */
 final class Bolt {
     static final int MAGIC = 0xED0CDAED;
     static final int VERSION = 2;
@@ -18,13 +18,13 @@ final class Bolt {
     static final int META = 0x04;
     static final int FREELIST = 0x10;
 
-    /** Size of what stands in a page for each of its elements, besides key and value. */
+    /** Size of an element header in a page, besides key and value. */
     static final int ELEMENT = 16;
 
     /** On an element of a leaf: its value is a bucket. */
     static final int IS_BUCKET = 0x01;
 
-    /** A bucket's root page and sequence; a bucket without a root page has its only page behind them. */
+    /** A bucket's root page and sequence; a bucket without a root page has its only page inline after them. */
     static final int BUCKET = 16;
 
     private static final long FNV_OFFSET = 0xcbf29ce484222325L;

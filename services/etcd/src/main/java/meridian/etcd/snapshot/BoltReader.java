@@ -14,19 +14,19 @@ import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.store.rocks.BrokenSnapshot;
 
-/** Reads the buckets of a bbolt file that nobody writes. What contradicts itself is {@link BrokenSnapshot}. */
+/** Reads the buckets of a bbolt file that is not being written. Inconsistencies throw {@link BrokenSnapshot}. */
 final class BoltReader {
     private static final int PAGE_MAX = 1 << 16;
     private static final int PAGE_MIN = 512;
     private static final int DEPTH_MAX = 32;
-    /** Of a page with what runs over from it: etcd takes requests of some MiB. */
+    /** Of a page with its overflow pages: etcd accepts requests of several MiB. */
     private static final long SPAN_MAX = 1L << 30;
 
     private final Disk disk;
     private final Path file;
     private final Meta meta;
 
-    /** Each page is in the tree once, so whoever sees more than there are goes round in circles. */
+    /** Each page is in the tree once, so visiting more than exist means a cycle. */
     private long pagesLeft;
 
     BoltReader(Disk disk, Path file) {
@@ -37,7 +37,7 @@ final class BoltReader {
 
     private record Meta(int pageSize, long root, long end, long transaction) {}
 
-    /** Does the file begin like one of bbolt's? */
+    /** Whether the file starts like a bbolt file. */
     static boolean isOne(Disk disk, Path file) {
         byte[] start = disk.read(file, 0, Bolt.PAGE_HEADER + Integer.BYTES);
         return start.length == Bolt.PAGE_HEADER + Integer.BYTES && buffer(start).getInt(Bolt.PAGE_HEADER) == Bolt.MAGIC;
@@ -73,12 +73,12 @@ final class BoltReader {
                 : Optional.empty();
     }
 
-    /** The bytes that belong to the database; a snapshot has a checksum behind them. */
+    /** The size of the database; a snapshot has a checksum after it. */
     long end() {
         return meta.end * meta.pageSize;
     }
 
-    /** All keys and values of a bucket, in order; none if it is not there. */
+    /** All keys and values of a bucket, in order; none if it does not exist. */
     void forEach(String bucket, BiConsumer<Bytes, Bytes> consumer) {
         Bytes name = Bytes.utf8(bucket);
         pagesLeft = meta.end;
@@ -128,7 +128,7 @@ final class BoltReader {
         return Bytes.wrap(bytes);
     }
 
-    /** With what runs over from it into the next ones. */
+    /** Including its overflow pages. */
     private ByteBuffer page(long id) {
         if (id < 2 || id >= meta.end || pagesLeft-- <= 0) {
             throw new BrokenSnapshot(file, "a page is missing, or there twice");

@@ -12,8 +12,8 @@ import meridian.base.Bytes;
 import meridian.base.Disk;
 
 /**
- * Writes a bbolt file from front to back, bucket by bucket, each key behind the one before it. The first pages say
- * where all others are, so these go into a draft, and the file is put together at the end.
+ * Writes a bbolt file sequentially, bucket by bucket, in key order. The first pages reference all others, so those go
+ * into a temporary file, and the result is assembled at the end.
  */
 final class BoltWriter implements AutoCloseable {
     private static final int PAGE = 4096;
@@ -36,14 +36,14 @@ final class BoltWriter implements AutoCloseable {
         disk.hide(draft);
     }
 
-    /** What a page lists. A branch has a page where a leaf has a value. */
+    /** A page element. A branch has a page where a leaf has a value. */
     private record Element(Bytes key, Bytes value, long page) {
         int bytes() {
             return Bolt.ELEMENT + key.length() + value.length();
         }
     }
 
-    /** The keys and values of one bucket; it is there once it is closed. */
+    /** The keys and values of one bucket; it exists once it is closed. */
     final class Bucket implements AutoCloseable {
         private final Bytes name;
         private final List<Level> levels = new ArrayList<>();
@@ -62,7 +62,7 @@ final class BoltWriter implements AutoCloseable {
                 levels.add(new Level(Bolt.BRANCH));
             }
             Level level = levels.get(depth);
-            if (!level.hasRoomFor(element)) {
+            if (!level.hasCapacityFor(element)) {
                 add(depth + 1, level.write());
             }
             level.add(element);
@@ -95,7 +95,7 @@ final class BoltWriter implements AutoCloseable {
             this.kind = kind;
         }
 
-        boolean hasRoomFor(Element element) {
+        boolean hasCapacityFor(Element element) {
             return elements.isEmpty() || bytes + element.bytes() <= PAGE;
         }
 
@@ -104,7 +104,7 @@ final class BoltWriter implements AutoCloseable {
             bytes += element.bytes();
         }
 
-        /** Returns how the level above lists the page. */
+        /** Returns the page's element for the parent level. */
         Element write() {
             long id = next;
             byte[] page = page(id, kind, elements, 0);
@@ -121,7 +121,7 @@ final class BoltWriter implements AutoCloseable {
         return new Bucket(name);
     }
 
-    /** One element that is larger than a page runs over into the next ones. */
+    /** An element larger than a page overflows into the next ones. */
     private static byte[] page(long id, int kind, List<Element> elements, int flags) {
         int used = Bolt.PAGE_HEADER + elements.stream().mapToInt(Element::bytes).sum();
         int count = Math.max(1, (used + PAGE - 1) / PAGE);
@@ -154,7 +154,7 @@ final class BoltWriter implements AutoCloseable {
         return ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
     }
 
-    /** Gives away the whole file, piece by piece. */
+    /** Emits the whole file in chunks. */
     void finish(Consumer<byte[]> sink) {
         pages.close();
         sink.accept(meta(0));

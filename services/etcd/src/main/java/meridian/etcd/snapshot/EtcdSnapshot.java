@@ -26,8 +26,8 @@ import meridian.store.rocks.BrokenSnapshot;
 import meridian.store.state.ContentSink;
 
 /**
- * A snapshot that etcd made: {@code etcdctl snapshot save} copies the database file and puts its SHA-256 behind it. The
- * file of a stopped member will do, too.
+ * An etcd snapshot: {@code etcdctl snapshot save} copies the database file and appends its SHA-256. The database file
+ * of a stopped member works too.
  */
 public final class EtcdSnapshot {
     private static final int DIGEST = 32;
@@ -47,7 +47,7 @@ public final class EtcdSnapshot {
         return BoltReader.isOne(disk, file);
     }
 
-    /** Reads the whole file. Throws {@link BrokenSnapshot} unless it is what was written. */
+    /** Reads the whole file. Throws {@link BrokenSnapshot} if it is corrupt. */
     public void check() {
         digest(new BoltReader(disk, file));
     }
@@ -75,11 +75,11 @@ public final class EtcdSnapshot {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has SHA-256", e);
+            throw new IllegalStateException("every JDK has SHA-256", e);
         }
     }
 
-    /** Gives away all that clients put there. */
+    /** Exports all client data. */
     public void read(ContentSink sink) {
         BoltReader reader = new BoltReader(disk, file);
         byte[] digest = digest(reader);
@@ -101,7 +101,10 @@ public final class EtcdSnapshot {
         sink.finish(compacted[0]);
     }
 
-    /** Who restores the same file on several machines gets the same state on each, and whoever has the file has all. */
+    /**
+     * Deterministic, so that restoring the same file on several machines gives the same state; the file contains all
+     * data anyway.
+     */
     private static Bytes tokenKey(byte[] digest) {
         MessageDigest sha = sha256();
         sha.update("what signs tokens".getBytes(StandardCharsets.UTF_8));
@@ -111,7 +114,7 @@ public final class EtcdSnapshot {
     private static void role(Role role, ContentSink sink) {
         String name = role.getName().toStringUtf8();
         if (name.equals("root")) {
-            return; // It is there from the beginning, and may do everything.
+            return; // It always exists, and has all permissions.
         }
         sink.access(new AccessChange.AddRole(name));
         role.getKeyPermissionList()
@@ -134,7 +137,7 @@ public final class EtcdSnapshot {
         user.getRolesList().forEach(role -> sink.access(new AccessChange.GrantRole(name, role)));
     }
 
-    /** Its time begins anew. The message is not among those that clients know. */
+    /** Its TTL restarts. The message is not among those that clients know. */
     private Store.Lease lease(Bytes row) {
         try {
             CodedInputStream in = CodedInputStream.newInstance(row.array());

@@ -28,10 +28,10 @@ import meridian.store.WatchEvent;
 import meridian.store.state.ContentSink;
 
 /**
- * Writes what a store holds as a snapshot that {@code etcdctl snapshot restore} takes.
+ * Writes a store's content as a snapshot for {@code etcdctl snapshot restore}.
  *
- * <p>etcd knows no other hashes of passwords than bcrypt's. Users whose password was set here have none there, and if
- * root is one of them access control is off, since nobody could turn it off.
+ * <p>etcd supports only bcrypt password hashes. Users whose password was set here have none there, and if root is one
+ * of them access control is off, since it could not be turned off otherwise.
  */
 public final class EtcdSnapshotWriter implements ContentSink, AutoCloseable {
     private static final String ROOT = "root";
@@ -133,7 +133,7 @@ public final class EtcdSnapshotWriter implements ContentSink, AutoCloseable {
         return Bytes.wrap(key.array());
     }
 
-    /** Writes the file, which is there whole or not at all. */
+    /** Writes the file atomically. */
     @Override
     public void finish(long compactedRevision) {
         keys.close();
@@ -165,7 +165,7 @@ public final class EtcdSnapshotWriter implements ContentSink, AutoCloseable {
             bucket.put(Bytes.utf8("authRevision"), number(1L + users.size() + roles.size()));
         }
         if (root != null) {
-            // etcd has a row also for the role that may do everything.
+            // etcd also has a row for the root role.
             roles.putIfAbsent(ROOT, Role.newBuilder().setName(ByteString.copyFromUtf8(ROOT)));
         }
         try (BoltWriter.Bucket bucket = bolt.bucket("authRoles")) {

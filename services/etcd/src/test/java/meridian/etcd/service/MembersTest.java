@@ -43,7 +43,7 @@ class MembersTest {
                 "http://10.0.0.4:99999",
                 ""
             })
-    void what_is_no_address_of_a_peer_is_refused(String url) {
+    void an_invalid_peer_address_is_refused(String url) {
         assertThatThrownBy(() -> added(url)).hasMessage("etcdserver: given member URLs are invalid");
     }
 
@@ -54,7 +54,7 @@ class MembersTest {
     }
 
     @Test
-    void a_member_keeps_its_number_when_it_starts() {
+    void a_member_keeps_its_id_when_it_starts() {
         UnstartedMember before = new UnstartedMember(N1.peer(), true);
         assertThat(Members.translate(before).getID())
                 .isEqualTo(Members.translate(N1).getID());
@@ -62,11 +62,11 @@ class MembersTest {
     }
 
     @Test
-    void a_member_is_told_with_its_addresses() {
-        io.etcd.jetcd.api.Member told = Members.translate(N1);
-        assertThat(told.getName()).isEqualTo("n1");
-        assertThat(told.getPeerURLsList()).containsExactly("http://127.0.0.1:4001");
-        assertThat(told.getClientURLsList()).containsExactly(N1.client());
-        assertThat(told.getID()).isEqualTo(Identity.number(N1.peer()));
+    void a_member_is_reported_with_its_addresses() {
+        io.etcd.jetcd.api.Member reported = Members.translate(N1);
+        assertThat(reported.getName()).isEqualTo("n1");
+        assertThat(reported.getPeerURLsList()).containsExactly("http://127.0.0.1:4001");
+        assertThat(reported.getClientURLsList()).containsExactly(N1.client());
+        assertThat(reported.getID()).isEqualTo(Identity.number(N1.peer()));
     }
 }

@@ -82,7 +82,7 @@ class RequestsTest {
     }
 
     @Test
-    void an_order_that_nobody_knows_is_refused() {
+    void an_unknown_sort_order_is_refused() {
         RangeRequest byTarget = get("k").toBuilder().setSortTargetValue(9).build();
         RangeRequest byOrder = get("k").toBuilder().setSortOrderValue(9).build();
         for (RangeRequest request : List.of(byTarget, byOrder)) {
@@ -174,7 +174,7 @@ class RequestsTest {
         return new Comparison(range, target, relation, number, Bytes.EMPTY);
     }
 
-    /** As a client with younger stubs sends it. */
+    /** As a client with newer stubs sends it. */
     private static Compare ofLease(Compare.Builder compare, long lease) {
         UnknownFieldSet.Field value =
                 UnknownFieldSet.Field.newBuilder().addVarint(lease).build();

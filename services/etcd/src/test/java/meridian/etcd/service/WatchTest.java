@@ -1,10 +1,10 @@
 package meridian.etcd.service;
 
-import static meridian.etcd.Messages.askProgress;
 import static meridian.etcd.Messages.begin;
 import static meridian.etcd.Messages.bytes;
 import static meridian.etcd.Messages.cancel;
 import static meridian.etcd.Messages.delete;
+import static meridian.etcd.Messages.requestProgress;
 import static meridian.etcd.Messages.step;
 import static meridian.etcd.Messages.watch;
 import static meridian.etcd.Messages.watchPrefix;
@@ -60,16 +60,16 @@ class WatchTest {
         return client.kv().put(Messages.put(key, value)).getHeader().getRevision();
     }
 
-    private WatchResponse ask(io.etcd.jetcd.api.WatchRequest request) {
+    private WatchResponse request(io.etcd.jetcd.api.WatchRequest request) {
         stream.send(request);
         return stream.next();
     }
 
     @Test
     void a_stream_carries_many_watches_with_ids_of_their_own() {
-        assertThat(ask(begin(watch("a"))).getWatchId()).isZero();
-        assertThat(ask(begin(withId(watch("b"), 1))).getWatchId()).isEqualTo(1);
-        assertThat(ask(begin(watch("c"))).getWatchId()).isEqualTo(2);
+        assertThat(request(begin(watch("a"))).getWatchId()).isZero();
+        assertThat(request(begin(withId(watch("b"), 1))).getWatchId()).isEqualTo(1);
+        assertThat(request(begin(watch("c"))).getWatchId()).isEqualTo(2);
         put("b", "1");
         put("c", "1");
         assertThat(stream.next().getWatchId()).isEqualTo(1);
@@ -77,9 +77,9 @@ class WatchTest {
     }
 
     @Test
-    void an_id_that_is_taken_is_refused_and_harms_nobody() {
-        ask(begin(withId(watch("a"), 7)));
-        WatchResponse refused = ask(begin(withId(watch("b"), 7)));
+    void a_duplicate_id_is_refused_without_affecting_other_watches() {
+        request(begin(withId(watch("a"), 7)));
+        WatchResponse refused = request(begin(withId(watch("b"), 7)));
         assertThat(refused.getCreated()).isTrue();
         assertThat(refused.getCanceled()).isTrue();
         assertThat(refused.getWatchId()).isEqualTo(-1);
@@ -90,7 +90,7 @@ class WatchTest {
 
     @Test
     void a_range_that_ends_before_it_begins_is_refused() {
-        WatchResponse refused = ask(begin(watch("z").setRangeEnd(bytes("a"))));
+        WatchResponse refused = request(begin(watch("z").setRangeEnd(bytes("a"))));
         assertThat(refused.getCanceled()).isTrue();
         assertThat(refused.getCancelReason()).isEqualTo("mvcc: watcher range is empty");
     }
@@ -98,15 +98,15 @@ class WatchTest {
     @Test
     void more_watches_than_allowed_are_refused() {
         for (int i = 0; i < WATCHES_MAX; i++) {
-            assertThat(ask(begin(watch("a"))).getCanceled()).isFalse();
+            assertThat(request(begin(watch("a"))).getCanceled()).isFalse();
         }
-        assertThat(ask(begin(watch("a"))).getCancelReason()).isEqualTo("etcdserver: too many requests");
+        assertThat(request(begin(watch("a"))).getCancelReason()).isEqualTo("etcdserver: too many requests");
     }
 
     @Test
     void more_streams_than_allowed_are_refused() {
         List<WatchClient> others = new ArrayList<>();
-        ask(begin(watch("a")));
+        request(begin(watch("a")));
         for (int i = 0; i < 2; i++) {
             WatchClient other = WatchClient.of(fixture.channel());
             other.send(begin(watch("a")));
@@ -120,11 +120,11 @@ class WatchTest {
     }
 
     @Test
-    void a_canceled_watch_tells_nothing_more() {
-        ask(begin(withId(watch("a"), 1)));
-        ask(begin(withId(watch("a"), 2)));
+    void a_canceled_watch_delivers_nothing_more() {
+        request(begin(withId(watch("a"), 1)));
+        request(begin(withId(watch("a"), 2)));
         stream.send(cancel(99));
-        WatchResponse canceled = ask(cancel(1));
+        WatchResponse canceled = request(cancel(1));
         assertThat(canceled.getWatchId()).isEqualTo(1);
         assertThat(canceled.getCanceled()).isTrue();
         put("a", "1");
@@ -134,9 +134,9 @@ class WatchTest {
     }
 
     @Test
-    void filters_and_previous_values_are_as_asked_for() {
-        ask(begin(withId(watch("a").addFilters(FilterType.NOPUT).setPrevKv(true), 1)));
-        ask(begin(withId(watch("a").addFilters(FilterType.NODELETE), 2)));
+    void filters_and_previous_values_work_as_requested() {
+        request(begin(withId(watch("a").addFilters(FilterType.NOPUT).setPrevKv(true), 1)));
+        request(begin(withId(watch("a").addFilters(FilterType.NODELETE), 2)));
         long revision = put("a", "old");
         Event created = stream.events(1).getFirst();
         assertThat(created.getType()).isEqualTo(Event.EventType.PUT);
@@ -155,22 +155,23 @@ class WatchTest {
         long old = put("a", "1");
         long now = put("a", "2");
         client.kv().compact(CompactionRequest.newBuilder().setRevision(now).build());
-        assertThat(ask(begin(watch("a").setStartRevision(old))).getCreated()).isTrue();
+        assertThat(request(begin(watch("a").setStartRevision(old))).getCreated())
+                .isTrue();
         WatchResponse canceled = stream.next();
         assertThat(canceled.getCanceled()).isTrue();
         assertThat(canceled.getCompactRevision()).isEqualTo(now);
 
-        ask(begin(watch("a").setStartRevision(now)));
+        request(begin(watch("a").setStartRevision(now)));
         assertThat(stream.events(1).getFirst().getKv().getValue()).isEqualTo(bytes("2"));
     }
 
     @Test
-    void progress_covers_everything_that_was_told() {
-        ask(begin(watch("a")));
+    void progress_covers_all_delivered_events() {
+        request(begin(watch("a")));
         put("a", "1");
         long elsewhere = put("b", "1");
         stream.events(1);
-        WatchResponse progress = ask(askProgress());
+        WatchResponse progress = request(requestProgress());
         assertThat(progress.getWatchId()).isEqualTo(-1);
         assertThat(progress.getEventsCount()).isZero();
         assertThat(progress.getHeader().getRevision()).isGreaterThanOrEqualTo(elsewhere);
@@ -179,12 +180,12 @@ class WatchTest {
     @Test
     void progress_of_a_stream_without_watches_is_that_of_the_store() {
         long now = put("a", "1");
-        assertThat(ask(askProgress()).getHeader().getRevision()).isEqualTo(now);
+        assertThat(request(requestProgress()).getHeader().getRevision()).isEqualTo(now);
     }
 
     @Test
-    void a_quiet_watch_is_told_how_far_it_is() {
-        ask(begin(withId(watch("a").setProgressNotify(true), 3)));
+    void an_idle_watch_gets_progress_notifications() {
+        request(begin(withId(watch("a").setProgressNotify(true), 3)));
         long elsewhere = put("b", "1");
         WatchResponse progress = stream.next();
         while (progress.getHeader().getRevision() < elsewhere) {
@@ -196,7 +197,7 @@ class WatchTest {
 
     @Test
     void changes_of_one_revision_come_together() {
-        ask(begin(watchPrefix("k")));
+        request(begin(watchPrefix("k")));
         client.kv().txn(puts(100, "v"));
         WatchResponse response = stream.next();
         assertThat(response.getEventsCount()).isEqualTo(100);
@@ -216,7 +217,7 @@ class WatchTest {
 
     @Test
     void a_large_revision_comes_in_fragments_if_the_client_can_join_them() {
-        ask(begin(withFragments(watchPrefix("k"))));
+        request(begin(withFragments(watchPrefix("k"))));
         client.kv().txn(puts(100, "v".repeat(2_000)));
         int events = 0;
         List<Boolean> continued = new ArrayList<>();
@@ -231,16 +232,16 @@ class WatchTest {
     }
 
     @Test
-    void a_client_that_says_no_more_still_hears() {
-        ask(begin(watch("a")));
+    void a_half_closed_client_still_receives_events() {
+        request(begin(watch("a")));
         stream.halfClose();
         put("a", "1");
         assertThat(stream.events(1)).hasSize(1);
     }
 
     @Test
-    void a_face_that_closes_says_so() {
-        ask(begin(watch("a")));
+    void a_closing_server_notifies_its_streams() {
+        request(begin(watch("a")));
         fixture.etcdServer().close();
         assertThat(stream.end().getCode()).isEqualTo(Code.UNAVAILABLE);
         assertThat(stream.end().getDescription()).isEqualTo("etcdserver: server stopped");

@@ -8,7 +8,7 @@ import meridian.store.Store;
 import meridian.store.WatchEvent;
 import meridian.store.state.ContentSink;
 
-/** Remembers content in order, so that it can be compared and given away again. */
+/** Records content in order, so that it can be compared and replayed. */
 final class Content implements ContentSink {
     record Change(WatchEvent.Kind kind, KeyValue keyValue) {}
 

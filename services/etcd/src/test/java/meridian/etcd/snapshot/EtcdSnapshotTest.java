@@ -34,7 +34,7 @@ class EtcdSnapshotTest {
     @TempDir
     Path folder;
 
-    /** One that etcd 3.4 made: a compacted history, a lease, users, and keys enough for branches. */
+    /** Created by etcd 3.4: a compacted history, a lease, users, and enough keys for branch pages. */
     private Path fromEtcd() throws IOException {
         Path file = folder.resolve("etcd.db");
         try (InputStream packed = Objects.requireNonNull(EtcdSnapshotTest.class.getResourceAsStream("etcd-3.4.db.gz"));
@@ -79,7 +79,7 @@ class EtcdSnapshotTest {
     }
 
     @Test
-    void what_is_written_can_be_read() {
+    void a_written_snapshot_can_be_read() {
         Seeds.forEach(Seeds.of(5), seed -> {
             Path file = folder.resolve("written" + seed);
             Content content = random(new SeededRandomness(seed));
@@ -130,7 +130,7 @@ class EtcdSnapshotTest {
     }
 
     @Test
-    void passwords_that_etcd_cannot_check_stay_behind_and_lock_nobody_out() {
+    void passwords_that_etcd_cannot_check_are_dropped_without_a_lockout() {
         Content content = new Content();
         content.access(new AccessChange.AddUser("root", "$argon2id$..."));
         content.access(new AccessChange.GrantRole("root", "root"));
@@ -159,9 +159,9 @@ class EtcdSnapshotTest {
                 .hasMessageContaining("cut off");
     }
 
-    /** The file of a stopped member has no checksum behind it. */
+    /** The file of a stopped member has no trailing checksum. */
     @Test
-    void without_a_checksum_damage_is_an_error_that_says_so_or_does_not_matter() throws IOException {
+    void without_a_checksum_damage_is_reported_or_harmless() throws IOException {
         byte[] whole = disk.read(fromEtcd());
         Seeds.forEach(Seeds.of(200), seed -> {
             SeededRandomness randomness = new SeededRandomness(seed);

@@ -4,7 +4,11 @@ import java.util.List;
 import java.util.stream.IntStream;
 import meridian.base.NodeId;
 
-/** @param nodes that are to have all its chunks */
+/**
+ * Metadata of a blob.
+ *
+ * @param nodes the nodes that should store all its chunks
+ */
 public record Blob(BlobId id, long size, List<NodeId> nodes) {
     public List<ChunkId> chunks() {
         return IntStream.range(0, (int) Math.ceilDiv(size, ChunkId.CHUNK_BYTES))

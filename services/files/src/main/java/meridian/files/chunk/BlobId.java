@@ -4,10 +4,10 @@ import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 
 /**
- * The bytes of one PutObject or UploadPart. Its name says which row would refer to it.
+ * Id of the data of one PutObject or UploadPart. It determines which row would refer to the blob.
  *
- * @param epoch of its writer: once that has ended, no row can come to refer to it
- * @param attempt tells apart uploads of the same part
+ * @param epoch the writer's epoch: once it has ended, no new row can refer to the blob
+ * @param attempt distinguishes uploads of the same part
  */
 public record BlobId(Uid body, int part, long epoch, long attempt) {
     public ByteWriter write(ByteWriter out) {

@@ -30,19 +30,21 @@ import meridian.cluster.Site;
 import meridian.net.Service;
 import meridian.net.Transport;
 
-/** Writes blobs to three nodes and waits for two; reads them from the nearest that has them. Its methods block. */
+/**
+ * Replicated blob store. Writes to three nodes and waits for two; reads from the nearest replica. Its methods block.
+ */
 public final class Blobs {
     private static final Service WRITE = Service.named("chunk-write", Service.Lane.BULK);
     private static final Service READ = Service.named("chunk-read", Service.Lane.BULK);
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Chunks that wait for their second copy: of one upload, and of all. */
+    /** Limits on chunks awaiting their second replica: per upload, and in total. */
     private static final int WINDOW = 8;
 
     private static final int UNACKNOWLEDGED_MAX = 32;
 
-    /** Chunks on their way to one node. Uploads wait for a slow one; one that stands still for so long is left to repair. */
+    /** Chunks in flight to one node. Uploads wait for a slow node; one that stalls for this long is left to repair. */
     private static final int BEHIND_MAX = 40;
 
     private static final Duration STALL = Duration.ofSeconds(2);
@@ -71,7 +73,7 @@ public final class Blobs {
         return placement(home, 1);
     }
 
-    /** @param seed orders the nodes that are alive in the same way on all of them */
+    /** @param seed orders the live nodes identically on every node */
     private ChunkPlacement placement(String home, long seed) {
         return new ChunkPlacement(
                 members.get().stream()
@@ -84,7 +86,7 @@ public final class Blobs {
                 home);
     }
 
-    /** With other nodes for those that are missing, are draining or have left. */
+    /** Replaces nodes that are missing, are draining or have left. */
     public Blob place(Blob blob, String home) {
         return new Blob(
                 blob.id(),
@@ -102,9 +104,9 @@ public final class Blobs {
     }
 
     /**
-     * Returns when each chunk is on the disks of a majority of the blob's nodes.
+     * Returns when each chunk is durable on a majority of the blob's nodes.
      *
-     * @param sizeMax it ends there, or where the bytes do
+     * @param sizeMax reading stops at this size or at the end of the stream
      */
     public Blob write(BlobId id, String home, InputStream bytes, long sizeMax) throws IOException {
         List<NodeId> nodes = place(new Blob(id, 0, List.of()), home).nodes();
@@ -147,13 +149,13 @@ public final class Blobs {
 
     private CompletableFuture<?> send(NodeId node, byte[] record) {
 
-        Semaphore room = behind.computeIfAbsent(node, _ -> new Semaphore(BEHIND_MAX));
+        Semaphore capacity = behind.computeIfAbsent(node, _ -> new Semaphore(BEHIND_MAX));
         try {
-            if (room.tryAcquire(stalled.contains(node) ? 0 : STALL.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (capacity.tryAcquire(stalled.contains(node) ? 0 : STALL.toMillis(), TimeUnit.MILLISECONDS)) {
                 CompletableFuture<?> sent = node.equals(links.self())
                         ? local.append(record)
                         : links.call(node, WRITE, record, WRITE_TIMEOUT);
-                return sent.whenComplete((_, _) -> room.release()).thenRun(() -> stalled.remove(node));
+                return sent.whenComplete((_, _) -> capacity.release()).thenRun(() -> stalled.remove(node));
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -162,12 +164,12 @@ public final class Blobs {
         return CompletableFuture.failedFuture(Volumes.failure(node + " does not keep up"));
     }
 
-    /** The nodes that have missed a chunk from this one. The caller removes those that it has told. */
+    /** The nodes that have missed a chunk from this one. The caller removes those that it has notified. */
     public Set<NodeId> lagging() {
         return lagging;
     }
 
-    /** The bytes of a range, chunk by chunk, as they are asked for. */
+    /** Reads a range lazily, chunk by chunk. */
     public Iterator<byte[]> read(Blob blob, long from, long to) {
         List<NodeId> nodes = nearestFirst(blob);
         return IntStream.range((int) (from / ChunkId.CHUNK_BYTES), (int) Math.ceilDiv(to, ChunkId.CHUNK_BYTES))
@@ -179,7 +181,7 @@ public final class Blobs {
                 .iterator();
     }
 
-    /** Gets a copy for this node. Returns false if nobody gives one. */
+    /** Fetches a replica for this node. Returns false if no node provides one. */
     public boolean restore(Blob blob, ChunkId chunk) {
         try {
             return await(local.append(ChunkRecord.of(chunk, read(nearestFirst(blob), chunk, 0, blob.length(chunk)))));
@@ -195,7 +197,7 @@ public final class Blobs {
         return nodes;
     }
 
-    /** @param nodes one that fails goes to their end */
+    /** @param nodes a node that fails is moved to the end */
     private byte[] read(List<NodeId> nodes, ChunkId chunk, int from, int to) {
         for (int left = nodes.size(); left > 0; left--) {
             NodeId node = nodes.getFirst();
@@ -216,14 +218,14 @@ public final class Blobs {
                 nodes.add(nodes.removeFirst());
             }
         }
-        throw Volumes.failure("none of " + nodes + " gives a good copy");
+        throw Volumes.failure("none of " + nodes + " has an intact replica");
     }
 
-    private static <T> T await(CompletableFuture<T> asked) {
+    private static <T> T await(CompletableFuture<T> requested) {
         try {
-            return asked.get();
+            return requested.get();
         } catch (ExecutionException e) {
-            throw new UncheckedIOException("too few nodes took the data: " + e.getCause(), new IOException(e));
+            throw new UncheckedIOException("too few nodes stored the data: " + e.getCause(), new IOException(e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new UncheckedIOException("the node is stopping", new IOException(e));

@@ -4,7 +4,7 @@ import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 
-/** A piece of a blob. All but the last have the same size, so nobody keeps lists of them. */
+/** Id of a chunk of a blob. All but the last have the same size, so no chunk lists are stored. */
 public record ChunkId(BlobId blob, int index) {
     public static final int CHUNK_BYTES = 512 << 10;
     static final int KEY_BYTES = 48;

@@ -20,7 +20,7 @@ import meridian.store.rocks.StorageConfig;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where each chunk of this node lies. If it is lost or damaged it is made again from the volumes. */
+/** Index of this node's chunk locations. If lost or corrupt, it is rebuilt from the volumes. */
 final class ChunkIndex implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkIndex.class);
     private static final StorageConfig MEMORY = new StorageConfig(8 << 20, 8 << 20, 1 << 20, 2);
@@ -48,7 +48,7 @@ final class ChunkIndex implements AutoCloseable {
         }
     }
 
-    /** @param volumes what each of them holds, oldest first */
+    /** @param volumes the contents of each volume, oldest first */
     ChunkIndex(Path folder, Disk disk, Stream<List<Location>> volumes) {
         table = open(folder, disk);
         if (table.get(COMPLETE).isEmpty()) {
@@ -62,14 +62,17 @@ final class ChunkIndex implements AutoCloseable {
             return new LocalTable(folder, MEMORY, disk);
         } catch (DamagedData e) {
             if (disk.exists(folder)) {
-                LOG.warn("the index of chunks is made again: {}", e.getMessage());
+                LOG.warn("Rebuilding the chunk index: {}", e.getMessage());
             }
             LocalTable.create(folder, MEMORY, disk);
             return new LocalTable(folder, MEMORY, disk);
         }
     }
 
-    /** Never one that rows may still name, although its file is lost. The last one is the value of the row that says "complete". */
+    /**
+     * Never reuses a number that rows may still refer to, even if its file is lost. The last number is the value of the
+     * "complete" row.
+     */
     long nextVolume(long highestFile) {
         long next = Math.max(highestFile, table.get(COMPLETE).orElseThrow().varint()) + 1;
         table.write(
@@ -98,7 +101,7 @@ final class ChunkIndex implements AutoCloseable {
         table.write(List.of(), ids.stream().collect(Collectors.toMap(ChunkId::key, _ -> Bytes.EMPTY)));
     }
 
-    /** Each is read when the one before has been used. */
+    /** Pages are read lazily. */
     Stream<List<Location>> pages() {
         return Stream.iterate(
                 after(COMPLETE),

@@ -6,36 +6,36 @@ import meridian.cluster.Placement;
 import meridian.cluster.Site;
 
 /**
- * Which nodes get a blob.
+ * Replica placement for blobs.
  *
- * @param sites of the members that are not draining, in the order of preference
- * @param home the region that is to have all replicas, as far as it has nodes; empty for one in each of three regions
+ * @param sites the members that are not draining, in order of preference
+ * @param home the region for all replicas, as far as it has nodes; empty for one replica in each of three regions
  */
 public record ChunkPlacement(List<Site> sites, String home) {
-    public static final int COPIES = 3;
+    public static final int REPLICAS = 3;
 
-    /** @param having stay, if they are among the sites */
+    /** @param having current replicas, kept if they are among the sites */
     List<Site> fill(List<NodeId> having) {
         List<Site> existing = having.stream()
                 .flatMap(node -> sites.stream().filter(site -> site.node().equals(node)))
                 .toList();
         return home.isEmpty()
-                ? Placement.spread(existing, sites, COPIES)
-                : Placement.within(home, existing, sites, COPIES);
+                ? Placement.spread(existing, sites, REPLICAS)
+                : Placement.within(home, existing, sites, REPLICAS);
     }
 
     public boolean hasRegion(String region) {
         return sites.stream().anyMatch(site -> site.region().equals(region));
     }
 
-    /** What can be lost without losing anything that is acknowledged from now on. */
+    /** The failure that writes acknowledged from now on survive. */
     public String survives() {
         List<Site> nodes = fill(List.of());
-        if (nodes.size() < COPIES) {
+        if (nodes.size() < REPLICAS) {
             return "no loss";
         }
-        boolean apart = nodes.stream().map(Site::region).distinct().count() == COPIES
-                && (home.isEmpty() || sites.size() == COPIES);
+        boolean apart = nodes.stream().map(Site::region).distinct().count() == REPLICAS
+                && (home.isEmpty() || sites.size() == REPLICAS);
         if (apart) {
             return "any region";
         }

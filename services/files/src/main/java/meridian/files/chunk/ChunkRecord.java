@@ -6,8 +6,8 @@ import java.util.zip.CRC32C;
 import meridian.base.ByteReader;
 
 /**
- * A chunk as it is sent and as it lies in a volume: its id, its length, a CRC32C for each 64 KiB and one of this head, then its bytes.
- * The node that took the upload makes it, so the checksums hold from there to each reader.
+ * Wire and on-disk format of a chunk: a header (id, length, a CRC32C per 64 KiB, a header CRC32C), then the data. The
+ * node that receives the upload creates it, so the checksums are end-to-end.
  */
 final class ChunkRecord {
     static final int BLOCK_BYTES = 64 << 10;
@@ -18,7 +18,7 @@ final class ChunkRecord {
 
     private ChunkRecord() {}
 
-    /** @param record has the bytes, and room for the head before them */
+    /** @param record the data, preceded by space for the header */
     static byte[] seal(ChunkId id, byte[] record) {
         ByteBuffer head = ByteBuffer.wrap(record).put(id.key().array()).putInt(record.length - HEAD_BYTES);
         for (int at = HEAD_BYTES; at < record.length; at += BLOCK_BYTES) {
@@ -51,7 +51,7 @@ final class ChunkRecord {
                 && ByteBuffer.wrap(head).getInt(CHECKSUM_AT) == crc(head, 0, CHECKSUM_AT);
     }
 
-    /** How many bytes can be skipped without missing a head. */
+    /** How many bytes can be skipped without missing a header. */
     static int nextHead(byte[] bytes) {
         int at = 0;
         while (at + HEAD_BYTES < bytes.length && !isHead(Arrays.copyOfRange(bytes, at, at + HEAD_BYTES))) {
@@ -60,7 +60,7 @@ final class ChunkRecord {
         return at;
     }
 
-    /** Are the bytes from {@code offset} on the blocks from {@code block} on? */
+    /** Whether the bytes from {@code offset} match the checksums of the blocks from {@code block}. */
     static boolean matches(byte[] head, int block, byte[] bytes, int offset) {
         ByteBuffer checksums = ByteBuffer.wrap(head).position(BLOCKS_AT + Integer.BYTES * block);
         for (int at = offset; at < bytes.length; at += BLOCK_BYTES) {

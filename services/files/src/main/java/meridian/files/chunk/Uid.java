@@ -4,7 +4,7 @@ import java.util.HexFormat;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 
-/** A name that is never used twice. */
+/** A unique id that is never reused. */
 public record Uid(long high, long low) {
     public static final Uid NONE = new Uid(0, 0);
 

@@ -33,8 +33,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * This node's chunks, in append-only files. A volume is written by one process and never after a failure, so no tail has to be cut.
- * What goes wrong here fails a call, and never the node.
+ * Append-only chunk files of this node. A volume is written by one process and never after a failure, so no tail has to
+ * be truncated. An error here fails the call, never the node.
  */
 public final class Volumes implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Volumes.class);
@@ -44,7 +44,7 @@ public final class Volumes implements AutoCloseable {
     private static final int DAMAGED_MAX = 100_000;
     private static final int READERS = 4;
 
-    /** So long deleted bytes stay in a volume that is mostly alive. */
+    /** How long deleted data stays in a mostly live volume. */
     private static final Duration DEAD_MAX = Duration.ofDays(7);
 
     private final Path folder;
@@ -56,11 +56,11 @@ public final class Volumes implements AutoCloseable {
             READERS, Thread.ofPlatform().name("files-read-", 0).factory());
     private final SerialTask commits = SerialTask.of(this::commit, writer);
     private final BlockingQueue<Append> queue = new LinkedBlockingQueue<>();
-    private final Semaphore room = new Semaphore(QUEUED_BYTES_MAX);
+    private final Semaphore capacity = new Semaphore(QUEUED_BYTES_MAX);
     private final Set<ChunkId> damaged = ConcurrentHashMap.newKeySet();
     private @Nullable ChunkIndex index;
 
-    // The writer's.
+    // Used only by the writer thread.
     private Disk.@Nullable Appender open;
     private long volume;
     private long offset;
@@ -80,7 +80,7 @@ public final class Volumes implements AutoCloseable {
 
     private synchronized ChunkIndex index() {
         if (index == null) {
-            disk.makeFolders(folder);
+            disk.createFolders(folder);
             disk.hide(folder);
             index = new ChunkIndex(
                     folder.resolve("index"), disk, numbers().stream().map(this::records));
@@ -116,12 +116,12 @@ public final class Volumes implements AutoCloseable {
         return found;
     }
 
-    /** Completes after the fsync, which all share who wait. */
+    /** Completes after the fsync, which all waiting appends share. */
     CompletableFuture<Boolean> append(byte[] record) {
         if (!ChunkRecord.isHead(record) || !ChunkRecord.matches(record, 0, record, ChunkRecord.HEAD_BYTES)) {
-            return CompletableFuture.failedFuture(failure("a chunk was damaged on its way"));
+            return CompletableFuture.failedFuture(failure("a chunk was corrupted in transit"));
         }
-        if (!room.tryAcquire(record.length)) {
+        if (!capacity.tryAcquire(record.length)) {
             return CompletableFuture.failedFuture(failure("the disk does not keep up"));
         }
         Append append = new Append(Bytes.wrap(record), new CompletableFuture<>());
@@ -141,11 +141,11 @@ public final class Volumes implements AutoCloseable {
         } catch (RuntimeException e) {
             batch.forEach(each -> each.synced.completeExceptionally(e));
         } finally {
-            batch.forEach(each -> room.release(each.record.length()));
+            batch.forEach(each -> capacity.release(each.record.length()));
         }
     }
 
-    /** @param kept has to stay free */
+    /** @param kept the space that must stay free */
     private void write(List<byte[]> records, DiskReserve kept) {
         ChunkIndex known = index();
         if (kept.available() < records.stream().mapToLong(each -> each.length).sum()) {
@@ -185,14 +185,14 @@ public final class Volumes implements AutoCloseable {
         }
     }
 
-    /** Only bytes that match their checksums. */
+    /** Returns only data that matches its checksums. */
     CompletableFuture<byte[]> read(ChunkId id, int from, int to) {
-        // Compaction may move it between the look at the index and the read.
+        // Compaction may move the chunk between the index lookup and the read.
         return CompletableFuture.supplyAsync(
                 () -> index().find(id)
                         .flatMap(at -> read(at, from, to))
                         .or(() -> index().find(id).flatMap(at -> readOrReport(at, from, to)))
-                        .orElseThrow(() -> failure("no good copy is here")),
+                        .orElseThrow(() -> failure("this node has no intact replica")),
                 readers);
     }
 
@@ -224,7 +224,7 @@ public final class Volumes implements AutoCloseable {
         return new UncheckedIOException(reason, new IOException(reason));
     }
 
-    // What follows is for one thread, that of the upkeep.
+    // The methods below are for the maintenance thread only.
 
     public boolean has(ChunkId id) {
         return !damaged.contains(id)
@@ -235,7 +235,7 @@ public final class Volumes implements AutoCloseable {
         return damaged.size();
     }
 
-    /** A damaged chunk stays until a good copy is there: its other blocks may be the last ones. */
+    /** A corrupt chunk is kept until an intact replica replaces it: its other blocks may be the last ones. */
     public void scrub(ChunkId id) {
         index().find(id).ifPresent(at -> readOrReport(at, 0, at.length()));
     }
@@ -251,7 +251,7 @@ public final class Volumes implements AutoCloseable {
         }
     }
 
-    /** Moves what lives out of volumes that are half dead, and deletes them. Returns the bytes that live. */
+    /** Moves live chunks out of half-dead volumes, and deletes those. Returns the live bytes. */
     public long compact(Instant now) {
         Map<Long, Disk.Found> sparse = new TreeMap<>();
         onWriter(() ->
@@ -262,7 +262,7 @@ public final class Volumes implements AutoCloseable {
                                 * (each.getValue().modified().plus(DEAD_MAX).isBefore(now) ? 1 : 2)
                         >= each.getValue().size());
         if (!sparse.isEmpty()) {
-            // From here on nothing is added to them, so the index tells all that they hold.
+            // Sealed volumes get no more appends, so the index lists all their contents.
             onWriter(this::seal);
             deleteEmpty(sparse.keySet());
             index().pages()
@@ -308,7 +308,7 @@ public final class Volumes implements AutoCloseable {
         try (ChunkIndex _ = index) {
             seal();
         } catch (UncheckedIOException e) {
-            LOG.warn("the volumes were not closed in order: {}", e.getMessage());
+            LOG.warn("Failed to close the volumes cleanly: {}", e.getMessage());
         }
     }
 }

@@ -1,4 +1,4 @@
-/** Bodies: in chunks, on the disks of three nodes. Nothing here knows an object. */
+/** Chunked blob storage, replicated on three nodes. It knows nothing of objects. */
 @NullMarked
 package meridian.files.chunk;
 

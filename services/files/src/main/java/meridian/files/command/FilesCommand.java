@@ -43,9 +43,9 @@ public abstract class FilesCommand implements Callable<Integer> {
     public static CommandEntry group(CommandContext context) {
         return CommandEntry.group(
                 "files",
-                "Works with buckets and objects, which S3 clients share.",
+                "Manages S3 buckets and objects.",
                 () -> List.of(
-                        CommandEntry.of("mb", () -> new Make(context)),
+                        CommandEntry.of("mb", () -> new MakeBucket(context)),
                         CommandEntry.of("ls", () -> new Show(context)),
                         CommandEntry.of("cp", () -> new Copy(context)),
                         CommandEntry.of("sync", () -> new Sync(context)),
@@ -88,7 +88,7 @@ public abstract class FilesCommand implements Callable<Integer> {
 
     private static Path local(String path) {
         if (path.startsWith(SCHEME)) {
-            throw new Failure("One of the two is a path on this machine.");
+            throw new Failure("One of the two must be a local path.");
         }
         return Path.of(path);
     }
@@ -109,20 +109,20 @@ public abstract class FilesCommand implements Callable<Integer> {
 
     @Command(
             name = "mb",
-            description = "Makes a bucket.",
+            description = "Creates a bucket.",
             footer = {"", "Examples:", "  meridian files mb s3://photos", "  meridian files mb s3://invoices --home eu"
             })
-    static final class Make extends FilesCommand {
+    static final class MakeBucket extends FilesCommand {
         @Parameters(paramLabel = "URL", description = "s3://BUCKET.")
         private String url = "";
 
         @Option(
                 names = "--home",
                 paramLabel = "REGION",
-                description = "Where its copies are (default: one in each of three regions).")
+                description = "The region of its replicas (default: one in each of three regions).")
         private String home = "";
 
-        Make(CommandContext context) {
+        MakeBucket(CommandContext context) {
             super(context);
         }
 
@@ -135,13 +135,13 @@ public abstract class FilesCommand implements Callable<Integer> {
                     new Xml("CreateBucketConfiguration")
                             .add("LocationConstraint", home)
                             .document()));
-            screen.remark("Made " + url + ".");
+            screen.remark("Created bucket " + url + ".");
         }
     }
 
     @Command(
             name = "ls",
-            description = "Lists buckets, or what is in one.",
+            description = "Lists buckets, or the objects in one.",
             footer = {"", "Examples:", "  meridian files ls", "  meridian files ls s3://photos/2026/"})
     static final class Show extends FilesCommand {
         @Parameters(paramLabel = "URL", arity = "0..1", description = "s3://BUCKET/PREFIX.")
@@ -170,7 +170,7 @@ public abstract class FilesCommand implements Callable<Integer> {
                 s3.pages(name(url), "/")
                         .forEach(page -> Stream.concat(
                                         page.all("CommonPrefixes").stream(), page.all("Contents").stream())
-                                .forEach(each -> screen.say("%-20s %12s  %s"
+                                .forEach(each -> screen.print("%-20s %12s  %s"
                                         .formatted(
                                                 each.text("LastModified").replace(".000", ""),
                                                 each.text("Size"),
@@ -192,7 +192,7 @@ public abstract class FilesCommand implements Callable<Integer> {
         @Parameters(paramLabel = "FROM", index = "0", description = "A path, or s3://BUCKET/KEY.")
         private String from = "";
 
-        @Parameters(paramLabel = "TO", index = "1", description = "The other of the two.")
+        @Parameters(paramLabel = "TO", index = "1", description = "The destination.")
         private String to = "";
 
         Copy(CommandContext context) {
@@ -224,13 +224,13 @@ public abstract class FilesCommand implements Callable<Integer> {
 
     @Command(
             name = "sync",
-            description = "Copies what is new or differs, from a folder or to one. It deletes nothing.",
+            description = "Copies new and changed files from or to a folder. Deletes nothing.",
             footer = {"", "Examples:", "  meridian files sync site s3://www"})
     static final class Sync extends FilesCommand {
         @Parameters(paramLabel = "FROM", index = "0", description = "A path, or s3://BUCKET/KEY.")
         private String from = "";
 
-        @Parameters(paramLabel = "TO", index = "1", description = "The other of the two.")
+        @Parameters(paramLabel = "TO", index = "1", description = "The destination.")
         private String to = "";
 
         Sync(CommandContext context) {
@@ -263,7 +263,7 @@ public abstract class FilesCommand implements Callable<Integer> {
         @Parameters(paramLabel = "URL", description = "s3://BUCKET/KEY.")
         private String url = "";
 
-        @Option(names = "--recursive", description = "All objects below it.")
+        @Option(names = "--recursive", description = "Delete all objects under the prefix.")
         private boolean recursive;
 
         Remove(CommandContext context) {
@@ -284,13 +284,13 @@ public abstract class FilesCommand implements Callable<Integer> {
 
     @Command(
             name = "share",
-            description = "Prints a link with which anybody can get an object for a while.",
+            description = "Prints a presigned URL for downloading an object.",
             footer = {"", "Examples:", "  meridian files share s3://photos/cat.jpg --hours 24"})
     static final class Share extends FilesCommand {
         @Parameters(paramLabel = "URL", description = "s3://BUCKET/KEY.")
         private String url = "";
 
-        @Option(names = "--hours", paramLabel = "N", description = "How long it lasts, 1 to 168 (default: 1).")
+        @Option(names = "--hours", paramLabel = "N", description = "Hours until it expires, 1 to 168 (default: 1).")
         private int hours = 1;
 
         Share(CommandContext context) {
@@ -302,7 +302,7 @@ public abstract class FilesCommand implements Callable<Integer> {
             if (hours < 1 || hours > SigV4.EXPIRES_MAX.toHours()) {
                 throw new Failure("A link lasts 1 to 168 hours.");
             }
-            screen.say(options.lasting(Duration.ofHours(hours))
+            screen.print(options.lasting(Duration.ofHours(hours))
                     .url("GET", object(url), Map.of(), Duration.ofHours(hours)));
         }
     }
@@ -320,14 +320,14 @@ public abstract class FilesCommand implements Callable<Integer> {
         @Override
         void run() {
             S3Client s3 = options.lasting(Duration.ZERO);
-            screen.say("export AWS_ACCESS_KEY_ID=" + s3.key().id() + " AWS_SECRET_ACCESS_KEY="
+            screen.print("export AWS_ACCESS_KEY_ID=" + s3.key().id() + " AWS_SECRET_ACCESS_KEY="
                     + s3.key().secret() + " AWS_ENDPOINT_URL=" + s3.endpoint());
         }
     }
 
     @Command(
             name = "quota",
-            description = "Limits what a bucket may hold.",
+            description = "Sets a bucket's size quota.",
             footer = {"", "Examples:", "  meridian files quota s3://photos --mib 10240"})
     static final class Quota extends FilesCommand {
         @Parameters(paramLabel = "URL", description = "s3://BUCKET.")
@@ -352,7 +352,7 @@ public abstract class FilesCommand implements Callable<Integer> {
 
     @Command(
             name = "repair",
-            description = "Has each node check all its chunks, and get what is missing or damaged.",
+            description = "Verifies all chunks on every node, and restores missing or damaged ones.",
             footer = {"", "Examples:", "  meridian files repair"})
     static final class Repair extends FilesCommand {
 
@@ -369,7 +369,7 @@ public abstract class FilesCommand implements Callable<Integer> {
                 table(nodes, "Name", "Restored", "Missing", "Collected", "Bytes", "Error");
                 if (!nodes.stream().allMatch(node -> node.text("Missing").equals("0"))) {
                     throw new Failure(
-                            "Not all copies are there. Bring back the nodes that are down, make room on full disks, and repair again.");
+                            "Some replicas are missing. Restart the nodes that are down, free up space on full disks, and repair again.");
                 }
             });
         }

@@ -18,7 +18,7 @@ import meridian.s3.S3Client;
 import meridian.server.TlsFiles;
 import picocli.CommandLine.Mixin;
 
-/** Which port a command talks to, and with which key. Who logs in with a password gets a token for it. */
+/** Endpoint and access key options of a command. A password login is exchanged for a token. */
 final class FilesOptions {
     private static final int PORT = 9000;
 
@@ -49,13 +49,13 @@ final class FilesOptions {
                         .build());
     }
 
-    /** @param life of a key that is made for it; zero for ever */
+    /** @param life lifetime of a newly created key; zero for no expiry */
     S3Client lasting(Duration life) {
         return given().orElseGet(() ->
                 client().withKeyOf(remote.with(cluster -> token(cluster, life)).getSecret()));
     }
 
-    /** A key that is made for it is revoked afterwards. */
+    /** A key created for the call is revoked afterwards. */
     void with(Consumer<S3Client> work) {
         given().ifPresentOrElse(work, () -> {
             CreateTokenResponse token = remote.with(cluster -> token(cluster, Duration.ofDays(1)));

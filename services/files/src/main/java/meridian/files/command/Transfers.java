@@ -19,14 +19,14 @@ import meridian.command.Screen;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Client;
 
-/** Between this machine's disk and a bucket. */
+/** Transfers between the local disk and a bucket. */
 record Transfers(S3Client s3, Disk disk, Screen screen) {
     private static final int PART_BYTES = S3Client.PART_BYTES;
 
     void upload(Path file, ObjectName name) {
         long size = disk.find(file)
                 .filter(found -> !found.isFolder())
-                .orElseThrow(() -> new Failure(file + " is no file. For a folder use `meridian files sync`."))
+                .orElseThrow(() -> new Failure(file + " is not a file. For a folder use `meridian files sync`."))
                 .size();
         try (ProgressBar bar = screen.progressBar(OutputFormat.text)) {
             s3.upload(disk, file, name, done -> bar.show(done, size));
@@ -34,20 +34,20 @@ record Transfers(S3Client s3, Disk disk, Screen screen) {
         screen.remark(file + " -> s3://" + name);
     }
 
-    /** The file is there whole, or as it was. */
+    /** Replaces the file atomically. */
     void download(ObjectName name, Path file) {
-        S3Client.Answer answer = s3.call("GET", name, Map.of(), S3Client.NO_BODY);
+        S3Client.Response response = s3.call("GET", name, Map.of(), S3Client.NO_BODY);
         Path draft = file.toAbsolutePath()
                 .resolveSibling(
                         ".meridian-" + Long.toHexString(Machine.randomness().nextLong()));
-        disk.makeFolders(Objects.requireNonNull(draft.getParent()));
-        try (InputStream in = answer.body();
+        disk.createFolders(Objects.requireNonNull(draft.getParent()));
+        try (InputStream in = response.body();
                 Disk.Appender out = disk.create(draft);
                 ProgressBar bar = screen.progressBar(OutputFormat.text)) {
-            for (long done = 0; done < answer.length(); bar.show(done, answer.length())) {
+            for (long done = 0; done < response.length(); bar.show(done, response.length())) {
                 byte[] piece = in.readNBytes(1 << 20);
                 if (piece.length == 0) {
-                    throw new EOFException("it broke off");
+                    throw new EOFException("the transfer was interrupted");
                 }
                 out.write(piece);
                 done += piece.length;
@@ -64,7 +64,7 @@ record Transfers(S3Client s3, Disk disk, Screen screen) {
     void syncUp(Path folder, ObjectName prefix) {
         Path real = disk.find(folder)
                 .filter(Disk.Found::isFolder)
-                .orElseThrow(() -> new Failure(folder + " is no folder."))
+                .orElseThrow(() -> new Failure(folder + " is not a folder."))
                 .real();
         Map<String, String> there =
                 s3.objects(prefix).collect(Collectors.toMap(each -> each.text("Key"), each -> each.text("ETag")));
@@ -82,14 +82,14 @@ record Transfers(S3Client s3, Disk disk, Screen screen) {
                     Path.of(object.text("Key").substring(prefix.key().length())).normalize();
             Path file = folder.resolve(below);
             if (below.isAbsolute() || below.startsWith("..") || below.toString().isEmpty()) {
-                screen.remark("Left out, as it would lie outside the folder: " + object.text("Key"));
+                screen.remark("Skipped, as it would be outside the folder: " + object.text("Key"));
             } else if (!disk.exists(file) || !etag(file).equals(object.text("ETag"))) {
                 download(prefix.with(object.text("Key")), file);
             }
         });
     }
 
-    /** The one that it would get from {@link #upload}, and from AWS's command line. */
+    /** The ETag that {@link #upload} and the AWS CLI would produce. */
     private String etag(Path file) {
         long parts = Math.ceilDiv(disk.size(file), PART_BYTES);
         MessageDigest md5 = Hashes.md5();

@@ -25,7 +25,7 @@ import meridian.store.Outbox;
 import meridian.store.Store;
 import meridian.store.Transaction;
 
-/** What one node does for all: lifecycle rules, usage, notifications. It does no harm if two do it at once. */
+/** Cluster-wide bucket jobs, run by one node: lifecycle rules, usage, notifications. Concurrent runs are harmless. */
 public record BucketMaintenance(ObjectStore objects) {
     private static final int EVENTS_AT_ONCE = 100;
 
@@ -76,7 +76,7 @@ public record BucketMaintenance(ObjectStore objects) {
         return new Bucket.Usage(newest.isMarker() ? 0 : 1, newest.size() + old.getSum());
     }
 
-    /** Only if neither the rules nor the key have changed since they were looked at. */
+    /** Only if neither the rules nor the key have changed since they were read. */
     private void expire(Bucket bucket, ObjectName name, String id, ObjectVersion version, ObjectVersion newest) {
         unlessOvertaken(() -> objects.delete(
                 name,

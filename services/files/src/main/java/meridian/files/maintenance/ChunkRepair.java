@@ -21,7 +21,10 @@ import meridian.files.meta.MetaStore;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.Tables;
 
-/** Makes this node's disk hold what the rows say: no less, and in the end no more. For one thread. */
+/**
+ * Reconciles this node's chunks with the metadata: restores missing ones, and eventually collects garbage. Not
+ * thread-safe.
+ */
 public final class ChunkRepair {
     private static final Duration SCRUB_PERIOD = Duration.ofDays(30);
     private static final int SUSPECTS_MAX = 100_000;
@@ -37,15 +40,15 @@ public final class ChunkRepair {
     private long scrubbedMillis;
 
     /**
-     * In chunks.
+     * Result of a pass, in chunks.
      *
-     * @param missing should be here, and could not be had
+     * @param missing chunks that belong here but could not be fetched
      */
     public record Report(long restored, long missing, long collected, long liveBytes) {
         public static final Report NONE = new Report(0, 0, 0, 0);
     }
 
-    /** @param grace so long garbage stays, for downloads that are under way. No upload depends on it */
+    /** @param grace how long garbage is kept for downloads in progress. No upload depends on it */
     public ChunkRepair(ObjectStore objects, Volumes volumes, NodeId self, Duration grace) {
         this.objects = objects;
         this.meta = objects.meta();
@@ -55,7 +58,7 @@ public final class ChunkRepair {
         this.scrubbedMillis = objects.ports().clock().unixMillis();
     }
 
-    /** @param scrubAll else each chunk has its moment in the month */
+    /** @param scrubAll if false, each chunk is scrubbed once a month */
     public Report run(boolean scrubAll) {
         meta.catchUp();
         objects.epochs().rotate();
@@ -122,7 +125,10 @@ public final class ChunkRepair {
         return true;
     }
 
-    /** A node enters itself where a copy is lacking: first the row, then the bytes. Nobody is taken out of a row: who seems to have left may only have joined lately. */
+    /**
+     * A node adds itself where a replica is missing: first the row, then the data. No node is removed from a row: one
+     * that seems to have left may only have joined recently.
+     */
     private Blob placed(BodyPart part) {
         if (part.blob().nodes().contains(self)) {
             return part.blob();

@@ -35,7 +35,7 @@ public final class Maintenance {
     private static final Duration RETRY = Duration.ofSeconds(5);
     private static final Duration NOTIFY_INTERVAL = Duration.ofMillis(250);
 
-    /** The pause after a pass is at least so many times as long as the pass. */
+    /** Minimum pause after a pass, as a multiple of its duration. */
     private static final int REST = 9;
 
     private final ObjectStore objects;
@@ -70,7 +70,7 @@ public final class Maintenance {
         cluster.onChange(this::memberChanged);
     }
 
-    /** @param metadata the group of the metadata's space */
+    /** @param metadata the group of the metadata space */
     public void start(Supplier<Replicator.Status> metadata) {
         restsUntilNanos = node.ports().ticker().nanos();
         node.jobs().every("missed-chunks", Duration.ofSeconds(1), this::reportMissedChunks);
@@ -132,7 +132,7 @@ public final class Maintenance {
         return repaired.equals(Optional.of(epoch()));
     }
 
-    /** Whether a member has missed a chunk from this node, and does not know it yet. */
+    /** Whether a member has missed a chunk from this node and has not been notified yet. */
     public boolean hasUnreportedGaps() {
         return !Collections.disjoint(objects.blobs().lagging(), cluster.nodes(_ -> true));
     }
@@ -175,7 +175,7 @@ public final class Maintenance {
     private ChunkRepair.Report scrub() {
         Job job = repairJob;
         if (job == null) {
-            throw new IllegalStateException("The metadata's space is not open on this node yet.");
+            throw new IllegalStateException("The metadata space is not open on this node yet.");
         }
         CompletableFuture<ChunkRepair.Report> report = new CompletableFuture<>();
         scrubs.add(report);

@@ -1,4 +1,4 @@
-/** What is done in the background: repair, scrub, garbage collection, lifecycle. */
+/** Background jobs: repair, scrub, garbage collection, lifecycle. */
 @NullMarked
 package meridian.files.maintenance;
 

@@ -9,9 +9,9 @@ import meridian.files.chunk.BlobId;
 import meridian.store.KeyValue;
 
 /**
- * The row of a blob: a part of an upload, and later of the body that the upload has become.
+ * Metadata row of a blob: a part of an upload, and later of the completed body.
  *
- * @param home of the bucket that it was written to
+ * @param home home region of the bucket that it was written to
  */
 public record BodyPart(Blob blob, String home, Digests digests, long writtenMillis) {
     public int number() {

@@ -10,16 +10,16 @@ import meridian.store.KeyValue;
 /**
  * A bucket's row.
  *
- * @param home its region; empty for everywhere
- * @param settings by their subresource, such as {@code cors}
- * @param usage as it was last counted
+ * @param home its region; empty for all regions
+ * @param settings by subresource, such as {@code cors}
+ * @param usage as last counted
  */
 public record Bucket(
         String name, String owner, long createdMillis, String home, Map<String, String> settings, Usage usage) {
     public static final String VERSIONING = "versioning";
     public static final String QUOTA = "quota";
 
-    /** @param bytes with old versions and unfinished uploads */
+    /** @param bytes including old versions and incomplete uploads */
     public record Usage(long objects, long bytes) {
         public static final Usage NONE = new Usage(0, 0);
 

@@ -7,7 +7,7 @@ import java.util.regex.Pattern;
 import meridian.cluster.Table;
 import meridian.s3.S3Error;
 
-/** Makes, finds and deletes buckets. */
+/** Creates, finds and deletes buckets. */
 public record Buckets(MetaStore meta) {
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
     private static final int BUCKETS_MAX = 1000;
@@ -35,11 +35,11 @@ public record Buckets(MetaStore meta) {
     public void create(Bucket bucket) {
         S3Error.InvalidBucketName.unless(
                 NAME.matcher(bucket.name()).matches(),
-                "A bucket's name has 3 to 63 small letters, digits, dots and dashes.");
-        S3Error.TooManyBuckets.unless(all().size() < BUCKETS_MAX, "There may be 1000 buckets.");
+                "A bucket name has 3 to 63 lowercase letters, digits, dots and dashes.");
+        S3Error.TooManyBuckets.unless(all().size() < BUCKETS_MAX, "At most 1000 buckets are allowed.");
         meta.update(txn -> {
             S3Error.BucketAlreadyOwnedByYou.unless(
-                    txn.get(Tables.bucket(bucket.name())).isEmpty(), "The bucket is there already.");
+                    txn.get(Tables.bucket(bucket.name())).isEmpty(), "The bucket already exists.");
             txn.put(Tables.bucket(bucket.name()), bucket.encode());
         });
     }

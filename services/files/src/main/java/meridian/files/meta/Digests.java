@@ -4,11 +4,11 @@ import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 
 /**
- * What vouches for the bytes of an object or a part.
+ * ETag and checksum of an object or a part.
  *
- * @param etag without its quotes
+ * @param etag without quotes
  * @param algorithm of the checksum, such as {@code CRC32}; empty for none
- * @param checksum in Base64, and with {@code -N} behind it if it is one of the checksums of N parts
+ * @param checksum in Base64, with the suffix {@code -N} for a composite checksum of N parts
  */
 public record Digests(String etag, String algorithm, String checksum) {
     static final Digests NONE = new Digests("", "", "");
@@ -25,7 +25,7 @@ public record Digests(String etag, String algorithm, String checksum) {
         return new Digests(in.text(), in.text(), in.text());
     }
 
-    /** What the checksum is called in XML. */
+    /** The checksum's XML element name. */
     public String element() {
         return "Checksum" + algorithm;
     }

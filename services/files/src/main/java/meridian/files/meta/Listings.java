@@ -11,9 +11,11 @@ import meridian.base.KeyRange;
 import meridian.s3.ObjectName;
 import meridian.store.KeyValue;
 
-/** Lists in the order of bytes. A page costs the same anywhere in a bucket: what lies below a common prefix is skipped by a seek. */
+/**
+ * Listings in byte order. A page costs the same anywhere in a bucket: keys under a common prefix are skipped by a seek.
+ */
 public record Listings(MetaStore meta) {
-    /** @param after a key or a common prefix; empty to begin */
+    /** @param after a key or a common prefix; empty for the first page */
     public record Query(ObjectName prefix, String delimiter, String after) {
         public static Query all(String bucket) {
             return new Query(new ObjectName(bucket, ""), "", "");
@@ -27,7 +29,7 @@ public record Listings(MetaStore meta) {
         }
     }
 
-    /** @param value nothing for a common prefix */
+    /** @param value empty for a common prefix */
     public record Item<T>(String key, Optional<T> value) {}
 
     public record Versioned(ObjectVersion version, boolean latest) {}
@@ -46,7 +48,7 @@ public record Listings(MetaStore meta) {
                 .stream();
     }
 
-    /** @param afterId of an upload of the key that it begins after; empty for all of them */
+    /** @param afterId upload id marker within the marker key; empty to skip all its uploads */
     public Stream<Item<Upload>> uploads(Query query, String afterId) {
         return new Walk<>(
                         meta,
@@ -57,7 +59,7 @@ public record Listings(MetaStore meta) {
                 .stream();
     }
 
-    /** @param afterId of a version of the key that it begins after; empty for all of them */
+    /** @param afterId version id marker within the marker key; empty to skip all its versions */
     public Stream<Item<Versioned>> versions(Query query, String afterId) {
         long before = afterId.isEmpty() ? 0 : time(query.prefix.with(query.after), afterId);
         return new Walk<>(
@@ -106,7 +108,7 @@ public record Listings(MetaStore meta) {
         private KeyRange left;
         private int page = 1;
 
-        /** @param behind what the first row has at least behind the key that it begins after */
+        /** @param behind the minimum suffix of the first row after the marker key */
         Walk(MetaStore meta, String table, Query query, String behind, Function<KeyValue, Optional<T>> read) {
             this.meta = meta;
             this.table = table;

@@ -8,13 +8,13 @@ import meridian.base.Bytes;
 import meridian.store.KeyValue;
 
 /**
- * The row of a body, which copies of an object share.
+ * Manifest row of a body, shared by copies of an object.
  *
- * @param references how many versions have it
- * @param inline the bytes themselves, if there are no extents
+ * @param references the number of versions that refer to it
+ * @param inline the data itself, if there are no extents
  */
 public record Manifest(long references, Bytes inline, List<Extent> extents) {
-    /** Where in the body a part lies. */
+    /** The position of a part in the body. */
     public record Extent(int part, long from, long to) {}
 
     static Manifest of(List<BodyPart> parts) {

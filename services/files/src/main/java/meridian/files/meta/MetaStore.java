@@ -14,7 +14,7 @@ import meridian.store.Result;
 import meridian.store.Store;
 import meridian.store.Transaction;
 
-/** The space of the metadata. Failures are S3 errors. A request begins with {@link #catchUp}. */
+/** The metadata space. Failures are S3 errors. A request begins with {@link #catchUp}. */
 public final class MetaStore extends Table {
     private final Supplier<Store> store;
 
@@ -49,11 +49,11 @@ public final class MetaStore extends Table {
             when failed.refusal() == Outcome.Refusal.OVERTAKEN ->
                 S3Error.SlowDown.because("Too many concurrent changes: " + failed.message());
             case Reply.NotApplied<?> failed ->
-                S3Error.ServiceUnavailable.because("It was not done: " + failed.message());
+                S3Error.ServiceUnavailable.because("The change was not applied: " + failed.message());
             case Reply.Unknown<?> unknown ->
                 S3Error.InternalError.because("The outcome is unknown: " + unknown.message());
             case Reply.Refused<?> refused ->
-                S3Error.ServiceUnavailable.because("The metadata's space refuses: " + refused.error());
+                S3Error.ServiceUnavailable.because("The metadata space refused the request: " + refused.error());
             case Reply.Done<?> done -> new IllegalArgumentException("Not a failure: " + done);
         };
     }

@@ -6,7 +6,7 @@ import meridian.s3.ObjectName;
 import meridian.store.KeyValue;
 
 /**
- * A notification that waits to be sent. It is written in the transaction that it tells of.
+ * A pending event notification, written in the transaction that it reports.
  *
  * @param kind such as {@code ObjectCreated:Put}
  */

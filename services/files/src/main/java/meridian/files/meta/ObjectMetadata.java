@@ -4,7 +4,7 @@ import java.util.Map;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 
-/** What a client says of an object, and gets back with it. */
+/** Client-supplied headers and tags of an object. */
 public record ObjectMetadata(Map<String, String> headers, Map<String, String> tags) {
     public static final ObjectMetadata NONE = new ObjectMetadata(Map.of(), Map.of());
 

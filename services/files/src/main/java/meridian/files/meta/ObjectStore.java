@@ -23,31 +23,31 @@ import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
 import meridian.store.KeyValue;
 
-/** Objects. Their bytes go to the disks first; then one transaction makes them visible. */
+/** Object store. Data is written to disk first; then one transaction makes the object visible. */
 public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Environment ports) {
-    /** Up to here a body lies in the metadata. */
+    /** Bodies up to this size are stored inline in the metadata. */
     static final int INLINE_MAX = 16 << 10;
 
     private static final int POLLS_MAX = 20;
 
-    /** Throws unless the version that is there may be replaced or deleted. It holds at the moment of the write. */
+    /** Throws unless the current version may be replaced or deleted. Atomic with the write. */
     public interface Precondition {
         Precondition NONE = _ -> {};
 
         void check(Optional<ObjectVersion> there);
     }
 
-    /** How a version comes to be, spelled as in S3's events. Only a copy shares its body. */
+    /** How a version was created, named as in S3 events. Only a copy shares its body. */
     enum Origin {
         Put,
         Copy,
         CompleteMultipartUpload
     }
 
-    /** Bytes of a body, without {@code to}. */
+    /** A byte range of a body; {@code to} is exclusive. */
     public record Span(long from, long to) {}
 
-    /** What a reader needs, even if the object is deleted now. */
+    /** An open object, readable even if it is deleted now. */
     public record Opened(ObjectVersion version, Manifest manifest, Span span, Map<Integer, BodyPart> parts) {}
 
     public Buckets buckets() {
@@ -62,7 +62,7 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
         return new Listings(meta);
     }
 
-    /** In the order of time. */
+    /** Ids are time-ordered. */
     Uid newId() {
         return new Uid(ports.clock().unixMillis(), ports.randomness().nextLong());
     }
@@ -89,7 +89,7 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
         });
     }
 
-    /** @param commit what else is done in the transaction that gives the part its row */
+    /** @param commit further work in the transaction that writes the part's row */
     <T> T writePart(ObjectName name, Uid body, int number, Payload payload, BiFunction<Table.Txn, BodyPart, T> commit)
             throws IOException {
         String home = buckets().get(name.bucket()).home();
@@ -104,7 +104,7 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
                     new BodyPart(blob, home, payload.finish(), ports.clock().unixMillis());
             return meta.transact(txn -> {
                 S3Error.RequestTimeout.unless(
-                        txn.get(Tables.epoch(epoch)).isPresent(), "The upload took so long that it was given up.");
+                        txn.get(Tables.epoch(epoch)).isPresent(), "The upload took too long and was aborted.");
                 txn.put(part.key(), part.encode());
                 return commit.apply(txn, part);
             });
@@ -152,8 +152,8 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
     }
 
     /**
-     * @param id empty for the key, which gets a delete marker if the bucket has versions
-     * @return the marker that was made, or the version that is gone
+     * @param id empty for the key, which gets a delete marker if the bucket is versioned
+     * @return the new marker, or the deleted version
      */
     public Optional<ObjectVersion> delete(ObjectName name, String id, Precondition condition) {
         return meta.transact(txn -> {
@@ -177,11 +177,12 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
             ObjectVersion version = ObjectVersion.of(row);
             txn.put(
                     row.key(),
-                    version.with(new ObjectMetadata(version.labels().headers(), tags)).encode());
+                    version.with(new ObjectMetadata(version.labels().headers(), tags))
+                            .encode());
         });
     }
 
-    /** Also a delete marker. */
+    /** May return a delete marker. */
     public Optional<ObjectVersion> find(ObjectName name, String id) {
         return VersionStack.find(meta, name, id).map(ObjectVersion::of);
     }
@@ -199,9 +200,12 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
         return row;
     }
 
-    /** A body never changes, so rows that are there fit together. If one is gone the object was replaced, and it looks again. */
+    /**
+     * Bodies are immutable, so existing rows are consistent. If one is missing the object was replaced, and the read is
+     * retried.
+     */
     public Opened open(ObjectName name, String id, BiFunction<ObjectVersion, Manifest, Span> wanted) {
-        for (int look = 0; look < POLLS_MAX; look++) {
+        for (int sample = 0; sample < POLLS_MAX; sample++) {
             ObjectVersion version = get(name, id);
             Optional<Opened> opened = meta.get(Tables.body(version.body()))
                     .map(Manifest::of)
@@ -210,7 +214,7 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
                 return opened.get();
             }
         }
-        throw S3Error.SlowDown.because("Others change this all the time.");
+        throw S3Error.SlowDown.because("Too many concurrent changes to this object.");
     }
 
     private Optional<Opened> open(ObjectVersion version, Manifest manifest, Span span) {
@@ -227,7 +231,7 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
         return Optional.of(new Opened(version, manifest, span, parts));
     }
 
-    /** Piece by piece, as they are asked for. */
+    /** Reads lazily, chunk by chunk. */
     public Iterator<byte[]> read(Opened opened) {
         Span span = opened.span;
         if (opened.manifest.extents().isEmpty()) {

@@ -11,8 +11,8 @@ import meridian.store.KeyValue;
 /**
  * An object's row.
  *
- * @param time a timestamp's bits; greater for each version of a key
- * @param versioned else it is the version called null
+ * @param time a timestamp's bits; increases with each version of a key
+ * @param versioned false for the null version
  * @param body {@link Uid#NONE} for a delete marker
  */
 public record ObjectVersion(long time, boolean versioned, Uid body, long size, Digests digests, ObjectMetadata labels) {
@@ -35,7 +35,7 @@ public record ObjectVersion(long time, boolean versioned, Uid body, long size, D
         return versioned ? HexFormat.of().toHexDigits(time) : NULL;
     }
 
-    /** In whole seconds, as HTTP has it. */
+    /** In whole seconds, as in HTTP. */
     public Instant modified() {
         return Instant.ofEpochSecond(new Timestamp(time).unixMillis() / 1000);
     }
@@ -52,6 +52,7 @@ public record ObjectVersion(long time, boolean versioned, Uid body, long size, D
 
     static ObjectVersion of(KeyValue row) {
         ByteReader in = RowFormat.reader(row);
-        return new ObjectVersion(in.u64(), in.bool(), Uid.read(in), in.varint(), Digests.read(in), ObjectMetadata.read(in));
+        return new ObjectVersion(
+                in.u64(), in.bool(), Uid.read(in), in.varint(), Digests.read(in), ObjectMetadata.read(in));
     }
 }

@@ -3,13 +3,13 @@ package meridian.files.meta;
 import java.io.IOException;
 import java.io.InputStream;
 
-/** The bytes of an upload on their way in. */
+/** The incoming data of an upload. */
 public interface Payload {
     InputStream bytes();
 
-    /** Exact, but for forms. */
+    /** Exact, except for form uploads. */
     long sizeMax();
 
-    /** Called when all was read. Throws unless it is what the client has signed and vouched for. */
+    /** Called after the last read. Throws unless the data matches the client's signature and checksums. */
     Digests finish() throws IOException;
 }

@@ -6,7 +6,7 @@ import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.store.KeyValue;
 
-/** What all rows have in common. */
+/** Encoding shared by all rows. */
 final class RowFormat {
     private static final int FORMAT = 1;
 
@@ -19,7 +19,7 @@ final class RowFormat {
     static ByteReader reader(KeyValue row) {
         ByteReader in = new ByteReader(row.value().array());
         if (in.u8() != FORMAT) {
-            throw new ByteReader.Malformed("a row of an unknown format");
+            throw new ByteReader.Malformed("unknown row format");
         }
         return in;
     }

@@ -49,7 +49,7 @@ public final class Tables {
         return Bytes.utf8(uploads(name.bucket()) + name.key() + "\0" + id);
     }
 
-    /** Beside the object's row, so that a list reads no bodies. */
+    /** Separate from the object's row, so that listings read no bodies. */
     static Bytes body(Uid body) {
         return Bytes.utf8("m/" + body);
     }
@@ -58,7 +58,7 @@ public final class Tables {
         return below("c/" + body);
     }
 
-    /** The one reference to a blob: the truth for repair and garbage collection. */
+    /** The only reference to a blob: the source of truth for repair and garbage collection. */
     public static Bytes part(Uid body, int number) {
         return Bytes.utf8("c/" + body + HexFormat.of().toHexDigits(number));
     }

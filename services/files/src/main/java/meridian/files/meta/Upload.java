@@ -10,9 +10,9 @@ import meridian.store.KeyValue;
 /**
  * The row of a multipart upload.
  *
- * @param id also that of the body that it becomes
+ * @param id also the id of the resulting body
  * @param algorithm of its checksum; empty for none
- * @param fullObject is that of all bytes, and not of the parts' checksums?
+ * @param fullObject whether the checksum is full-object rather than composite
  */
 public record Upload(ObjectName name, Uid id, ObjectMetadata labels, String algorithm, boolean fullObject) {
     public Instant initiated() {

@@ -11,7 +11,7 @@ import meridian.files.chunk.Uid;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
 
-/** Multipart uploads. The rows of the parts stay where they are, so completing is one small transaction however many there are. */
+/** Multipart uploads. Part rows are not moved, so completion is one small transaction for any number of parts. */
 public record Uploads(ObjectStore objects) {
     public static final int PARTS_MAX = 10_000;
     private static final long PART_BYTES_MIN = 5 << 20;
@@ -37,11 +37,11 @@ public record Uploads(ObjectStore objects) {
     }
 
     private static S3Error.Raised absent() {
-        return S3Error.NoSuchUpload.because("The upload was completed or aborted, or never begun.");
+        return S3Error.NoSuchUpload.because("The upload was completed or aborted, or never created.");
     }
 
     public BodyPart putPart(Upload upload, int number, Payload payload) throws IOException {
-        S3Error.InvalidArgument.unless(number >= 1 && number <= PARTS_MAX, "Parts have the numbers 1 to 10000.");
+        S3Error.InvalidArgument.unless(number >= 1 && number <= PARTS_MAX, "Part numbers must be 1 to 10000.");
         return objects.writePart(upload.name(), upload.id(), number, payload, (txn, part) -> {
             requireOpen(txn, upload);
             return part;
@@ -62,8 +62,8 @@ public record Uploads(ObjectStore objects) {
     }
 
     /**
-     * @param etags of the parts that it is made of, by their numbers
-     * @param digests of the whole
+     * @param etags of its parts, by part number
+     * @param digests of the whole object
      */
     public ObjectVersion complete(
             Upload upload,
@@ -83,7 +83,7 @@ public record Uploads(ObjectStore objects) {
                     parts.stream()
                             .limit(parts.size() - 1L)
                             .allMatch(part -> part.blob().size() >= PART_BYTES_MIN),
-                    "Each part but the last has at least 5 MiB.");
+                    "Each part but the last must have at least 5 MiB.");
             List<KeyRange> unused = all.stream()
                     .map(BodyPart::number)
                     .filter(number -> !etags.containsKey(number))

@@ -10,7 +10,7 @@ import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
 import meridian.store.KeyValue;
 
-/** The versions of one key, within a transaction. One change is made with it. */
+/** The versions of one key within a transaction. An instance makes one change. */
 final class VersionStack {
     private static final Pattern ID = Pattern.compile("[0-9a-f]{16}");
 
@@ -32,7 +32,7 @@ final class VersionStack {
     static Optional<KeyValue> find(MetaStore meta, ObjectName name, String id) {
         Supplier<Optional<KeyValue>> newest = () -> meta.get(Tables.object(name))
                 .filter(row -> id.isEmpty() || ObjectVersion.of(row).id().equals(id));
-        // It may become the newest between the two looks.
+        // It may become the newest between the two reads.
         return id.isEmpty()
                 ? newest.get()
                 : newest.get().or(() -> older(meta, name, id)).or(newest);
@@ -47,7 +47,7 @@ final class VersionStack {
     }
 
     static long time(String id) {
-        S3Error.InvalidArgument.unless(ID.matcher(id).matches(), "That is no version id.");
+        S3Error.InvalidArgument.unless(ID.matcher(id).matches(), "Invalid version id.");
         return HexFormat.fromHexDigitsToLong(id);
     }
 
@@ -55,7 +55,7 @@ final class VersionStack {
         return newest;
     }
 
-    /** @param shared is its body that of another version? */
+    /** @param shared whether another version has the same body */
     ObjectVersion push(ObjectVersion draft, long now, boolean shared) {
         ObjectVersion next = new ObjectVersion(
                 Math.max(now, newest.map(ObjectVersion::time).orElse(0L) + 1),
@@ -80,7 +80,7 @@ final class VersionStack {
         return next;
     }
 
-    /** For good. The one before it is the newest then. */
+    /** Deletes permanently. The previous version becomes the newest. */
     ObjectVersion remove(KeyValue row) {
         Optional<KeyValue> before = row.key().equals(Tables.object(name))
                 ? meta.scan(Tables.versions(name), 1).stream().findFirst()

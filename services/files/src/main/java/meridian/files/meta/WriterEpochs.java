@@ -7,15 +7,15 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import meridian.base.Bytes;
-import meridian.base.NodeId;
 import meridian.base.Environment;
+import meridian.base.NodeId;
 import meridian.base.Timestamp;
 import meridian.store.KeyValue;
 
 /**
- * Keeps garbage collection away from uploads without guessing how long they take. A blob is written within an epoch of its node, and
- * gets its row only while the epoch has one. So a blob of an ended epoch without a row is garbage for ever, and anybody may end any
- * epoch: that fails an upload at worst.
+ * Fences uploads from garbage collection without a timeout. A blob is written within an epoch of its node, and gets its
+ * row only while the epoch's row exists. So a blob of an ended epoch without a row is permanently garbage, and any node
+ * may end any epoch: at worst an upload fails.
  */
 public final class WriterEpochs {
     private static final Duration ABANDONED = Duration.ofDays(2);
@@ -52,7 +52,7 @@ public final class WriterEpochs {
         return meta.get(Tables.epoch(epoch)).isPresent();
     }
 
-    /** Ends those of this node that no upload uses, and those of nodes that are long gone. */
+    /** Ends this node's unused epochs, and those of nodes that are long gone. */
     public void rotate() {
         unused().forEach(key -> meta.update(txn -> txn.delete(key)));
     }

@@ -15,7 +15,10 @@ import meridian.s3.S3Error;
 import meridian.s3.SigV4;
 import meridian.server.streaming.BulkInput;
 
-/** Decodes {@code aws-chunked}. Bytes are given out before their chunk's signature is checked: nothing may count before the end. */
+/**
+ * Decodes {@code aws-chunked}. Data is returned before its chunk's signature is verified, so nothing may be committed
+ * before the end.
+ */
 final class AwsChunked extends BulkInput {
     private static final Pattern HEAD = Pattern.compile("([0-9a-fA-F]{1,12})(?:;chunk-signature=([0-9a-f]{64}))?");
     private static final String NOTHING = SigV4.sha256("");
@@ -58,14 +61,14 @@ final class AwsChunked extends BulkInput {
         left -= count;
         if (left == 0) {
             verify();
-            S3Error.IncompleteBody.unless(line().isEmpty(), "A chunk is longer than it says.");
+            S3Error.IncompleteBody.unless(line().isEmpty(), "A chunk is longer than its declared size.");
         }
         return count;
     }
 
     private void begin() throws IOException {
         Matcher head = HEAD.matcher(line());
-        S3Error.IncompleteBody.unless(head.matches(), "A chunk has no head.");
+        S3Error.IncompleteBody.unless(head.matches(), "A chunk has no header.");
         left = Long.parseLong(head.group(1), 16);
         signature = Objects.requireNonNullElse(head.group(2), "");
         if (left == 0) {

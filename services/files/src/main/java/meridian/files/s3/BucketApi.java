@@ -10,7 +10,7 @@ import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
 
-/** Buckets themselves. */
+/** Bucket operations. */
 record BucketApi(ObjectStore objects, S3Access access) {
     void list(S3Request request) throws IOException {
         Xml result = Xml.result("ListAllMyBucketsResult").addUser("Owner", request.user());
@@ -33,27 +33,27 @@ record BucketApi(ObjectStore objects, S3Access access) {
         request.respond(result);
     }
 
-    /** Some clients try this before each upload, so who may not is still told that it is there. */
+    /** Some clients try this before each upload, so a caller without permission still learns that the bucket exists. */
     void create(S3Request request) throws IOException {
         S3Error.BucketAlreadyOwnedByYou.unless(
-                objects.buckets().find(request.name.bucket()).isEmpty(), "The bucket is there already.");
+                objects.buckets().find(request.name.bucket()).isEmpty(), "The bucket already exists.");
         S3Access.require(access.mayAll(request.signed.caller(), Permission.Action.ADMIN, request.name));
         ObjectHeaders.refuseUnimplemented(request.headers());
         String document = request.document();
-        String asked = document.isBlank() ? "" : Xml.parse(document).text("LocationConstraint");
-        boolean isRegion = objects.blobs().placement("").hasRegion(asked);
-        // Clients send the region of AWS that they are set to.
+        String requested = document.isBlank() ? "" : Xml.parse(document).text("LocationConstraint");
+        boolean isRegion = objects.blobs().placement("").hasRegion(requested);
+        // Clients send the AWS region that they are configured with.
         S3Error.InvalidLocationConstraint.unless(
-                isRegion || asked.matches("|everywhere|[a-z]{2}-[a-z]+-\\d"), "No node is in that region.");
+                isRegion || requested.matches("|everywhere|[a-z]{2}-[a-z]+-\\d"), "No node is in that region.");
         objects.buckets()
                 .create(new Bucket(
                         request.name.bucket(),
                         request.user(),
                         access.clock().unixMillis(),
-                        isRegion ? asked : "",
+                        isRegion ? requested : "",
                         Map.of(),
                         Bucket.Usage.NONE));
-        request.answer().set("Location", "/" + request.name.bucket());
+        request.response().set("Location", "/" + request.name.bucket());
         request.respond(200);
     }
 
@@ -67,7 +67,7 @@ record BucketApi(ObjectStore objects, S3Access access) {
                 .set(objects.buckets().get(request.name.bucket()).home()));
     }
 
-    /** As S3 answers where ACLs are turned off. */
+    /** Responds as S3 does with ACLs disabled. */
     void acl(S3Request request) throws IOException {
         String owner = objects.buckets().get(request.name.bucket()).owner();
         Xml result = Xml.result("AccessControlPolicy").addUser("Owner", owner);

@@ -12,7 +12,7 @@ import meridian.files.meta.Buckets;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
 
-/** A bucket's subresources. Each is checked when it is put, and kept as it came. */
+/** Bucket subresources. Each is validated on PUT and stored verbatim. */
 record BucketSettings(Buckets buckets, S3Access access) {
     private static final int CHARACTERS_MAX = 16 << 10;
 
@@ -37,7 +37,7 @@ record BucketSettings(Buckets buckets, S3Access access) {
             request.exchange.respond(200, Bytes.utf8(text.get()).array());
             return;
         }
-        String none = "The bucket has none.";
+        String none = "The bucket has no such configuration.";
         request.respond(
                 switch (setting) {
                     case Versioning -> Xml.result("VersioningConfiguration").addUnlessEmpty("Status", text.orElse(""));
@@ -53,7 +53,8 @@ record BucketSettings(Buckets buckets, S3Access access) {
 
     void put(S3Request request, Setting setting) throws IOException {
         String document = request.document();
-        S3Error.EntityTooLarge.unless(document.length() <= CHARACTERS_MAX, "A bucket's setting has at most 16 KiB.");
+        S3Error.EntityTooLarge.unless(
+                document.length() <= CHARACTERS_MAX, "A bucket configuration is limited to 16 KiB.");
         String text =
                 switch (setting) {
                     case Versioning -> versioning(Xml.parse(document));
@@ -75,7 +76,7 @@ record BucketSettings(Buckets buckets, S3Access access) {
     private static String versioning(Xml document) {
         S3Error.NotImplemented.unless(!document.text("MfaDelete").equals("Enabled"), "MFA delete is not implemented.");
         S3Error.MalformedXML.unless(
-                document.text("Status").matches("Enabled|Suspended"), "The status is Enabled or Suspended.");
+                document.text("Status").matches("Enabled|Suspended"), "The status must be Enabled or Suspended.");
         return document.text("Status");
     }
 

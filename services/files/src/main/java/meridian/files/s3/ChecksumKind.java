@@ -13,7 +13,7 @@ import java.util.zip.Checksum;
 import meridian.base.Hashes;
 import meridian.s3.S3Error;
 
-/** The checksums of S3, by their names there. */
+/** S3's checksum algorithms. */
 public enum ChecksumKind {
     CRC32(0xedb88320L),
     CRC32C(0x82f63b78L),
@@ -55,7 +55,7 @@ public enum ChecksumKind {
         };
     }
 
-    /** That of ETags. */
+    /** The digest used for ETags. */
     private MessageDigest digest(Checksum crc) {
         return new MessageDigest(name()) {
             @Override
@@ -87,7 +87,10 @@ public enum ChecksumKind {
                 Long.BYTES);
     }
 
-    /** The CRC of two runs of bytes in a row: the first one times x to the power of the second's bits, plus the second. */
+    /**
+     * The CRC of two concatenated byte sequences: the first CRC times x to the power of the second's bit length, plus
+     * the second CRC.
+     */
     byte[] combine(byte[] first, byte[] second, long secondLength) {
         long crc = new BigInteger(1, first).longValue();
         long power = Long.highestOneBit(polynomial) >>> Byte.SIZE;

@@ -9,7 +9,7 @@ import meridian.s3.S3Error;
 
 /** Conditional requests, with the precedence of RFC 9110. */
 final class Conditions {
-    static final String FAILED = "A condition of the request does not hold.";
+    static final String FAILED = "A precondition of the request failed.";
 
     private Conditions() {}
 

@@ -17,7 +17,7 @@ import meridian.s3.S3Error;
 record CopySource(ObjectName name, String version) {
     private static final String HEADER = "x-amz-copy-source";
 
-    /** Nothing unless the request is a copy. */
+    /** Empty unless the request is a copy. */
     static Optional<CopySource> of(S3Request request, S3Access access) {
         return request.header(HEADER).map(text -> {
             String[] both = text.split("\\?versionId=", 2);
@@ -30,7 +30,7 @@ record CopySource(ObjectName name, String version) {
     static void check(S3Request request, ObjectVersion found) {
         S3Error.PreconditionFailed.unless(Conditions.ofRead(request, HEADER + "-", found), Conditions.FAILED);
         if (found.versioned()) {
-            request.answer().set(HEADER + "-version-id", found.id());
+            request.response().set(HEADER + "-version-id", found.id());
         }
     }
 

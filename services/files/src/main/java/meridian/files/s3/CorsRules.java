@@ -8,7 +8,7 @@ import meridian.files.meta.Bucket;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
 
-/** Tells browsers which other sites may use a bucket. */
+/** A bucket's CORS rules. */
 final class CorsRules {
     private static final String ALLOW_ORIGIN = "Access-Control-Allow-Origin";
 
@@ -19,7 +19,7 @@ final class CorsRules {
         if (rules.isEmpty()) {
             return;
         }
-        request.answer().set("Vary", "Origin, Access-Control-Request-Method, Access-Control-Request-Headers");
+        request.response().set("Vary", "Origin, Access-Control-Request-Method, Access-Control-Request-Headers");
         String method = request.header("access-control-request-method").orElse(request.method);
         String headers = request.header("access-control-request-headers").orElse("");
         request.header("origin")
@@ -30,7 +30,7 @@ final class CorsRules {
                                         .allMatch(
                                                 each -> each.isBlank() || allows(rule, "AllowedHeader", each.strip())))
                         .findFirst()
-                        .ifPresent(rule -> request.answer()
+                        .ifPresent(rule -> request.response()
                                 .set(ALLOW_ORIGIN, rule.texts("AllowedOrigin").contains("*") ? "*" : origin)
                                 .set("Access-Control-Allow-Methods", String.join(", ", rule.texts("AllowedMethod")))
                                 .set("Access-Control-Allow-Headers", headers)
@@ -39,7 +39,8 @@ final class CorsRules {
     }
 
     static void preflight(S3Request request) throws IOException {
-        S3Error.AccessDenied.unless(request.answer().contains(ALLOW_ORIGIN), "No CORS rule of the bucket allows this.");
+        S3Error.AccessDenied.unless(
+                request.response().contains(ALLOW_ORIGIN), "No CORS rule of the bucket allows this.");
         request.respond(200);
     }
 
@@ -48,7 +49,7 @@ final class CorsRules {
                 .anyMatch(pattern -> matches(pattern.toLowerCase(Locale.ROOT), value.toLowerCase(Locale.ROOT)));
     }
 
-    /** The first star stands for anything. */
+    /** The first asterisk is a wildcard. */
     static boolean matches(String pattern, String value) {
         String[] ends = pattern.split("\\*", 2);
         return ends.length == 1

@@ -5,7 +5,7 @@ import java.nio.ByteOrder;
 import java.util.stream.IntStream;
 import java.util.zip.Checksum;
 
-/** CRC-64/NVME, which the JDK lacks; eight bytes at a step. */
+/** CRC-64/NVME, which the JDK lacks; slicing-by-8. */
 final class Crc64Nvme implements Checksum {
     static final long POLYNOMIAL = 0x9a6c9329ac4bc9b5L;
 

@@ -6,7 +6,7 @@ import java.nio.charset.StandardCharsets;
 import meridian.s3.S3Error;
 import meridian.server.streaming.BulkInput;
 
-/** Reads up to a delimiter, and leaves the stream behind it. */
+/** Reads up to a delimiter, and positions the stream after it. */
 final class Delimited extends BulkInput {
     static final int WINDOW = 16 << 10;
 
@@ -14,7 +14,7 @@ final class Delimited extends BulkInput {
     private final String delimiter;
     private boolean ended;
 
-    /** @param in takes back {@link #WINDOW} bytes */
+    /** @param in must allow a pushback of {@link #WINDOW} bytes */
     Delimited(PushbackInputStream in, String delimiter) {
         this.in = in;
         this.delimiter = delimiter;

@@ -35,7 +35,7 @@ record DownloadApi(ObjectStore objects) {
         boolean partial = version.size() > 0
                 && wanted(request, version, opened.manifest()).isPresent();
         if (partial) {
-            request.answer()
+            request.response()
                     .set("Content-Range", "bytes " + span.from() + "-" + (span.to() - 1) + "/" + version.size());
         }
         request.exchange.respond(partial ? 206 : 200, span.to() - span.from(), objects.read(opened));
@@ -53,7 +53,7 @@ record DownloadApi(ObjectStore objects) {
                     (version, manifest) ->
                             wanted(request, version, manifest).orElse(new ObjectStore.Span(0, version.size())));
         } catch (S3Error.Raised e) {
-            objects.find(name, id).ifPresent(request::tellVersion);
+            objects.find(name, id).ifPresent(request::addVersionHeader);
             throw e;
         }
     }
@@ -74,7 +74,7 @@ record DownloadApi(ObjectStore objects) {
                 parts.get(number - 1).from(), parts.get(number - 1).to()));
     }
 
-    /** Nothing for what is not one range. */
+    /** Empty unless the header is a single range. */
     static Optional<ObjectStore.Span> span(String range, long size) {
         Matcher numbers = RANGE.matcher(range);
         if (!numbers.matches()) {
@@ -89,30 +89,31 @@ record DownloadApi(ObjectStore objects) {
 
     private static void describe(S3Request request, ObjectStore.Opened opened) {
         ObjectVersion version = opened.version();
-        request.answer()
+        request.response()
                 .set("Content-Type", "application/octet-stream")
                 .set("Accept-Ranges", "bytes")
                 .set("ETag", version.digests().quotedEtag())
                 .set("Last-Modified", HTTP_TIME.format(version.modified()));
-        version.labels().headers().forEach(request.answer()::set);
+        version.labels().headers().forEach(request.response()::set);
         ObjectHeaders.KEPT.stream()
                 .filter(name -> request.query.containsKey("response-" + name))
-                .forEach(name -> request.answer().set(name, request.parameter("response-" + name)));
-        request.tellVersion(version);
+                .forEach(name -> request.response().set(name, request.parameter("response-" + name)));
+        request.addVersionHeader(version);
         if (!version.labels().tags().isEmpty()) {
-            request.answer().set("x-amz-tagging-count", version.labels().tags().size());
+            request.response()
+                    .set("x-amz-tagging-count", version.labels().tags().size());
         }
         boolean onePart = version.isMultipart() && request.query.containsKey("partNumber");
         if (onePart) {
-            request.answer()
+            request.response()
                     .set("x-amz-mp-parts-count", opened.manifest().extents().size());
         }
         if (request.header("x-amz-checksum-mode").isPresent()
                 && request.header("range").isEmpty()
                 && !version.digests().algorithm().isEmpty()) {
-            request.answer().set("x-amz-checksum-type", MultipartApi.checksumType(version.digests()));
+            request.response().set("x-amz-checksum-type", MultipartApi.checksumType(version.digests()));
             (onePart ? opened.parts().values().stream().map(BodyPart::digests) : Stream.of(version.digests()))
-                    .forEach(request::tellChecksum);
+                    .forEach(request::addChecksumHeader);
         }
     }
 }

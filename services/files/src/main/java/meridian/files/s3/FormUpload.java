@@ -37,7 +37,7 @@ record FormUpload(ObjectStore objects, S3Access access, Quotas quotas) {
 
     void post(S3Request request) throws IOException {
         Matcher boundary = BOUNDARY.matcher(request.header("content-type").orElse(""));
-        S3Error.MalformedPOSTRequest.unless(boundary.lookingAt(), "A form is multipart/form-data.");
+        S3Error.MalformedPOSTRequest.unless(boundary.lookingAt(), "A form must be multipart/form-data.");
         String delimiter = "\r\n--" + boundary.group(1);
         PushbackInputStream in = new PushbackInputStream(request.exchange.body(), Delimited.WINDOW);
         Map<String, String> fields = fields(in, delimiter);
@@ -57,7 +57,7 @@ record FormUpload(ObjectStore objects, S3Access access, Quotas quotas) {
                         .toUtf8()),
                 fields);
         S3Access.require(!name.key().isEmpty() && access.may(request.signed.caller(), Permission.Action.WRITE, name));
-        quotas.requireRoom(name.bucket());
+        quotas.requireCapacity(name.bucket());
         fields.put("x-amz-acl", field.apply("acl"));
         Optional<ChecksumKind> kind = Stream.of(ChecksumKind.values())
                 .filter(each -> fields.containsKey(each.header()))
@@ -76,14 +76,14 @@ record FormUpload(ObjectStore objects, S3Access access, Quotas quotas) {
                                     .equals(digests.checksum()),
                             "The file does not match its checksum.");
                 });
-        answer(
+        respond(
                 request,
                 name,
                 objects.put(name, file, ObjectHeaders.labels(fields), ObjectStore.Precondition.NONE),
                 field);
     }
 
-    /** Up to the file, whose field has its name. */
+    /** Reads up to the file, whose field holds the file name. */
     private static Map<String, String> fields(PushbackInputStream in, String delimiter) throws IOException {
         Map<String, String> fields = new HashMap<>();
         while (!fields.containsKey("file")) {
@@ -98,12 +98,12 @@ record FormUpload(ObjectStore objects, S3Access access, Quotas quotas) {
                                             ? Objects.requireNonNullElse(names.group(2), "")
                                             : new Delimited(in, delimiter).text())
                             == null,
-                    "A field is there twice.");
+                    "Duplicate form field.");
         }
         return fields;
     }
 
-    /** Returns the least and the greatest size. */
+    /** Returns the minimum and maximum size. */
     private ObjectStore.Span check(JsonNode policy, Map<String, String> fields) {
         S3Error.AccessDenied.unless(
                 Instant.parse(policy.path("expiration").asText()).toEpochMilli()
@@ -129,7 +129,7 @@ record FormUpload(ObjectStore objects, S3Access access, Quotas quotas) {
                 case "starts-with" -> require.accept(condition.path(1).asText(), given -> given.startsWith(value));
                 case "content-length-range" ->
                     sizes = new ObjectStore.Span(condition.path(1).asLong(), S3Request.number(value));
-                default -> throw S3Error.MalformedPolicy.because("A condition is unknown.");
+                default -> throw S3Error.MalformedPolicy.because("Unknown policy condition.");
             }
         }
         S3Error.AccessDenied.unless(
@@ -138,14 +138,14 @@ record FormUpload(ObjectStore objects, S3Access access, Quotas quotas) {
         return sizes;
     }
 
-    private static void answer(S3Request request, ObjectName name, ObjectVersion version, UnaryOperator<String> field)
+    private static void respond(S3Request request, ObjectName name, ObjectVersion version, UnaryOperator<String> field)
             throws IOException {
-        request.tellVersion(version);
-        request.answer().set("ETag", version.digests().quotedEtag());
+        request.addVersionHeader(version);
+        request.response().set("ETag", version.digests().quotedEtag());
         String redirect = field.apply("success_action_redirect");
         String status = field.apply("success_action_status");
         if (!redirect.isEmpty()) {
-            request.answer()
+            request.response()
                     .set(
                             "Location",
                             redirect + (redirect.contains("?") ? "&" : "?") + "bucket=" + name.bucket() + "&key="

@@ -19,7 +19,7 @@ import meridian.s3.S3Error;
 import meridian.s3.SigV4;
 import meridian.server.streaming.BulkInput;
 
-/** Computes ETag and checksum of what is read from it. */
+/** Computes the ETag and checksum of the data read. */
 public final class HashedPayload extends BulkInput implements Payload {
     private static final long BYTES_MAX = 5L << 30;
 
@@ -42,9 +42,9 @@ public final class HashedPayload extends BulkInput implements Payload {
     }
 
     /**
-     * The body of a request, in any of the five forms of SigV4.
+     * The body of a request, in any of the five SigV4 forms.
      *
-     * @param wanted is computed also if the client sends none
+     * @param wanted is computed even if the client sends none
      */
     static Payload of(S3Request request, Optional<ChecksumKind> wanted) {
         String form = request.header("x-amz-content-sha256").orElse(SigV4.UNSIGNED);
@@ -52,13 +52,13 @@ public final class HashedPayload extends BulkInput implements Payload {
         Map<String, String> trailers = new HashMap<>();
         InputStream in = decode(request, form, trailers);
         long size = S3Request.number(request.header(chunked ? "x-amz-decoded-content-length" : "content-length")
-                .orElseThrow(() -> S3Error.MissingContentLength.because("The length of the body has to be said.")));
+                .orElseThrow(() -> S3Error.MissingContentLength.because("The content length is required.")));
         Optional<ChecksumKind> sent = sentChecksum(request);
         S3Error.InvalidRequest.unless(
                 sent.isEmpty() || wanted.isEmpty() || sent.equals(wanted),
-                "The upload was begun with another kind of checksum.");
+                "The upload was created with another checksum algorithm.");
         return new HashedPayload(in, size, sent.or(() -> wanted), (digests, read) -> {
-            S3Error.IncompleteBody.unless(read == size, "The body is shorter than it was said to be.");
+            S3Error.IncompleteBody.unless(read == size, "The body is shorter than its declared length.");
             S3Error.XAmzContentSHA256Mismatch.unless(
                     !(in instanceof DigestInputStream signed)
                             || HexFormat.of()
@@ -98,7 +98,7 @@ public final class HashedPayload extends BulkInput implements Payload {
         };
     }
 
-    /** That of CompleteMultipartUpload is the object's, and not its own body's. */
+    /** The checksum of CompleteMultipartUpload is the object's, not the request body's. */
     private static Optional<ChecksumKind> sentChecksum(S3Request request) {
         if (request.method.equals("POST") && request.query.containsKey("uploadId")) {
             return Optional.empty();
@@ -133,7 +133,7 @@ public final class HashedPayload extends BulkInput implements Payload {
 
     @Override
     public Digests finish() throws IOException {
-        S3Error.EntityTooLarge.unless(in.read() < 0, "The body is longer than it may be.");
+        S3Error.EntityTooLarge.unless(in.read() < 0, "The body is too long.");
         Digests digests = new Digests(
                 HexFormat.of().formatHex(md5.digest()),
                 kind.map(ChecksumKind::name).orElse(""),

@@ -13,7 +13,7 @@ import meridian.files.meta.Upload;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
 
-/** When objects, old versions and unfinished uploads go. */
+/** Lifecycle rule: when objects, old versions and incomplete uploads expire. */
 public final class LifecycleRule {
     private final boolean enabled;
     private final String prefix;
@@ -57,7 +57,7 @@ public final class LifecycleRule {
     private static Optional<Duration> days(Xml action, String name) {
         Optional<Duration> days =
                 action.texts(name).stream().findFirst().map(text -> Duration.ofDays(Integer.parseInt(text)));
-        S3Error.InvalidArgument.unless(days.map(Duration::isPositive).orElse(true), name + " is at least 1.");
+        S3Error.InvalidArgument.unless(days.map(Duration::isPositive).orElse(true), name + " must be at least 1.");
         return days;
     }
 
@@ -69,7 +69,7 @@ public final class LifecycleRule {
         return time.map(since::plus).filter(now::isAfter).isPresent();
     }
 
-    /** @param newest a delete marker only if nothing is behind it */
+    /** @param newest a delete marker only if it has no older versions */
     public boolean expires(String key, ObjectVersion newest, Instant now) {
         return concerns(key, newest.labels())
                 && ((markers && newest.isMarker())

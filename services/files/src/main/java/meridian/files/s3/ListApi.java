@@ -113,7 +113,7 @@ record ListApi(ObjectStore store) {
                 request.name.with(request.parameter("prefix")), request.parameter("delimiter"), after);
     }
 
-    /** Returns the last one, if more follow. */
+    /** Returns the last item if the page is truncated. */
     private static <T> Optional<Listings.Item<T>> page(
             S3Request request, Xml result, String what, Stream<Listings.Item<T>> all, BiConsumer<String, T> entry) {
         int most = request.number("max-" + what.toLowerCase(Locale.ROOT), PAGE_MAX, PAGE_MAX);

@@ -24,7 +24,7 @@ import meridian.s3.S3Error;
 import meridian.s3.SigV4;
 import meridian.s3.Xml;
 
-/** Uploads in parts. */
+/** Multipart upload operations. */
 record MultipartApi(ObjectStore objects, S3Access access) {
     private static final String FULL_OBJECT = "FULL_OBJECT";
     private static final String COMPOSITE = "COMPOSITE";
@@ -48,14 +48,14 @@ record MultipartApi(ObjectStore objects, S3Access access) {
                 .map(FULL_OBJECT::equals)
                 .orElse(kind.equals(Optional.of(ChecksumKind.CRC64NVME)));
         S3Error.InvalidRequest.unless(
-                !full || kind.filter(ChecksumKind::isCrc).isPresent(), "Only a CRC can be of the full object.");
+                !full || kind.filter(ChecksumKind::isCrc).isPresent(), "A full-object checksum must be a CRC.");
         Upload upload = objects.uploads()
                 .create(
                         request.name,
                         ObjectHeaders.labels(request.headers()),
                         kind.map(ChecksumKind::name).orElse(""),
                         full);
-        kind.ifPresent(each -> request.answer()
+        kind.ifPresent(each -> request.response()
                 .set("x-amz-checksum-algorithm", each.name())
                 .set("x-amz-checksum-type", full ? FULL_OBJECT : COMPOSITE));
         request.respond(result("InitiateMultipartUploadResult", request).add("UploadId", upload.id()));
@@ -75,8 +75,8 @@ record MultipartApi(ObjectStore objects, S3Access access) {
             request.respond(describe(Xml.result("CopyPartResult"), part));
             return;
         }
-        request.answer().set("ETag", part.digests().quotedEtag());
-        request.tellChecksum(part.digests());
+        request.response().set("ETag", part.digests().quotedEtag());
+        request.addChecksumHeader(part.digests());
         request.respond(200);
     }
 
@@ -85,7 +85,7 @@ record MultipartApi(ObjectStore objects, S3Access access) {
             CopySource.check(request, version);
             return request.header("x-amz-copy-source-range")
                     .map(range -> DownloadApi.span(range, version.size())
-                            .orElseThrow(() -> S3Error.InvalidArgument.because("A range is bytes=FIRST-LAST.")))
+                            .orElseThrow(() -> S3Error.InvalidArgument.because("A range must be bytes=FIRST-LAST.")))
                     .orElse(new ObjectStore.Span(0, version.size()));
         });
     }
@@ -152,20 +152,21 @@ record MultipartApi(ObjectStore objects, S3Access access) {
                     version.body(),
                     name -> request.header("x-amz-" + name));
         }
-        request.tellVersion(version);
-        request.answer().set("Last-Modified", DownloadApi.HTTP_TIME.format(version.modified()));
+        request.addVersionHeader(version);
+        request.response().set("Last-Modified", DownloadApi.HTTP_TIME.format(version.modified()));
         request.respond(result);
     }
 
-    /** A client that has lost the answer asks again, and gets it. */
+    /** Idempotent, for a client that has lost the response and retries. */
     void complete(S3Request request) throws IOException {
         NavigableMap<Integer, String> etags = new TreeMap<>();
         for (Xml part : Xml.parse(request.document()).all("Part")) {
             int number = Integer.parseInt(part.text("PartNumber"));
-            S3Error.InvalidPartOrder.unless(etags.ceilingKey(number) == null, "Parts are listed in ascending order.");
+            S3Error.InvalidPartOrder.unless(
+                    etags.ceilingKey(number) == null, "Parts must be listed in ascending order.");
             etags.put(number, part.text("ETag").replace("\"", ""));
         }
-        S3Error.MalformedXML.unless(!etags.isEmpty(), "An object has at least one part.");
+        S3Error.MalformedXML.unless(!etags.isEmpty(), "An object needs at least one part.");
         ObjectVersion version = objects.find(request.name, "")
                 .filter(done -> done.body().toString().equals(request.parameter("uploadId"))
                         && done.digests().etag().equals(etag(etags.values())))
@@ -179,7 +180,7 @@ record MultipartApi(ObjectStore objects, S3Access access) {
                                             etag(etags.values()), upload.algorithm(), checksum(request, upload, parts)),
                                     Conditions.ofWrite(request));
                 });
-        request.tellVersion(version);
+        request.addVersionHeader(version);
         request.respond(result("CompleteMultipartUploadResult", request)
                 .add("Location", SigV4.encodePath(request.path))
                 .add("ETag", version.digests().quotedEtag())
@@ -191,7 +192,7 @@ record MultipartApi(ObjectStore objects, S3Access access) {
                 + ofParts.size();
     }
 
-    /** Throws if it, or the size, is not what the client expects. */
+    /** Throws if the checksum or the size differs from the client's. */
     private static String checksum(S3Request request, Upload upload, List<BodyPart> parts) {
         request.header("x-amz-mp-object-size")
                 .ifPresent(size -> S3Error.InvalidRequest.unless(

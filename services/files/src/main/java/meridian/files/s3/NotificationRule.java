@@ -12,9 +12,9 @@ import meridian.s3.SigV4;
 import meridian.s3.Xml;
 
 /**
- * Which events of a bucket go to a topic of the log.
+ * Notification rule: which bucket events go to a Kafka topic.
  *
- * @param topic the last part of the ARN that was given
+ * @param topic the last part of the configured ARN
  */
 public record NotificationRule(String topic, List<String> events, String prefix, String suffix) {
     public static List<NotificationRule> parse(String document) {
@@ -22,8 +22,7 @@ public record NotificationRule(String topic, List<String> events, String prefix,
                 .map(rule -> {
                     String topic =
                             rule.text("Topic").substring(rule.text("Topic").lastIndexOf(':') + 1);
-                    S3Error.InvalidArgument.unless(
-                            topic.matches("[A-Za-z0-9][\\w.-]{0,248}"), "That is no name of a topic.");
+                    S3Error.InvalidArgument.unless(topic.matches("[A-Za-z0-9][\\w.-]{0,248}"), "Invalid topic name.");
                     return new NotificationRule(
                             topic, rule.texts("Event"), filter(rule, "prefix"), filter(rule, "suffix"));
                 })
@@ -44,7 +43,7 @@ public record NotificationRule(String topic, List<String> events, String prefix,
                 && events.stream().anyMatch(each -> CorsRules.matches(each, "s3:" + event.kind()));
     }
 
-    /** As S3 writes it. */
+    /** In S3's event format. */
     public static String message(ObjectEvent event, long revision) {
         ObjectNode message = Json.object();
         ObjectNode s3 = message.putArray("Records")

@@ -26,7 +26,7 @@ record ObjectApi(ObjectStore objects, S3Access access) {
         Optional<CopySource> source = CopySource.of(request, access);
         if (source.isPresent()) {
             ObjectVersion copy = copy(request, source.get(), labels);
-            request.tellVersion(copy);
+            request.addVersionHeader(copy);
             request.respond(Xml.result("CopyObjectResult")
                     .add("LastModified", copy.modified())
                     .add("ETag", copy.digests().quotedEtag())
@@ -35,13 +35,13 @@ record ObjectApi(ObjectStore objects, S3Access access) {
         }
         ObjectVersion version = objects.put(
                 request.name, HashedPayload.of(request, Optional.empty()), labels, Conditions.ofWrite(request));
-        request.tellVersion(version);
-        request.tellChecksum(version.digests());
-        request.answer().set("ETag", version.digests().quotedEtag());
+        request.addVersionHeader(version);
+        request.addChecksumHeader(version.digests());
+        request.response().set("ETag", version.digests().quotedEtag());
         request.respond(200);
     }
 
-    /** Bytes move only if they belong elsewhere, or need another checksum. */
+    /** Data is copied only if it needs another placement or checksum. */
     private ObjectVersion copy(S3Request request, CopySource source, ObjectMetadata given) throws IOException {
         Function<ObjectVersion, ObjectMetadata> labels = original -> {
             CopySource.check(request, original);
@@ -77,17 +77,17 @@ record ObjectApi(ObjectStore objects, S3Access access) {
 
     void delete(S3Request request) throws IOException {
         objects.delete(request.name, request.parameter("versionId"), Conditions.ofWrite(request))
-                .ifPresent(request::tellVersion);
+                .ifPresent(request::addVersionHeader);
         request.respond(204);
     }
 
     void deleteMany(S3Request request) throws IOException {
-        Xml asked = Xml.parse(request.document());
+        Xml requested = Xml.parse(request.document());
         S3Error.MalformedXML.unless(
-                asked.all("Object").size() <= DELETES_MAX, "One request deletes at most 1000 objects.");
+                requested.all("Object").size() <= DELETES_MAX, "One request deletes at most 1000 objects.");
         Xml result = Xml.result("DeleteResult");
-        boolean quiet = asked.text("Quiet").equals("true");
-        asked.all("Object").stream()
+        boolean quiet = requested.text("Quiet").equals("true");
+        requested.all("Object").stream()
                 .gather(Gatherers.mapConcurrent(DELETES_AT_ONCE, object -> deleteOne(request, object, quiet)))
                 .forEach(report -> report.accept(result));
         request.respond(result);

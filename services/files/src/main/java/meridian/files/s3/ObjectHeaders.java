@@ -11,7 +11,7 @@ import meridian.files.meta.ObjectMetadata;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
 
-/** What headers, or the fields of a form, say about an object. */
+/** Parses object metadata from headers or form fields. */
 final class ObjectHeaders {
     static final Set<String> KEPT = Set.of(
             "content-type", "content-encoding", "content-language", "content-disposition", "cache-control", "expires");
@@ -22,7 +22,7 @@ final class ObjectHeaders {
 
     private ObjectHeaders() {}
 
-    /** Unknown headers are ignored, but not those that somebody would rely on. */
+    /** Unknown headers are ignored, except those that a client would rely on. */
     static void refuseUnimplemented(Map<String, String> headers) {
         headers.forEach((name, value) -> {
             boolean grants = name.equals("x-amz-acl") && !value.matches("|private|bucket-owner-.*");
@@ -44,8 +44,8 @@ final class ObjectHeaders {
                         .strip());
         kept.remove("content-encoding", "");
         S3Error.MetadataTooLarge.unless(
-                kept.toString().length() <= METADATA_MAX, "An object's headers have at most 4 KiB.");
-        // Throws for what could never be sent back.
+                kept.toString().length() <= METADATA_MAX, "An object's headers are limited to 4 KiB.");
+        // Throws for headers that are invalid in a response.
         kept.forEach(new DefaultHttpHeaders()::set);
         return new ObjectMetadata(kept, checked(S3Request.parameters(headers.getOrDefault("x-amz-tagging", ""))));
     }
@@ -55,7 +55,7 @@ final class ObjectHeaders {
         tagging.at("TagSet")
                 .all("Tag")
                 .forEach(tag -> S3Error.InvalidTag.unless(
-                        tags.put(tag.text("Key"), tag.text("Value")) == null, "A tag is there twice."));
+                        tags.put(tag.text("Key"), tag.text("Value")) == null, "Duplicate tag."));
         return checked(tags);
     }
 
@@ -65,7 +65,7 @@ final class ObjectHeaders {
                         && tags.entrySet().stream()
                                 .allMatch(tag -> tag.getKey().length() <= 128
                                         && tag.getValue().length() <= 256),
-                "There may be 10 tags, with keys of 128 and values of 256 characters.");
+                "At most 10 tags are allowed, with keys of 128 and values of 256 characters.");
         return tags;
     }
 }

@@ -10,13 +10,13 @@ import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
 import meridian.s3.Xml;
 
-/** What a bucket's policy can say that roles cannot: that everybody may get some of its objects. */
+/** Public read access by bucket policy, which roles cannot express. */
 final class PublicRead {
     private static final ObjectMapper JSON = new ObjectMapper();
 
     private PublicRead() {}
 
-    /** Neither old versions, nor with headers of the visitor's choice. */
+    /** Excludes old versions and response header overrides. */
     static boolean allows(Bucket bucket, S3Request request) {
         String key = page(bucket, request).key();
         return !key.isEmpty()
@@ -27,7 +27,7 @@ final class PublicRead {
                         .anyMatch(pattern -> CorsRules.matches(pattern, key));
     }
 
-    /** Visitors of a web site get a folder's index document. */
+    /** Website requests for a folder get its index document. */
     static ObjectName page(Bucket bucket, S3Request request) {
         String key = request.name.key();
         return request.isAnonymous() && (key.isEmpty() || key.endsWith("/"))
@@ -40,7 +40,7 @@ final class PublicRead {
         return Xml.parse(website).only("IndexDocument").at("IndexDocument").text("Suffix");
     }
 
-    /** Of the keys that are public. */
+    /** Patterns of the public keys. */
     static List<String> patterns(String bucket, String policy) {
         String arn = "arn:aws:s3:::" + bucket + "/";
         return oneOrMany(json(policy).path("Statement"))
@@ -55,7 +55,7 @@ final class PublicRead {
                     return oneOrMany(statement.path("Resource")).map(JsonNode::asText);
                 })
                 .map(resource -> {
-                    S3Error.MalformedPolicy.unless(resource.startsWith(arn), "A resource begins with " + arn);
+                    S3Error.MalformedPolicy.unless(resource.startsWith(arn), "A resource must begin with " + arn);
                     return resource.substring(arn.length());
                 })
                 .toList();

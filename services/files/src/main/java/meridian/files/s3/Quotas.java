@@ -7,10 +7,10 @@ import meridian.files.meta.Buckets;
 import meridian.s3.S3Error;
 
 /**
- * Refuses uploads by what was counted last.
+ * Quota checks for uploads, based on the last counted usage.
  *
- * @param perUser for all buckets that one user has made; 0 for no limit
- * @param diskRefusal why the disks take no more
+ * @param perUser for all buckets that one user has created; 0 for no limit
+ * @param diskRefusal why the disks refuse writes
  */
 public record Quotas(Buckets buckets, long perUser, Supplier<Optional<String>> diskRefusal) {
     void requireDisk() {
@@ -19,7 +19,7 @@ public record Quotas(Buckets buckets, long perUser, Supplier<Optional<String>> d
         });
     }
 
-    public void requireRoom(String name) {
+    public void requireCapacity(String name) {
         requireDisk();
         Bucket bucket = buckets.get(name);
         bucket.setting(Bucket.QUOTA)

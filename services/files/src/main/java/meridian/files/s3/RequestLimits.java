@@ -16,7 +16,7 @@ public final class RequestLimits {
     private final int kibibytesMax;
     private final Semaphore kibibytes;
 
-    /** What one request holds. */
+    /** The resources that one request holds. */
     final class Lease implements AutoCloseable {
         private Runnable release = () -> {};
 

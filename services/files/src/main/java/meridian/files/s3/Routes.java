@@ -9,9 +9,9 @@ import java.util.stream.Collectors;
 import meridian.files.meta.ObjectStore;
 import meridian.s3.S3Error;
 
-/** All operations: how each is asked for, and what it needs. What is not here is not implemented. */
+/** Routing table of all S3 operations with their required permissions. Others are not implemented. */
 final class Routes {
-    /** Parameters that do not choose an operation, beside those that begin with {@code x-} or {@code response-}. */
+    /** Parameters that do not select an operation, besides those that begin with {@code x-} or {@code response-}. */
     private static final Set<String> PLAIN = Set.of(
             "prefix",
             "delimiter",
@@ -50,7 +50,7 @@ final class Routes {
         LIST,
         READ_BUCKET,
         READ,
-        /** As above, unless the bucket's policy lets everybody. */
+        /** As above, unless the bucket policy allows public reads. */
         DOWNLOAD,
         WRITE,
         /** As above, within the quota. */
@@ -123,7 +123,7 @@ final class Routes {
     }
 
     Route find(S3Request request) {
-        // All that strangers may read are objects, and links to these often carry parameters of their own.
+        // Anonymous clients can only read objects, whose links often carry extra parameters.
         boolean visits = request.isAnonymous() && (request.method.equals("GET") || request.method.equals("HEAD"));
         String shape = request.method + " " + (visits ? "/bucket/key" : target(request));
         return Optional.ofNullable(all.get(shape))

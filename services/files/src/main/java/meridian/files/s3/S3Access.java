@@ -26,7 +26,9 @@ import meridian.s3.S3Error;
 import meridian.s3.SigV4;
 import meridian.s3.Xml;
 
-/** Who has signed a request, and what the cluster's roles let them do. Permissions are on names of the form {@code bucket/key}. */
+/**
+ * Authentication and role-based authorization of S3 requests. Permissions are on names of the form {@code bucket/key}.
+ */
 public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underMasterKey) {
     public static final String KIND = "files";
 
@@ -34,14 +36,14 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
     private static final Pattern AUTHORIZATION =
             Pattern.compile(SigV4.ALGORITHM + " Credential=([^,]+), ?SignedHeaders=([^,]+), ?Signature=(\\w+)");
     private static final Pattern CREDENTIAL = Pattern.compile("([^/]+)/((\\d{8})/[^/]*/s3/aws4_request)");
-    private static final String ONLY_V4 = "Requests are signed with Signature Version 4 (s3v4).";
+    private static final String ONLY_V4 = "Requests must be signed with Signature Version 4 (s3v4).";
 
-    /** The cluster's. */
+    /** The cluster's users. */
     public interface Users {
-        /** As this node knows them. */
+        /** This node's possibly stale view. */
         Access known();
 
-        /** Waits a moment for this node to have all changes. */
+        /** Waits briefly until this node has applied all changes. */
         void catchUp();
     }
 
@@ -126,7 +128,7 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
                 signature);
     }
 
-    /** Tells the secret of an access key to whoever has its token. The state holds only that token's hash. */
+    /** Exchanges a token for the secret of its access key. The state holds only the token's hash. */
     void exchange(S3Request request) throws IOException {
         AccessKey shown = request.header(S3Client.TOKEN_HEADER)
                 .filter(ApiTokens::isSpelledLikeOne)
@@ -147,14 +149,14 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
                 .token(id)
                 .filter(token -> !token.content().hasEnded(clock.unixMillis()))
                 .orElseThrow(() -> S3Error.InvalidAccessKeyId.because(
-                        "There is no such access key: `meridian files key` makes one."));
+                        "There is no such access key: `meridian files key` creates one."));
     }
 
     public Authorizer authorizer(Caller caller) {
         return Authorizer.at(clock.unixMillis(), users.known(), caller);
     }
 
-    /** With all that begin so. */
+    /** For all names with this prefix. */
     public boolean mayAll(Caller caller, Permission.Action action, ObjectName prefix) {
         return authorizer(caller)
                 .use(KIND, action, KeyRange.prefix(Bytes.utf8(prefix.toString())))

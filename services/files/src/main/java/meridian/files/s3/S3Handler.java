@@ -20,7 +20,7 @@ import meridian.server.streaming.StreamingExchange;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The way of each request: signature, operation, permission, read barrier, answer. */
+/** Request pipeline: signature, operation, permission, read barrier, response. */
 public final class S3Handler implements Consumer<StreamingExchange> {
     private static final Logger LOG = LoggerFactory.getLogger(S3Handler.class);
 
@@ -32,12 +32,12 @@ public final class S3Handler implements Consumer<StreamingExchange> {
     private final Routes routes;
     private final RequestLimits limits;
 
-    /** What it needs of the node. */
+    /** The handler's dependencies on the node. */
     public interface Cluster {
-        /** Has anybody ever used files? */
+        /** Whether the service has ever been used. */
         boolean isUsed();
 
-        /** Returns when the metadata can be reached. The first call makes their space. */
+        /** Returns when the metadata is reachable. The first call creates its space. */
         void open();
 
         Xml repair();
@@ -146,7 +146,7 @@ public final class S3Handler implements Consumer<StreamingExchange> {
             quotas.requireDisk();
         }
         if (route.need() == Routes.Need.UPLOAD) {
-            quotas.requireRoom(request.name.bucket());
+            quotas.requireCapacity(request.name.bucket());
         }
         route.action().run(request);
     }
@@ -154,8 +154,8 @@ public final class S3Handler implements Consumer<StreamingExchange> {
     private static S3Error.Raised translate(Exception failure) {
         return switch (failure) {
             case S3Error.Raised raised -> raised;
-            case SocketTimeoutException _ -> S3Error.RequestTimeout.because("The body came too slowly.");
-            case IOException _ -> S3Error.IncompleteBody.because("The body broke off.");
+            case SocketTimeoutException _ -> S3Error.RequestTimeout.because("Timed out reading the body.");
+            case IOException _ -> S3Error.IncompleteBody.because("The body is incomplete.");
             case UncheckedIOException _ -> S3Error.ServiceUnavailable.because(String.valueOf(failure.getMessage()));
             case IllegalArgumentException _, DateTimeException _ ->
                 S3Error.InvalidArgument.because(String.valueOf(failure.getMessage()));
@@ -166,7 +166,7 @@ public final class S3Handler implements Consumer<StreamingExchange> {
         };
     }
 
-    /** No thread waits for a small answer to be read. */
+    /** No thread waits for a small response to be read. */
     private static String brief(String text) {
         return text.substring(0, Math.min(text.length(), 1024));
     }
@@ -190,7 +190,7 @@ public final class S3Handler implements Consumer<StreamingExchange> {
                             .add("RequestId", exchange.headers().get("x-amz-request-id"))
                             .document());
         } catch (IOException e) {
-            LOG.debug("a client has gone before it was told of {}", failure.error(), e);
+            LOG.debug("Client disconnected before receiving the error {}", failure.error(), e);
         }
     }
 }

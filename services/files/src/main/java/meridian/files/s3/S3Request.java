@@ -22,7 +22,7 @@ import meridian.s3.SigV4;
 import meridian.s3.Xml;
 import meridian.server.streaming.StreamingExchange;
 
-/** A request in S3's terms: which object, which parameters, and who has signed it. */
+/** A parsed S3 request: object, parameters and signer. */
 final class S3Request {
     private static final int DOCUMENT_BYTES_MAX = 2 << 20;
     private static final Pattern LOOPBACK =
@@ -41,12 +41,12 @@ final class S3Request {
         static final Signed ANONYMOUS = new Signed(Caller.UNAUTHENTICATED, Optional.empty(), "");
     }
 
-    /** @param domain hosts below it name a bucket */
+    /** @param domain the domain for virtual-hosted-style requests */
     S3Request(StreamingExchange exchange, String domain, RequestLimits.Lease lease) {
         S3Error.InvalidRequest.unless(
                 exchange.head().decoderResult().isSuccess()
                         && exchange.head().uri().startsWith("/"),
-                "That is no request of HTTP/1.1, or its head is too long.");
+                "Not an HTTP/1.1 request, or its headers are too long.");
         this.exchange = exchange;
         this.domain = domain;
         this.lease = lease;
@@ -59,7 +59,7 @@ final class S3Request {
                 host.endsWith("." + domain) ? host.substring(0, host.length() - domain.length() - 1) + path : path);
     }
 
-    /** Is it from this machine, and not from another site's page in a browser, directly or by DNS rebinding? */
+    /** Whether it is from this machine, and not a cross-site or DNS rebinding request from a browser. */
     boolean isLocal() {
         String host = header("host").orElse("");
         return exchange.from().isLoopbackAddress()
@@ -73,7 +73,7 @@ final class S3Request {
         return decode(raw.replace("+", "%2B"));
     }
 
-    /** Strictly, or two keys would be one. */
+    /** Strict, or two keys could collide. */
     private static String decode(String raw) {
         try {
             return StandardCharsets.UTF_8
@@ -91,7 +91,7 @@ final class S3Request {
             String[] both = pair.split("=", 2);
             S3Error.InvalidArgument.unless(
                     pair.isEmpty() || all.put(decode(both[0]), both.length > 1 ? decode(both[1]) : "") == null,
-                    "A parameter is there twice.");
+                    "Duplicate parameter.");
         }
         return all;
     }
@@ -107,7 +107,7 @@ final class S3Request {
         return parameter(parameter).isEmpty() ? otherwise : (int) Math.min(most, number(parameter(parameter)));
     }
 
-    /** Empty if it is not there. */
+    /** Empty if absent. */
     String parameter(String parameter) {
         return query.getOrDefault(parameter, "");
     }
@@ -121,7 +121,7 @@ final class S3Request {
                 : Optional.of(String.join(",", values));
     }
 
-    /** By their names in small letters. Presigned URLs may have them as parameters. */
+    /** By lowercase name. Presigned URLs may have them as parameters. */
     Map<String, String> headers() {
         Map<String, String> all = new HashMap<>(query);
         all.keySet().removeIf(each -> !each.startsWith("x-amz-"));
@@ -146,14 +146,14 @@ final class S3Request {
             return "";
         }
         Payload payload = HashedPayload.of(this, Optional.empty());
-        S3Error.EntityTooLarge.unless(payload.sizeMax() <= DOCUMENT_BYTES_MAX, "A document has at most 2 MiB.");
+        S3Error.EntityTooLarge.unless(payload.sizeMax() <= DOCUMENT_BYTES_MAX, "A document is limited to 2 MiB.");
         lease.takeDocument(payload.sizeMax());
         byte[] bytes = payload.bytes().readNBytes((int) payload.sizeMax());
         payload.finish();
         return new String(bytes, StandardCharsets.UTF_8);
     }
 
-    HttpHeaders answer() {
+    HttpHeaders response() {
         return exchange.headers();
     }
 
@@ -162,20 +162,20 @@ final class S3Request {
     }
 
     void respond(Xml result) throws IOException {
-        answer().set("Content-Type", "application/xml");
+        response().set("Content-Type", "application/xml");
         exchange.respond(200, result.document());
     }
 
-    void tellVersion(ObjectVersion version) {
+    void addVersionHeader(ObjectVersion version) {
         if (version.versioned()) {
-            answer().set("x-amz-version-id", version.id());
+            response().set("x-amz-version-id", version.id());
         }
         if (version.isMarker()) {
-            answer().set("x-amz-delete-marker", true);
+            response().set("x-amz-delete-marker", true);
         }
     }
 
-    void tellChecksum(Digests digests) {
-        ChecksumKind.parse(digests.algorithm()).ifPresent(kind -> answer().set(kind.header(), digests.checksum()));
+    void addChecksumHeader(Digests digests) {
+        ChecksumKind.parse(digests.algorithm()).ifPresent(kind -> response().set(kind.header(), digests.checksum()));
     }
 }

@@ -15,7 +15,7 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import picocli.CommandLine.Mixin;
 
-/** A command that asks the brokers to do or to tell something. */
+/** Base class of commands that use Kafka's admin client. */
 abstract class AdminCommand implements Callable<Integer> {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final int POLLS_MAX = 60;
@@ -44,7 +44,7 @@ abstract class AdminCommand implements Callable<Integer> {
         create(admin, topics, new CreateTopicsOptions());
     }
 
-    /** At the first use of Kafka, waits until the responding broker knows so many. */
+    /** At the first use of Kafka, waits until the responding broker knows this many brokers. */
     static List<Node> brokers(Admin admin, int wanted) {
         for (int polls = 0; true; polls++) {
             List<Node> brokers =
@@ -56,7 +56,7 @@ abstract class AdminCommand implements Callable<Integer> {
         }
     }
 
-    /** At the first use of Kafka one broker answers while others still start. */
+    /** At the first use of Kafka one broker responds while others are still starting. */
     final CreateTopicsResult create(Admin admin, List<NewTopic> topics, CreateTopicsOptions options) {
         for (int polls = 0; true; polls++) {
             try {
@@ -68,7 +68,7 @@ abstract class AdminCommand implements Callable<Integer> {
                     throw e;
                 }
                 if (polls == 0) {
-                    screen.remark("Too few brokers run for that yet: waiting for others.");
+                    screen.remark("Not enough brokers are running yet: waiting for more.");
                 }
                 LockSupport.parkNanos(POLL_INTERVAL.toNanos());
             }

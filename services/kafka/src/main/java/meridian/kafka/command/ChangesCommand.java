@@ -15,7 +15,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Manages the topics that get each change of some keys. */
+/** Manages change feeds: topics that receive every change of a key prefix. */
 public abstract class ChangesCommand implements Callable<Integer> {
     // Operations of the nodes.
     public static final String CREATE = "create-change-feed";
@@ -38,11 +38,11 @@ public abstract class ChangesCommand implements Callable<Integer> {
 
     @Command(
             name = "create",
-            description = "Fills a topic with every change of some keys, in order, each once.",
+            description = "Sends every change of a key prefix to a topic, in order and exactly once.",
             footer = {
                 "",
-                "It begins with the keys that are there. The message's key is the key; one without a value tells that it was",
-                "deleted. Make the topic first if it is to have settings of its own.",
+                "It starts with the existing keys. The message key is the key; a message without a value means that it was",
+                "deleted. Create the topic first if it needs custom settings.",
                 "",
                 "Examples:",
                 "  meridian changes create orders-changes --from-keys orders/",
@@ -52,7 +52,7 @@ public abstract class ChangesCommand implements Callable<Integer> {
         @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
         private String topic = "";
 
-        @Option(names = "--from-keys", required = true, paramLabel = "PREFIX", description = "How the keys begin.")
+        @Option(names = "--from-keys", required = true, paramLabel = "PREFIX", description = "The key prefix.")
         private String prefix = "";
 
         Create(Remote remote, Screen screen) {
@@ -69,7 +69,7 @@ public abstract class ChangesCommand implements Callable<Integer> {
 
     @Command(
             name = "list",
-            description = "Lists these topics with the keys that they are about.",
+            description = "Lists change feeds with their key prefixes.",
             footer = {"", "Examples:", "  meridian changes list"})
     static final class ListChanges extends ChangesCommand {
         ListChanges(Remote remote, Screen screen) {
@@ -92,7 +92,7 @@ public abstract class ChangesCommand implements Callable<Integer> {
 
     @Command(
             name = "delete",
-            description = "Sends a topic no more changes. The topic stays.",
+            description = "Stops a change feed. The topic is kept.",
             footer = {"", "Examples:", "  meridian changes delete orders-changes"})
     static final class Delete extends ChangesCommand {
         @Parameters(paramLabel = "TOPIC", description = "The topic's name.")

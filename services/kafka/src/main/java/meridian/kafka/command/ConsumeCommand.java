@@ -23,10 +23,10 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "consume",
-        description = "Writes a topic's messages, from the first to the last there is, and ends.",
+        description = "Prints all messages of a topic and exits.",
         footer = {
             "",
-            "With --group it writes those that no other member of the group got, and the group remembers it.",
+            "With --group it prints those that no other group member has received, and commits the offsets.",
             "",
             "Examples:",
             "  meridian topic consume orders",
@@ -42,13 +42,16 @@ class ConsumeCommand implements Callable<Integer> {
     @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
     private String topic = "";
 
-    @Option(names = "--group", paramLabel = "NAME", description = "The consumer group to be a member of.")
+    @Option(names = "--group", paramLabel = "NAME", description = "The consumer group to join.")
     private @Nullable String group;
 
-    @Option(names = "--count", paramLabel = "N", description = "End after so many messages.")
+    @Option(names = "--count", paramLabel = "N", description = "Exit after this many messages.")
     private long count = Long.MAX_VALUE;
 
-    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json, one object a line (default: text).")
+    @Option(
+            names = "--output",
+            paramLabel = "FORMAT",
+            description = "text or json, one object per line (default: text).")
     private OutputFormat output = OutputFormat.text;
 
     private final Screen screen;
@@ -60,10 +63,10 @@ class ConsumeCommand implements Callable<Integer> {
 
     @Command(
             name = "watch",
-            description = "Writes the messages that come from now on, until it is stopped.",
+            description = "Prints new messages until interrupted.",
             footer = {"", "Examples:", "  meridian topic watch orders"})
     static final class Watch extends ConsumeCommand {
-        @Option(names = "--from-beginning", description = "Begin with the messages that are there.")
+        @Option(names = "--from-beginning", description = "Start with the existing messages.")
         private boolean fromBeginning;
 
         Watch(KafkaOptions connection, Screen screen) {
@@ -109,7 +112,7 @@ class ConsumeCommand implements Callable<Integer> {
                         write(record);
                         written++;
                     } else if (group != null) {
-                        // The group goes on with the first that was not written.
+                        // The group continues with the first message that was not printed.
                         consumer.seek(new TopicPartition(record.topic(), record.partition()), record.offset());
                         break;
                     }
@@ -136,7 +139,7 @@ class ConsumeCommand implements Callable<Integer> {
                 .map(each -> new TopicPartition(each.topic(), each.partition()))
                 .toList();
         if (partitions.isEmpty()) {
-            throw new Failure("There is no topic " + topic + ". Make it: ./meridian topic create " + topic);
+            throw new Failure("There is no topic " + topic + ". Create it: ./meridian topic create " + topic);
         }
         consumer.assign(partitions);
     }
@@ -150,7 +153,7 @@ class ConsumeCommand implements Callable<Integer> {
 
     private void write(ConsumerRecord<String, String> record) {
         switch (output) {
-            case text -> screen.say(String.valueOf(record.value()));
+            case text -> screen.print(String.valueOf(record.value()));
             case json -> {
                 ObjectNode json = Json.object()
                         .put("partition", record.partition())
@@ -158,7 +161,7 @@ class ConsumeCommand implements Callable<Integer> {
                         .put("timestamp", record.timestamp())
                         .put("key", record.key())
                         .put("value", record.value());
-                screen.say(json.toString());
+                screen.print(json.toString());
             }
         }
     }

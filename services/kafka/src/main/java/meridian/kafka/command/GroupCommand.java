@@ -23,7 +23,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Shows consumer groups and moves them. */
+/** Shows consumer groups and resets their offsets. */
 abstract class GroupCommand extends AdminCommand {
     private GroupCommand(KafkaOptions connection, Screen screen) {
         super(connection, screen);
@@ -31,7 +31,7 @@ abstract class GroupCommand extends AdminCommand {
 
     @Command(
             name = "list",
-            description = "Lists all groups that one may see.",
+            description = "Lists the groups that you may see.",
             footer = {"", "Examples:", "  meridian group list"})
     static final class ListGroups extends GroupCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
@@ -73,7 +73,7 @@ abstract class GroupCommand extends AdminCommand {
         }
     }
 
-    /** How far a group has come in one partition, and how far it could. */
+    /** A group's committed offset in one partition, and the end offset. */
     record Progress(TopicPartition partition, long position, long end) {
         long lag() {
             return end - position;
@@ -87,7 +87,7 @@ abstract class GroupCommand extends AdminCommand {
         Map<TopicPartition, OffsetAndMetadata> positions =
                 KafkaOptions.get(admin.listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata());
         if (positions.isEmpty()) {
-            throw new Failure("The group " + group + " has read nothing yet, or there is none of that name.");
+            throw new Failure("The group " + group + " does not exist or has no committed offsets.");
         }
         Map<TopicPartition, Long> ends = offsets(admin, positions, _ -> OffsetSpec.latest());
         return positions.entrySet().stream()
@@ -111,7 +111,7 @@ abstract class GroupCommand extends AdminCommand {
 
     @Command(
             name = "describe",
-            description = "Shows how far a group has read, and how much there is left.",
+            description = "Shows a group's offsets and lag.",
             footer = {"", "Examples:", "  meridian group describe billing"})
     static final class Describe extends GroupCommand {
         @Parameters(paramLabel = "GROUP", description = "The group's name.")
@@ -154,7 +154,7 @@ abstract class GroupCommand extends AdminCommand {
         }
     }
 
-    /** Where a group is to go on. */
+    /** The target of an offset reset. */
     enum Target {
         earliest,
         latest
@@ -162,7 +162,7 @@ abstract class GroupCommand extends AdminCommand {
 
     @Command(
             name = "reset",
-            description = "Lets a group without members go on elsewhere in all it has read.",
+            description = "Resets all offsets of a group that has no members.",
             footer = {"", "Examples:", "  meridian group reset billing --to earliest"})
     static final class Reset extends GroupCommand {
         @Parameters(paramLabel = "GROUP", description = "The group's name.")

@@ -9,17 +9,16 @@ import meridian.command.Failure;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
-/** All commands about the log, by their names. */
+/** All Kafka commands, by name. */
 public final class KafkaCommands {
     private KafkaCommands() {}
 
     public static List<CommandEntry> all(CommandContext context) {
         return List.of(
-                CommandEntry.group("topic", "Makes, changes, reads and writes topics.", () -> topics(context)),
-                CommandEntry.group("queue", "Makes and deletes queues.", () -> queues(context)),
-                CommandEntry.group(
-                        "changes", "Manages topics that get each change of some keys.", () -> changes(context)),
-                CommandEntry.group("group", "Shows consumer groups and moves them.", () -> groups(context)));
+                CommandEntry.group("topic", "Creates, alters, reads and writes topics.", () -> topics(context)),
+                CommandEntry.group("queue", "Creates and deletes queues.", () -> queues(context)),
+                CommandEntry.group("changes", "Manages change feeds from keys to topics.", () -> changes(context)),
+                CommandEntry.group("group", "Shows consumer groups and resets their offsets.", () -> groups(context)));
     }
 
     private static List<CommandEntry> topics(CommandContext context) {
@@ -54,7 +53,7 @@ public final class KafkaCommands {
                 entry("reset", () -> new GroupCommand.Reset(connection(context), context.screen())));
     }
 
-    /** Packages can be made without Kafka; what is missed is found out when it is needed. */
+    /** Packages can be built without Kafka; missing classes are detected on first use. */
     private static CommandEntry entry(String name, Supplier<Object> command) {
         return CommandEntry.of(name, () -> {
             try {
@@ -65,11 +64,11 @@ public final class KafkaCommands {
         });
     }
 
-    @Command(description = "Is not part of this installation.")
+    @Command(description = "Not part of this installation.")
     private static final class MissingCommand implements Callable<Integer> {
         @Override
         public Integer call() {
-            throw new Failure("This installation was made without Kafka.");
+            throw new Failure("This installation was built without Kafka.");
         }
     }
 

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Which brokers a command talks to, and as whom. */
+/** Bootstrap server and credential options of a command. */
 final class KafkaOptions {
     private static final int PORT = 9092;
 
@@ -31,8 +31,7 @@ final class KafkaOptions {
             names = "--bootstrap-server",
             paramLabel = "HOST:PORT",
             description =
-                    "Brokers to ask first, with commas between them (default: port 9092 of the nodes that are named,"
-                            + " or where those of this machine listen).")
+                    "Comma-separated bootstrap brokers (default: port 9092 of the given nodes, or the listeners of this machine's nodes).")
     private @Nullable String servers;
 
     private final Disk disk;
@@ -44,7 +43,7 @@ final class KafkaOptions {
         this.passwords = passwords;
     }
 
-    /** What a client of Kafka has to be told. */
+    /** Kafka client settings. */
     Map<String, Object> settings() {
         Map<String, Object> settings = new HashMap<>();
         Optional<String> user = remote.user();
@@ -80,7 +79,7 @@ final class KafkaOptions {
         return new String(disk.read(file), StandardCharsets.UTF_8);
     }
 
-    /** @param login does somebody log in? That has a port of its own, the one after the first */
+    /** @param login whether the client logs in, which uses the port after the first */
     private String servers(boolean login) {
         return remote.listening("kafka", PORT).stream()
                 .map(each -> login ? new Address(each.host(), each.port() + 1) : each)
@@ -92,10 +91,10 @@ final class KafkaOptions {
         return Admin.create(settings());
     }
 
-    /** @throws Failure with what Kafka refused */
-    static <T> T get(@Nullable KafkaFuture<T> answer) {
+    /** @throws Failure with Kafka's error */
+    static <T> T get(@Nullable KafkaFuture<T> response) {
         try {
-            return Objects.requireNonNull(answer, "asked for").get();
+            return Objects.requireNonNull(response, "asked for").get();
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             throw new Failure(

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
         description = "Sends each line of the input as a message.",
         footer = {
             "",
-            "Ends when all are acknowledged; with an exit code other than 0 when one is not.",
+            "Exits when all are acknowledged; with a non-zero exit code if one is not.",
             "",
             "Examples:",
             "  echo hello | meridian topic produce greetings",
@@ -40,10 +40,10 @@ final class ProduceCommand implements Callable<Integer> {
     @Option(
             names = "--key-separator",
             paramLabel = "TEXT",
-            description = "What stands between key and value in a line. Without it messages have no keys.")
+            description = "The separator between key and value in a line. Without it messages have no keys.")
     private @Nullable String separator;
 
-    @Option(names = "--header", paramLabel = "KEY=VALUE", description = "A header of each message.")
+    @Option(names = "--header", paramLabel = "KEY=VALUE", description = "A header to add to each message.")
     private Map<String, String> headers = Map.of();
 
     private final InputStream input;
@@ -57,7 +57,7 @@ final class ProduceCommand implements Callable<Integer> {
     public Integer call() throws IOException {
         Map<String, Object> settings = connection.settings();
         settings.put("linger.ms", "5");
-        // A broker that was started again recognises only the last batch that is sent twice.
+        // A restarted broker deduplicates only the last batch.
         settings.put("max.in.flight.requests.per.connection", "1");
         AtomicReference<@Nullable Exception> error = new AtomicReference<>();
         try (KafkaProducer<String, String> producer =

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Makes and deletes queues: topics that belong together, and how a share group reads them. */
+/** Creates and deletes queues: a set of related topics, and the settings of their share group. */
 abstract class QueueCommand extends AdminCommand {
     @Parameters(paramLabel = "NAME", description = "The queue's name.")
     String name = "";
@@ -27,19 +27,19 @@ abstract class QueueCommand extends AdminCommand {
 
     @Command(
             name = "create",
-            description = "Makes a queue: topics for its messages, for delayed and for dead ones.",
+            description = "Creates a queue: topics for its messages, delayed messages and dead letters.",
             footer = {
                 "",
-                "Consumers read it as members of the share group of the same name. What they reject, or do not acknowledge",
-                "after five deliveries, goes to NAME.dead. What is sent to NAME.delayed with the header meridian-delay (such as",
-                "10m) or meridian-deliver-at (such as 2027-01-31T08:00:00Z) comes to NAME when it is due.",
+                "Consumers read it as members of the share group of the same name. Messages that they reject, or do not acknowledge",
+                "after five deliveries, go to NAME.dead. A message sent to NAME.delayed with the header meridian-delay (such as",
+                "10m) or meridian-deliver-at (such as 2027-01-31T08:00:00Z) moves to NAME when it is due.",
                 "",
                 "Examples:",
                 "  meridian queue create jobs",
                 "  echo later | meridian topic produce jobs.delayed --header meridian-delay=10s"
             })
     static final class Create extends QueueCommand {
-        @Option(names = "--partitions", paramLabel = "N", description = "Into how many parts it is split (default: 1).")
+        @Option(names = "--partitions", paramLabel = "N", description = "The number of partitions (default: 1).")
         private @Nullable Integer partitions;
 
         Create(KafkaOptions connection, Screen screen) {
@@ -69,7 +69,7 @@ abstract class QueueCommand extends AdminCommand {
             KafkaOptions.get(
                     admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, name), reading))
                             .all());
-            screen.remark("Made " + name + ". Its consumers are the share group " + name + ".");
+            screen.remark("Created queue \"" + name + "\". Its consumers are the share group " + name + ".");
         }
 
         private NewTopic topic(String topic) {

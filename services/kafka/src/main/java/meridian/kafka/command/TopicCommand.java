@@ -28,9 +28,9 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Makes and changes topics. */
+/** Creates and alters topics. */
 abstract class TopicCommand extends AdminCommand {
-    /** Kafka's name for: flush after so many messages. */
+    /** Kafka's setting for the number of messages between flushes. */
     private static final String FLUSH = "flush.messages";
 
     private static final String NEVER = Long.toString(Long.MAX_VALUE);
@@ -49,11 +49,11 @@ abstract class TopicCommand extends AdminCommand {
 
     @Command(
             name = "create",
-            description = "Makes a topic.",
+            description = "Creates a topic.",
             footer = {
                 "",
-                "A message is acknowledged when it is on the disks of two nodes. --no-fsync acknowledges it in their memory:",
-                "faster, and what was acknowledged last is lost when they lose power together.",
+                "A message is acknowledged when it is on disk on two nodes. --no-fsync acknowledges it in their memory:",
+                "faster, but the last acknowledged messages are lost if they lose power together.",
                 "",
                 "Examples:",
                 "  meridian topic create orders --partitions 12",
@@ -63,22 +63,22 @@ abstract class TopicCommand extends AdminCommand {
         @Parameters(paramLabel = "NAME", description = "The topic's name.")
         private String name = "";
 
-        @Option(names = "--partitions", paramLabel = "N", description = "Into how many parts it is split (default: 1).")
+        @Option(names = "--partitions", paramLabel = "N", description = "The number of partitions (default: 1).")
         private @Nullable Integer partitions;
 
         @Option(
                 names = "--replicas",
                 paramLabel = "N",
-                description = "How many nodes keep it (default: 3, or all there are).")
+                description = "The replication factor (default: 3, or all nodes if fewer).")
         private @Nullable Short replicas;
 
         @Option(names = "--no-fsync", description = "Acknowledge messages before they are on disk.")
         private boolean unsafe;
 
-        @Option(names = "--home", paramLabel = "REGION", description = "Where its leaders are (default: anywhere).")
+        @Option(names = "--home", paramLabel = "REGION", description = "The region of its leaders (default: any).")
         private String home = "";
 
-        @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting of the topic, as Kafka calls it.")
+        @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A topic setting, by its Kafka name.")
         private Map<String, String> settings = Map.of();
 
         Create(KafkaOptions connection, Screen screen) {
@@ -101,13 +101,13 @@ abstract class TopicCommand extends AdminCommand {
                         .configs(topic.configs());
             }
             create(admin, List.of(topic));
-            screen.remark("Made " + name + ".");
+            screen.remark("Created topic \"" + name + "\".");
         }
     }
 
     @Command(
             name = "list",
-            description = "Lists all topics that one may see.",
+            description = "Lists the topics that you may see.",
             footer = {"", "Examples:", "  meridian topic list"})
     static final class ListTopics extends TopicCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
@@ -148,7 +148,7 @@ abstract class TopicCommand extends AdminCommand {
 
     @Command(
             name = "describe",
-            description = "Shows where a topic's partitions are, and the settings that it has of its own.",
+            description = "Shows a topic's partition assignment and its non-default settings.",
             footer = {"", "Examples:", "  meridian topic describe orders"})
     static final class Describe extends TopicCommand {
         @Parameters(paramLabel = "NAME", description = "The topic's name.")
@@ -191,7 +191,7 @@ abstract class TopicCommand extends AdminCommand {
                                     ids(each.replicas()),
                                     ids(each.isr()))));
                     screen.table(rows);
-                    own.forEach((key, value) -> screen.say(key + "=" + value));
+                    own.forEach((key, value) -> screen.print(key + "=" + value));
                 }
             }
         }
@@ -199,10 +199,10 @@ abstract class TopicCommand extends AdminCommand {
 
     @Command(
             name = "alter",
-            description = "Gives a topic more partitions, or other settings.",
+            description = "Adds partitions to a topic, or changes its settings.",
             footer = {
                 "",
-                "More partitions put the same key elsewhere from then on.",
+                "Adding partitions changes which partition a key maps to.",
                 "",
                 "Examples:",
                 "  meridian topic alter orders --partitions 24",
@@ -215,7 +215,7 @@ abstract class TopicCommand extends AdminCommand {
         @Option(
                 names = "--partitions",
                 paramLabel = "N",
-                description = "How many partitions it is to have; never fewer.")
+                description = "The new number of partitions; it cannot decrease.")
         private @Nullable Integer partitions;
 
         @Option(
@@ -224,7 +224,7 @@ abstract class TopicCommand extends AdminCommand {
                 description = "Acknowledge messages when they are on disk, or with --no-fsync before.")
         private @Nullable Boolean fsync;
 
-        @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A setting of the topic, as Kafka calls it.")
+        @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A topic setting, by its Kafka name.")
         private Map<String, String> settings = Map.of();
 
         Alter(KafkaOptions connection, Screen screen) {

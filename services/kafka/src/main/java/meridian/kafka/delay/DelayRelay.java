@@ -42,14 +42,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Moves messages from {@code NAME.delayed} to {@code NAME} when they are due. The nodes share the partitions as members of one
- * consumer group. One transaction moves messages and notes which are left, so each arrives once, whichever node ends when.
+ * Moves messages from {@code NAME.delayed} to {@code NAME} when they are due. The nodes share the partitions as members
+ * of one consumer group. One transaction moves messages and records which remain, so each arrives exactly once,
+ * whenever a node fails.
  */
 public final class DelayRelay implements AutoCloseable {
     public static final String DELAYED = ".delayed";
     public static final String DEAD = ".dead";
 
-    /** Why a message is in a topic for dead ones. */
+    /** Header with the reason why a message was dead-lettered. */
     private static final String ERROR = "meridian-error";
 
     private static final Logger LOG = LoggerFactory.getLogger(DelayRelay.class);
@@ -58,7 +59,7 @@ public final class DelayRelay implements AutoCloseable {
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
     private static final Duration CLEANING = Duration.ofMinutes(1);
 
-    /** So soon a new queue is noticed. */
+    /** How soon a new queue is noticed. */
     private static final String METADATA_MILLIS = "3000";
 
     private static final int BATCH = 5_000;
@@ -66,10 +67,10 @@ public final class DelayRelay implements AutoCloseable {
     /** A compressed batch of 1 MB can hold a thousand times as much, and a poll decompresses all that it returns. */
     private static final int RECORDS_PER_POLL = 4;
 
-    /** Of what waits, so much is kept in memory; the rest is read again when it is due. */
+    /** Memory for waiting messages; the rest are read again when due. */
     private static final long KEPT_BYTES_MAX = 32 << 20;
 
-    /** What a message takes in memory besides its content. */
+    /** Memory overhead per message. */
     private static final int OVERHEAD = 256;
 
     private final Map<String, Object> connection;
@@ -90,7 +91,7 @@ public final class DelayRelay implements AutoCloseable {
         this.breaker = new QueueBreaker(clock);
     }
 
-    /** @param connection settings for a client that may do everything */
+    /** @param connection settings for a superuser client */
     public static DelayRelay start(Map<String, Object> connection, String node, Clock clock) {
         DelayRelay relay = new DelayRelay(connection, node, clock);
         relay.thread.start();
@@ -103,12 +104,12 @@ public final class DelayRelay implements AutoCloseable {
                 try {
                     relay();
                 } catch (KafkaException e) {
-                    // What was not committed did not happen: another try begins where the last one ended.
-                    LOG.info("delayed messages: beginning again after: {}", e.toString());
+                    // Uncommitted work is discarded: the retry resumes from the last commit.
+                    LOG.info("Restarting the delay relay after: {}", e.toString());
                 }
             } while (!closing.await(RETRY_PAUSE.toNanos(), TimeUnit.NANOSECONDS));
         } catch (InterruptedException _) {
-            // That is how it is closed.
+            // Normal shutdown.
         }
     }
 
@@ -213,7 +214,7 @@ public final class DelayRelay implements AutoCloseable {
                 keeps ? Optional.of(delivery.message) : Optional.empty());
     }
 
-    /** What becomes of a delayed message, and when. */
+    /** The outgoing record of a delayed message, and its due time. */
     private record Delivery(long due, ProducerRecord<byte[], byte[]> message) {
         static Delivery of(ConsumerRecord<byte[], byte[]> record) {
             String target = target(record.topic());
@@ -246,7 +247,7 @@ public final class DelayRelay implements AutoCloseable {
         return content == null ? 0 : content.length;
     }
 
-    /** Whoever has read as far as there is room reads on when the first ones have left. */
+    /** Pauses a partition whose window is full, and resumes it once its first messages are delivered. */
     private void steer(KafkaConsumer<byte[], byte[]> consumer) {
         Set<TopicPartition> full = new HashSet<>();
         partitions.forEach((partition, waiting) -> {
@@ -308,7 +309,7 @@ public final class DelayRelay implements AutoCloseable {
         return moved;
     }
 
-    /** Those messages that were not kept are read again, in the order in which they lie there. */
+    /** Messages that were not cached are read again, in offset order. */
     private List<ProducerRecord<byte[], byte[]>> complete(
             TopicPartition partition,
             List<Waiting<ProducerRecord<byte[], byte[]>>> taken,
@@ -354,7 +355,7 @@ public final class DelayRelay implements AutoCloseable {
         return found;
     }
 
-    /** The topic keeps its messages for ever, so those that have left are deleted here. */
+    /** The topic has unlimited retention, so delivered messages are deleted here. */
     private void clean() {
         if (clock.unixMillis() - cleaned < CLEANING.toMillis() || partitions.isEmpty()) {
             return;
@@ -368,7 +369,7 @@ public final class DelayRelay implements AutoCloseable {
         }
     }
 
-    /** What to do when this node gets partitions, or has to give some to another. */
+    /** Handles partition assignment and revocation. */
     private final class Assignment implements ConsumerRebalanceListener {
         private final KafkaConsumer<byte[], byte[]> consumer;
 

@@ -8,21 +8,21 @@ import meridian.server.config.Kinds;
 import org.apache.kafka.common.header.Header;
 import org.apache.kafka.common.header.Headers;
 
-/** When a message is due, as its headers say. */
+/** Parses a message's due time from its headers. */
 public final class DueTime {
-    /** A moment: {@code 2027-01-31T08:00:00Z}, or milliseconds since 1970. */
+    /** A timestamp: {@code 2027-01-31T08:00:00Z}, or Unix milliseconds. */
     public static final String AT = "meridian-deliver-at";
 
-    /** From when it was sent: {@code 10m}, or milliseconds. */
+    /** A delay from the send time: {@code 10m}, or milliseconds. */
     public static final String DELAY = "meridian-delay";
 
     private DueTime() {}
 
     /**
-     * In milliseconds; a message without such a header is due at once.
+     * In milliseconds; a message without such a header is due immediately.
      *
-     * @param sent when the message was sent
-     * @throws IllegalArgumentException when a header makes no sense
+     * @param sent the send time
+     * @throws IllegalArgumentException if a header is invalid
      */
     static long of(Headers headers, long sent) {
         Optional<String> at = text(headers, AT);
@@ -42,7 +42,7 @@ public final class DueTime {
         try {
             return isNumber(text) ? Long.parseLong(text) : Instant.parse(text).toEpochMilli();
         } catch (DateTimeException | ArithmeticException e) {
-            throw new IllegalArgumentException(AT + " is no time: " + text, e);
+            throw new IllegalArgumentException(AT + " is not a valid time: " + text, e);
         }
     }
 

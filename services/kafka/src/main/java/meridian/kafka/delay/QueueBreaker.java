@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A circuit breaker for each queue, so that one whose messages cannot be delivered holds up no other. Its messages wait until
- * somebody has mended it. Queues are named by their topics of delayed messages.
+ * Per-queue circuit breaker, so that an undeliverable queue blocks no other. Its messages wait until it is fixed.
+ * Queues are identified by their delayed topics.
  */
 final class QueueBreaker {
     private static final Logger LOG = LoggerFactory.getLogger(QueueBreaker.class);
@@ -32,7 +32,7 @@ final class QueueBreaker {
         this.clock = clock;
     }
 
-    /** @param complete has a queue all its topics? Asked now and then */
+    /** @param complete whether all topics of a queue exist; checked periodically */
     void check(Set<String> queues, Predicate<String> complete) {
         long now = clock.unixMillis();
         verdicts.values().removeIf(verdict -> verdict.until <= now);
@@ -45,7 +45,7 @@ final class QueueBreaker {
         return verdict != null && verdict.delivers;
     }
 
-    /** Queues with the same answer may share a transaction. */
+    /** Queues with the same result may share a transaction. */
     String transactionOf(String queue) {
         return suspects.contains(queue) ? queue : "";
     }
@@ -54,7 +54,7 @@ final class QueueBreaker {
         suspects.removeAll(queues);
     }
 
-    /** Kafka fails all messages of a transaction for one, so it takes one of a single queue to know whose fault it was. */
+    /** One bad message fails a whole transaction, so only a single-queue transaction identifies the faulty queue. */
     void failed(Set<String> queues, KafkaException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof InvalidRecordException || cause instanceof RecordTooLargeException) {
@@ -62,7 +62,10 @@ final class QueueBreaker {
                 if (queues.size() == 1) {
                     String queue = queues.iterator().next();
                     verdicts.put(queue, new Verdict(false, clock.unixMillis() + BROKEN.toMillis()));
-                    LOG.warn("the messages of {} wait, since their target refuses one: {}", queue, cause.getMessage());
+                    LOG.warn(
+                            "Delivery from {} is paused because its target refused a message: {}",
+                            queue,
+                            cause.getMessage());
                 }
                 return;
             }

@@ -17,14 +17,14 @@ import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
 /**
- * Which messages of one partition still wait, in the order in which they are due. They leave in another order than they came, so
- * a position alone does not say which are gone: beside it stands one bit for each message behind it. Both together are what is
- * written down with each move, and all that a successor needs.
+ * Pending messages of one partition, ordered by due time. They are delivered out of offset order, so an offset alone
+ * does not identify the delivered ones: a bitmap has one bit for each later message. Both are committed with each move,
+ * and are all that a successor needs.
  *
- * @param <M> what is kept of a message
+ * @param <M> the cached form of a message
  */
 final class WaitingMessages<M> {
-    /** How far behind the first one that waits it looks, in messages: what is written down has a bit for each. */
+    /** Maximum read-ahead from the first pending message, in messages: the committed bitmap has a bit for each. */
     static final int SPAN_MAX = 1 << 18;
 
     private static final int SHARE_MOVED = 4;
@@ -38,10 +38,10 @@ final class WaitingMessages<M> {
     private long first;
     private long next;
 
-    /** @param message nothing where it has to be read again */
+    /** @param message empty if it has to be read again */
     record Waiting<M>(long offset, long due, long bytes, Optional<M> message) {}
 
-    /** @param notes one bit for each message behind the position */
+    /** @param notes one bit for each message after the offset */
     record Position(long offset, String notes) {}
 
     private WaitingMessages(long first, BitSet gone) {
@@ -54,22 +54,22 @@ final class WaitingMessages<M> {
         return new WaitingMessages<>(position.offset, decode(position.notes));
     }
 
-    /** Where to go on reading. */
+    /** The next offset to read. */
     long next() {
         return next;
     }
 
-    /** Is there no room for more before some have left? */
+    /** Whether messages must be delivered before more can be added. */
     boolean isFull() {
         return next - first >= SPAN_MAX;
     }
 
-    /** What is kept of those that wait. */
+    /** The cached pending messages. */
     Stream<M> kept() {
         return waiting.stream().flatMap(each -> each.message().stream());
     }
 
-    /** Takes in the next message, unless it was moved already. Numbers that are left out are no messages. */
+    /** Adds the next message, unless it was already moved. Skipped offsets have no messages. */
     void add(long offset, long due, long bytes, Optional<M> message) {
         gone.set((int) (next - first), (int) (offset - first));
         next = offset + 1;
@@ -83,7 +83,7 @@ final class WaitingMessages<M> {
         return Optional.ofNullable(waiting.peek()).map(Waiting::due);
     }
 
-    /** Takes out those that are due, the earliest first. */
+    /** Removes the due messages, earliest first. */
     List<Waiting<M>> take(long now, int max) {
         List<Waiting<M>> due = new ArrayList<>();
         long bytes = 0;
@@ -97,8 +97,8 @@ final class WaitingMessages<M> {
     }
 
     /**
-     * Takes out those that have waited the longest and would keep all others from coming in: their place is at the end. None
-     * where many wait, since that would never end.
+     * Removes the oldest messages if they block the window, to be appended to the topic again. None if many are
+     * pending, since that would never end.
      */
     List<Waiting<M>> takeOldest() {
         if (!isFull() || waiting.size() > SPAN_MAX / 2) {
@@ -115,7 +115,7 @@ final class WaitingMessages<M> {
         return oldest;
     }
 
-    /** What is left, to be written down together with the moves. */
+    /** The remaining messages, to be committed with the moves. */
     Position position() {
         int left = Math.min(gone.nextClearBit(0), (int) (next - first));
         if (left > 0) {

@@ -1,4 +1,4 @@
-/** Messages that are to arrive later: they wait in a topic of their own, and are moved when they are due. */
+/** Delayed messages: they wait in a separate topic, and are moved when they are due. */
 @NullMarked
 package meridian.kafka.delay;
 

@@ -34,8 +34,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends the changes of a source. Messages and the revision that they reach go in one transaction, and whoever begins to send ends
- * what another node was sending: so each change is sent once, whichever node does it.
+ * Sends the changes of a source to Kafka. Messages and their last revision are committed in one transaction, and a new
+ * sender fences the previous one, so each change is sent exactly once.
  */
 final class Feed implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Feed.class);
@@ -53,7 +53,7 @@ final class Feed implements AutoCloseable {
             Thread.ofPlatform().name("kafka-feed").daemon().unstarted(this::run);
     private final Set<String> existingTopics = new HashSet<>();
 
-    /** Why a topic has refused the message of a change, which has no value here. */
+    /** Why a topic refused the message of a change. The changes here have no values. */
     private final Map<Change, String> rejected = new ConcurrentHashMap<>();
 
     private Feed(Source source, FeedStore store, Map<String, Object> connection) {
@@ -62,7 +62,7 @@ final class Feed implements AutoCloseable {
         this.connection = connection;
     }
 
-    /** @param connection settings for a client that may do everything */
+    /** @param connection settings for a superuser client */
     static Feed start(Source source, FeedStore store, Map<String, Object> connection) {
         Feed feed = new Feed(source, store, connection);
         feed.thread.start();
@@ -83,12 +83,12 @@ final class Feed implements AutoCloseable {
                     producer.initTransactions();
                     feed(admin, producer);
                 } catch (KafkaException | ExecutionException e) {
-                    // What was not committed did not happen: another try begins where the last one ended.
+                    // Uncommitted work is discarded: the retry resumes from the last commit.
                     LOG.warn("Feed {} failed; retrying in 1 s: {}", source.name(), e.toString());
                 }
             } while (!closing.await(RETRY_PAUSE.toNanos(), TimeUnit.NANOSECONDS));
         } catch (InterruptedException _) {
-            // That is how it is closed.
+            // Normal shutdown.
         }
     }
 
@@ -114,7 +114,7 @@ final class Feed implements AutoCloseable {
         }
     }
 
-    /** Where the revision is kept that the messages reach: as the position in the first partition of the source's topic. */
+    /** The last sent revision is stored as the offset of the first partition of the source's topic. */
     private TopicPartition progress() {
         return new TopicPartition(source.topic(), 0);
     }
@@ -133,7 +133,7 @@ final class Feed implements AutoCloseable {
     private void feed(Admin admin, KafkaProducer<byte[], byte[]> producer)
             throws InterruptedException, ExecutionException {
         long reached = position(admin);
-        // Keys that are deleted when they are sent are all still there, whatever has been compacted.
+        // Keys that are deleted once sent still exist until then, regardless of compaction.
         boolean readKeys = reached == 0 || source.isConsumed();
         while (isOpen()) {
             if (readKeys) {
@@ -244,7 +244,8 @@ final class Feed implements AutoCloseable {
         return existingTopics.contains(topic);
     }
 
-    @SuppressWarnings("removal") // There is no consumer to ask for its group: only the revision is kept under its name.
+    @SuppressWarnings(
+            "removal") // There is no consumer to provide group metadata: the group name only stores the revision.
     private void commit(KafkaProducer<byte[], byte[]> producer, long revision) {
         producer.sendOffsetsToTransaction(
                 Map.of(progress(), new OffsetAndMetadata(revision)),

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The feeds that run in this process. */
+/** The feeds running in this process. */
 public final class Feeds implements AutoCloseable {
     static final String GROUP_PREFIX = "meridian-";
 
@@ -22,7 +22,7 @@ public final class Feeds implements AutoCloseable {
         public static final Wanted NONE = new Wanted(List.of(), Set.of());
     }
 
-    /** @param connection settings for a client that may do everything */
+    /** @param connection settings for a superuser client */
     public Feeds(FeedStore store, Map<String, Object> connection) {
         this.store = store;
         this.connection = connection;

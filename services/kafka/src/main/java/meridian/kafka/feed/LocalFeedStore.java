@@ -28,7 +28,7 @@ import meridian.store.WatchEvent;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
 
-/** The node's side of the feeds of one space. It keeps no state, so Kafka's process may end at any time. */
+/** The node's side of the feeds of one space. It is stateless, so Kafka's process may exit at any time. */
 public record LocalFeedStore(Store store) implements FeedStore {
     private static final int PAGE_BYTES = 1 << 20;
     private static final int KEY_BYTES_MAX = 4 << 10;

@@ -9,9 +9,9 @@ import meridian.spaces.Spaces;
 import meridian.store.Outbox;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
-/** Some keys, and what their changes are as messages. */
+/** The source of a feed: a set of keys, and the mapping of their changes to messages. */
 sealed interface Source {
-    /** Tells it from all others, and so its progress. */
+    /** Unique name, which also identifies its progress. */
     String name();
 
     String space();
@@ -23,10 +23,10 @@ sealed interface Source {
         return space.equals(Spaces.DEFAULT) ? name : name + "/" + space;
     }
 
-    /** A topic that is there as long as the source is. */
+    /** A topic that exists as long as the source does. */
     String topic();
 
-    /** Do its keys go when they were sent? */
+    /** Whether its keys are deleted once sent. */
     boolean isConsumed();
 
     Optional<ProducerRecord<byte[], byte[]>> message(Change change);
@@ -61,9 +61,9 @@ sealed interface Source {
         }
     }
 
-    /** What transactions send. */
+    /** The outbox of transactions. */
     record Sent(String space) implements Source {
-        /** Also gets what cannot be sent where it was to go. */
+        /** Also the dead-letter topic for undeliverable messages. */
         static final String UNSENT = "meridian-unsent";
 
         @Override

@@ -1,4 +1,4 @@
-/** What happens in the store, sent to topics: each change once, in order. */
+/** Change feeds from the store to topics: each change exactly once, in order. */
 @NullMarked
 package meridian.kafka.feed;
 

@@ -9,7 +9,7 @@ import meridian.access.Authorizer;
 import meridian.access.Caller;
 import org.jspecify.annotations.Nullable;
 
-/** What the broker's plug-ins know of the node. */
+/** The node state available to the broker's plug-ins. */
 public interface BrokerContext {
     /** Kafka creates its plug-ins itself and gives them only strings. There is one broker in a process. */
     AtomicReference<@Nullable BrokerContext> CURRENT = new AtomicReference<>();

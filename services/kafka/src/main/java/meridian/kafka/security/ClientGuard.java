@@ -97,7 +97,9 @@ public final class ClientGuard {
         connections.stream().filter(Connection::isStalled).forEach(Connection::disconnect);
     }
 
-    /** The oldest untrusted connection gives way, so that such connections never reach Kafka's {@code max.connections}. */
+    /**
+     * The oldest untrusted connection is closed, so that such connections never reach Kafka's {@code max.connections}.
+     */
     private synchronized void add(Connection connection) {
         connections.add(connection);
         untrusted.add(connection);
@@ -137,7 +139,10 @@ public final class ClientGuard {
         }
     }
 
-    /** One client. It is its channel's memory pool, because Kafka asks the pool as soon as a request's size is known. */
+    /**
+     * One client connection. It is its channel's memory pool, because Kafka calls the pool as soon as a request's size
+     * is known.
+     */
     private final class Connection implements MemoryPool {
         private final SocketChannel socket;
         private final MemoryPool pool;
@@ -210,7 +215,7 @@ public final class ClientGuard {
             return stalled && pool.availableMemory() < pool.size() / 2;
         }
 
-        /** For any thread: the network thread reads the end of the stream, and cleans up. */
+        /** Thread-safe: the network thread reads EOF and cleans up. */
         void disconnect() {
             try {
                 socket.shutdownInput().shutdownOutput();

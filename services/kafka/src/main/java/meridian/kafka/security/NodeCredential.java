@@ -39,6 +39,6 @@ public final class NodeCredential implements AuthenticateCallbackHandler {
 
     @Override
     public void close() {
-        // It holds nothing.
+        // Nothing to release.
     }
 }

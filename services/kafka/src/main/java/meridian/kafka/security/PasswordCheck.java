@@ -22,9 +22,9 @@ public final class PasswordCheck implements AuthenticateCallbackHandler {
         String name = "";
         for (Callback callback : callbacks) {
             switch (callback) {
-                case NameCallback asked -> name = Objects.requireNonNullElse(asked.getDefaultName(), "");
-                case PlainAuthenticateCallback asked ->
-                    asked.authenticated(ClientGuard.login(name, new String(asked.password())));
+                case NameCallback requested -> name = Objects.requireNonNullElse(requested.getDefaultName(), "");
+                case PlainAuthenticateCallback requested ->
+                    requested.authenticated(ClientGuard.login(name, new String(requested.password())));
                 default -> throw new UnsupportedCallbackException(callback);
             }
         }
@@ -32,6 +32,6 @@ public final class PasswordCheck implements AuthenticateCallbackHandler {
 
     @Override
     public void close() {
-        // It holds nothing.
+        // Nothing to release.
     }
 }

@@ -10,9 +10,9 @@ import org.apache.kafka.common.security.auth.SaslAuthenticationContext;
 import org.apache.kafka.common.security.auth.SslAuthenticationContext;
 import org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder;
 
-/** Who has connected: a node, the user that a login or a certificate names, or nobody in particular. */
+/** Builds a connection's principal: a node, the user of a login or certificate, or anonymous. */
 public final class PrincipalBuilder extends DefaultKafkaPrincipalBuilder {
-    /** The kind of principal that nodes are. No user can be one, whatever their name. */
+    /** The principal type of nodes. No user has it, regardless of name. */
     static final String NODE = "Node";
 
     private static final Set<String> OF_NODES = Set.of("BROKERS", "CONTROLLERS");

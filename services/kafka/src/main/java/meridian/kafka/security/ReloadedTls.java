@@ -23,7 +23,7 @@ import meridian.server.TlsFiles;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.jspecify.annotations.Nullable;
 
-/** TLS for the broker's ports by the node's own files. New connections use new files at once, without a restart. */
+/** TLS for the broker's listeners from the node's files. New connections use changed files without a restart. */
 public abstract sealed class ReloadedTls implements SslEngineFactory {
     private static final char[] NO_PASSWORD = {};
     private static final String PROTOCOL = "TLSv1.3";
@@ -43,17 +43,17 @@ public abstract sealed class ReloadedTls implements SslEngineFactory {
     }
 
     private final Optional<TlsFiles> files;
-    private final boolean demandsCertificate;
+    private final boolean requiresCertificate;
     private @Nullable ReloadedFiles<Material> material;
 
     private record Material(KeyStore keys, KeyStore trusted, SSLContext context) {}
 
-    ReloadedTls(Optional<TlsFiles> files, boolean demandsCertificate) {
+    ReloadedTls(Optional<TlsFiles> files, boolean requiresCertificate) {
         this.files = files;
-        this.demandsCertificate = demandsCertificate;
+        this.requiresCertificate = requiresCertificate;
     }
 
-    /** Of the first port for clients. */
+    /** For the first client port. */
     public static final class OfClients extends ReloadedTls {
         public OfClients() {
             super(
@@ -62,7 +62,7 @@ public abstract sealed class ReloadedTls implements SslEngineFactory {
         }
     }
 
-    /** Of the port for clients who log in. */
+    /** For the SASL client port. */
     public static final class OfLogins extends ReloadedTls {
         public OfLogins() {
             super(installed().clients(), false);
@@ -78,11 +78,11 @@ public abstract sealed class ReloadedTls implements SslEngineFactory {
 
     @Override
     public void configure(Map<String, ?> configs) {
-        material = files.orElseThrow(() -> new IllegalStateException("there are no files for TLS"))
-                .open("kafka.tls", installed().disk(), ReloadedTls::make);
+        material = files.orElseThrow(() -> new IllegalStateException("no TLS files are configured"))
+                .open("kafka.tls", installed().disk(), ReloadedTls::create);
     }
 
-    private static Material make(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
+    private static Material create(CertifiedKey identity, List<X509Certificate> authorities) throws SSLException {
         try {
             KeyStore keys = empty();
             keys.setKeyEntry(
@@ -117,7 +117,7 @@ public abstract sealed class ReloadedTls implements SslEngineFactory {
         return Objects.requireNonNull(material, "configured first").current();
     }
 
-    /** Nodes are known by their names, not by their hosts. */
+    /** Nodes are identified by name, not by host. */
     @Override
     public SSLEngine createClientSslEngine(String host, int port, String identification) {
         SSLEngine engine = current().context.createSSLEngine(host, port);
@@ -130,7 +130,7 @@ public abstract sealed class ReloadedTls implements SslEngineFactory {
     public SSLEngine createServerSslEngine(String host, int port) {
         SSLEngine engine = current().context.createSSLEngine(host, port);
         engine.setUseClientMode(false);
-        engine.setNeedClientAuth(demandsCertificate);
+        engine.setNeedClientAuth(requiresCertificate);
         return engine;
     }
 

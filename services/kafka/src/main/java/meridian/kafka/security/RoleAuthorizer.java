@@ -38,20 +38,20 @@ import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.authorizer.Authorizer;
 import org.apache.kafka.server.authorizer.AuthorizerServerInfo;
 
-/** Decides by the cluster's roles what a Kafka client may do, and refuses writes at the disk reserve. */
+/** Kafka authorizer based on the cluster's roles. It also refuses writes at the disk reserve. */
 public final class RoleAuthorizer implements Authorizer {
     static final String TOPIC = "topic";
     static final String GROUP = "group";
     static final String TRANSACTION = "transaction";
-    /** Of the brokers as a whole, which only root may use unless somebody is granted it. */
+    /** The cluster resource, which only root may use unless it is granted. */
     static final String CLUSTER = "kafka";
 
     public static final List<String> KINDS = List.of(TOPIC, GROUP, TRANSACTION, CLUSTER);
 
-    /** All names, as etcd's requests write it. */
+    /** All names, in etcd's range notation. */
     private static final KeyRange ALL = KeyRange.from(Bytes.wrap(new byte[1]));
 
-    /** What root may. */
+    /** Root's permissions. */
     private static final List<Permission> EVERYTHING = KINDS.stream()
             .map(kind -> new Permission(kind, Permission.Action.ADMIN, ALL.start(), ALL.start()))
             .toList();
@@ -61,7 +61,7 @@ public final class RoleAuthorizer implements Authorizer {
 
     private final BrokerContext node = BrokerContext.current();
 
-    /** What has to be allowed for an operation. */
+    /** The permission that an operation requires. */
     private record Need(String kind, Permission.Action action) {}
 
     @Override
@@ -84,7 +84,7 @@ public final class RoleAuthorizer implements Authorizer {
         Caller caller = caller(context.principal(), context.clientAddress());
         ResourceType type = action.resourcePattern().resourceType();
         String name = action.resourcePattern().name();
-        if (isForEverybody(context, type, action.operation()) || may(caller, type, action.operation(), name)) {
+        if (isPublic(context, type, action.operation()) || may(caller, type, action.operation(), name)) {
             requireDisk(context, type);
             return AuthorizationResult.ALLOWED;
         }
@@ -122,8 +122,7 @@ public final class RoleAuthorizer implements Authorizer {
     }
 
     /** Kafka also asks for DESCRIBE on the cluster to list all groups, partitions and ACLs, which needs a permission. */
-    private static boolean isForEverybody(
-            AuthorizableRequestContext context, ResourceType type, AclOperation operation) {
+    private static boolean isPublic(AuthorizableRequestContext context, ResourceType type, AclOperation operation) {
         return type == ResourceType.CLUSTER
                 && operation == AclOperation.DESCRIBE
                 && context.requestType() == ApiKeys.DESCRIBE_CLUSTER.id;
@@ -139,7 +138,7 @@ public final class RoleAuthorizer implements Authorizer {
         return switch (type) {
             case TOPIC -> new Need(TOPIC, action);
             case GROUP -> new Need(GROUP, action);
-            // There is nothing to read of them that writers need not know.
+            // Reading them reveals nothing that writers need not know.
             case TRANSACTIONAL_ID ->
                 new Need(TRANSACTION, action == Permission.Action.READ ? Permission.Action.WRITE : action);
             default -> new Need(CLUSTER, Permission.Action.ADMIN);
@@ -157,7 +156,7 @@ public final class RoleAuthorizer implements Authorizer {
                         && allows.test(Permission.Action.WRITE));
     }
 
-    /** Asked before a producer gets an id. Each write is then authorized by its topic. */
+    /** Called before a producer gets an id. Each write is then authorized by its topic. */
     @Override
     public AuthorizationResult authorizeByResourceType(
             AuthorizableRequestContext context, AclOperation operation, ResourceType type) {
@@ -200,7 +199,7 @@ public final class RoleAuthorizer implements Authorizer {
                 .flatMap(permission -> bindings(grant.user(), permission));
     }
 
-    /** As Kafka would have it; nothing for what it has no form for, such as names from one to another. */
+    /** As Kafka ACLs; empty for permissions that they cannot express, such as name ranges. */
     private static Stream<AclBinding> bindings(String user, Permission permission) {
         ResourceType type =
                 switch (permission.kind()) {
@@ -244,6 +243,6 @@ public final class RoleAuthorizer implements Authorizer {
 
     @Override
     public void close() {
-        // It holds nothing.
+        // Nothing to release.
     }
 }

@@ -1,4 +1,4 @@
-/** What the broker asks about who calls and what they may. Kafka makes these objects, by the names of their classes. */
+/** The broker's authentication and authorization plug-ins. Kafka instantiates them by class name. */
 @NullMarked
 package meridian.kafka.security;
 

@@ -27,7 +27,7 @@ class WaitingMessagesTest {
     }
 
     @Test
-    void they_leave_in_the_order_in_which_they_are_due() {
+    void messages_are_delivered_in_due_order() {
         WaitingMessages<String> messages = of(30, 10, 20, 10);
 
         assertThat(messages.nextDue()).contains(10L);
@@ -37,7 +37,7 @@ class WaitingMessagesTest {
     }
 
     @Test
-    void a_successor_goes_on_without_those_that_left() {
+    void a_successor_skips_delivered_messages() {
         WaitingMessages<String> messages = of(30, 10, 20, 40);
         messages.take(20, 10);
 
@@ -52,7 +52,7 @@ class WaitingMessagesTest {
     }
 
     @Test
-    void numbers_without_messages_do_not_hold_the_position_back() {
+    void offset_gaps_do_not_hold_the_position_back() {
         WaitingMessages<String> messages = WaitingMessages.resume(START);
         messages.add(3, 1, 1, Optional.empty());
         messages.add(7, 1, 1, Optional.empty());
@@ -63,7 +63,7 @@ class WaitingMessagesTest {
     }
 
     @Test
-    void one_that_waits_long_does_not_keep_others_from_coming_in() {
+    void a_long_delay_does_not_block_later_messages() {
         WaitingMessages<String> messages = WaitingMessages.resume(START);
         messages.add(0, Long.MAX_VALUE, 1, Optional.empty());
         for (int i = 1; i < WaitingMessages.SPAN_MAX; i++) {
@@ -77,9 +77,9 @@ class WaitingMessagesTest {
         assertThat(messages.isFull()).isFalse();
     }
 
-    /** Whoever takes over at any moment, each message leaves once. */
+    /** Each message is delivered once, whenever a failover happens. */
     @Test
-    void each_leaves_once_whoever_takes_over_when() {
+    void each_message_is_delivered_once_across_failovers() {
         Random random = new Random(4711);
         for (int round = 0; round < 200; round++) {
             int count = 1 + random.nextInt(300);
@@ -94,7 +94,7 @@ class WaitingMessagesTest {
                 }
                 List<Long> taken = offsets(messages.take(now, 1 + random.nextInt(count)));
                 Position position = messages.position();
-                if (random.nextInt(4) > 0) { // else it ended before that was written down
+                if (random.nextInt(4) > 0) { // otherwise it crashed before the commit
                     left.addAll(taken);
                     written = position;
                 }

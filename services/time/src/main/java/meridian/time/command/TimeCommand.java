@@ -20,13 +20,13 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "time",
-        description = "Shows whether the nodes of this machine know what time it is, and from whom.",
+        description = "Shows the synchronisation state and time sources of this machine's nodes.",
         footer = {
             "",
-            "Before each server stands what is made of it: * its time is passed on, + it agrees, x its time cannot be true,",
-            "? it cannot be used. REACH has a bit for each of the last eight questions, in octal: 377 is all answered.",
+            "Each server has a mark: * selected, + agrees, x falseticker,",
+            "? unusable. REACH has a bit for each of the last eight requests, in octal: 377 means all were answered.",
             "",
-            "Ends with 0 when all nodes answer, and those that ask servers know the time, else with 1.",
+            "Exits with 0 if all nodes respond and those with servers are synchronised, else with 1.",
             "",
             "Examples:",
             "  meridian time",
@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
             "  meridian time plot --minutes 30 -o time.svg"
         })
 public final class TimeCommand implements Callable<Integer> {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(2);
 
     @Mixin
     private final LocalNodes nodes;
@@ -53,7 +53,7 @@ public final class TimeCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         List<Seen> seen = new ArrayList<>();
-        nodes.ask("/status", ANSWER_MAX)
+        nodes.request("/status", RESPONSE_MAX)
                 .forEach((node, status) ->
                         seen.add(new Seen(node, status.map(json -> json.at("/components/time/details")))));
         switch (output) {
@@ -70,17 +70,17 @@ public final class TimeCommand implements Callable<Integer> {
     }
 
     private void show(Seen seen) {
-        screen.say(seen.node() + ": " + seen.time().map(TimeCommand::summary).orElse("no answer"));
+        screen.print(seen.node() + ": " + seen.time().map(TimeCommand::summary).orElse("no answer"));
         List<List<String>> sources = seen.time().map(TimeCommand::rows).orElseGet(List::of);
         if (!sources.isEmpty()) {
             screen.table(sources);
         }
-        seen.time().ifPresent(time -> time.path("peers").forEach(peer -> screen.say(other(peer))));
-        seen.time().map(time -> time.path("ptp")).filter(JsonNode::isObject).ifPresent(ptp -> screen.say(ptp(ptp)));
+        seen.time().ifPresent(time -> time.path("peers").forEach(peer -> screen.print(other(peer))));
+        seen.time().map(time -> time.path("ptp")).filter(JsonNode::isObject).ifPresent(ptp -> screen.print(ptp(ptp)));
         seen.time()
                 .map(time -> time.path("served"))
                 .filter(JsonNode::isObject)
-                .ifPresent(served -> screen.say("  tells the time on "
+                .ifPresent(served -> screen.print("  tells the time on "
                         + served.path("listen").asText() + ": "
                         + served.path("answered").asLong() + " answers, "
                         + served.path("refused").asLong() + " refusals, "
@@ -89,7 +89,7 @@ public final class TimeCommand implements Callable<Integer> {
 
     public static String summary(JsonNode time) {
         if (time.path("sources").isEmpty() && time.path("peers").isEmpty()) {
-            return "asks no servers, and believes the machine's clock";
+            return "has no time servers, and uses the machine's clock";
         }
         String bound = time.path("boundSeconds").isNumber()
                 ? ", within "
@@ -99,17 +99,17 @@ public final class TimeCommand implements Callable<Integer> {
         return time.path("state").asText() + bound + ": " + time.path("reason").asText();
     }
 
-    /** What a node knows of another one's clock. */
+    /** A node's view of another node's clock. */
     static String other(JsonNode peer) {
         String node = "  clock of " + peer.path("node").asText() + ": ";
         return peer.path("offsetSeconds").isNumber()
                 ? node + amount(peer, "offsetSeconds", Durations::signed) + ", give or take "
                         + amount(peer, "boundSeconds", Durations::of)
-                        + (peer.path("agrees").asBoolean() ? "" : "; most nodes' clocks say another time")
-                : node + "not heard of";
+                        + (peer.path("agrees").asBoolean() ? "" : "; disagrees with the majority of nodes")
+                : node + "unreachable";
     }
 
-    /** What a node does over PTP. */
+    /** A node's PTP status. */
     static String ptp(JsonNode ptp) {
         String port = "  ptp on " + ptp.path("interface").asText() + ": "
                 + ptp.path("state").asText();
@@ -164,7 +164,7 @@ public final class TimeCommand implements Callable<Integer> {
         return seconds.isNumber() ? text.apply(Durations.ofSeconds(seconds.asDouble())) : "-";
     }
 
-    /** A node, and how it keeps the time, if it says so. */
+    /** A node, and its time status if it reports one. */
     private record Seen(String node, Optional<JsonNode> time) {
         boolean isWell() {
             return time.filter(known -> known.path("sources").isEmpty()

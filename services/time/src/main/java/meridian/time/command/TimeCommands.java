@@ -4,7 +4,7 @@ import java.util.List;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 
-/** All commands about the time, by their names. */
+/** All time commands, by name. */
 public final class TimeCommands {
     private TimeCommands() {}
 

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.stream.Collectors;
 import meridian.command.Durations;
 
-/** Draws what nodes knew of the time as SVG: how far their clocks were from their machines', and how wrong they may have been. */
+/** SVG plot of the nodes' clock offsets from their machines, and their error bounds. */
 final class TimePlot {
     private static final int WIDTH = 960;
     private static final int HEIGHT = 260;
@@ -20,7 +20,7 @@ final class TimePlot {
     private static final int BOTTOM = 30;
     private static final int TICKS = 4;
 
-    /** So many columns at most: what happened within one is drawn as one. */
+    /** The maximum number of columns; points within one are merged. */
     private static final int COLUMNS = 480;
 
     private static final DateTimeFormatter HOUR_AND_MINUTE =
@@ -29,7 +29,7 @@ final class TimePlot {
     private final StringBuilder charts = new StringBuilder();
     private int count;
 
-    /** @param points as a node gives them: seconds since 1970, offset, and the bound where there was one */
+    /** @param points as a node reports them: Unix seconds, offset, and the bound if known */
     void add(String node, List<JsonNode> points) {
         List<Column> columns = columns(points);
         charts.append(String.format(Locale.ROOT, "<g transform=\"translate(0,%d)\">%n", count++ * HEIGHT));
@@ -66,10 +66,9 @@ final class TimePlot {
     }
 
     /**
-     * What lies in one place of the picture, in seconds.
+     * One column of the plot, in seconds.
      *
-     * @param low the least that the offset may truly have been, and {@code high} the most; the same as the offset where
-     *     nobody knew
+     * @param low the minimum possible offset, and {@code high} the maximum; equal to the offset without a bound
      */
     private record Column(double time, double offset, double low, double high, boolean isBounded) {
         static Column of(List<JsonNode> points) {

@@ -20,21 +20,20 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "plot",
-        description =
-                "Draws how far the nodes' clocks were from those of their machines, and how wrong they may have been.",
+        description = "Plots the nodes' clock offsets from their machines, and their error bounds.",
         footer = {
             "",
-            "The line is the node's clock less its machine's; the band around it is the bound, where the time was known.",
-            "A node remembers a day, as long as it runs.",
+            "The line is the node's clock minus its machine's; the band around it is the error bound, where known.",
+            "A running node keeps one day of history.",
             "",
-            "Ends with 1 when no node answers.",
+            "Exits with 1 if no node responds.",
             "",
             "Examples:",
             "  meridian time plot",
             "  meridian time plot --minutes 30 -o time.svg"
         })
 final class TimePlotCommand implements Callable<Integer> {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(5);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(5);
 
     @Mixin
     private final LocalNodes nodes;
@@ -42,14 +41,14 @@ final class TimePlotCommand implements Callable<Integer> {
     @Option(
             names = "--minutes",
             paramLabel = "N",
-            description = "How far back the picture goes (default: ${DEFAULT-VALUE}).",
+            description = "How many minutes to plot (default: ${DEFAULT-VALUE}).",
             defaultValue = "60")
     private int minutes;
 
     @Option(
             names = {"-o", "--file"},
             paramLabel = "FILE",
-            description = "Where the picture goes, as SVG (default: ${DEFAULT-VALUE}).",
+            description = "The SVG output file (default: ${DEFAULT-VALUE}).",
             defaultValue = "time.svg")
     private Path file = Path.of("time.svg");
 
@@ -65,17 +64,17 @@ final class TimePlotCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         if (minutes < 1) {
-            throw new Failure("--minutes " + minutes + " is no time to draw: give 1 or more.");
+            throw new Failure("--minutes " + minutes + " is not a valid range: give 1 or more.");
         }
         TimePlot plot = new TimePlot();
-        Map<String, Optional<JsonNode>> histories = nodes.ask("/api/time/history", ANSWER_MAX);
+        Map<String, Optional<JsonNode>> histories = nodes.request("/api/time/history", RESPONSE_MAX);
         histories.forEach((node, history) -> history.ifPresent(known -> plot.add(node, latest(known.path("points")))));
         long drawn = histories.values().stream().filter(Optional::isPresent).count();
         if (drawn == 0) {
-            throw new Failure("No node answers. Start them: ./meridian up");
+            throw new Failure("No node responds. Start them: ./meridian up");
         }
         disk.replace(file.toAbsolutePath(), plot.svg().getBytes(StandardCharsets.UTF_8));
-        screen.say("Wrote " + file + ", with " + drawn + " of " + histories.size() + " nodes.");
+        screen.print("Wrote " + file + ", with " + drawn + " of " + histories.size() + " nodes.");
         return ExitCode.OK;
     }
 

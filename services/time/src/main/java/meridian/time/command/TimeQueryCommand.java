@@ -23,13 +23,13 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "query",
-        description = "Asks NTP servers once how wrong this machine's clock is, and sets nothing.",
+        description = "Queries NTP servers for the offset of this machine's clock, without setting it.",
         footer = {
             "",
-            "The offset is the true time less the machine's: +2 s means that this clock is two seconds behind. It may be",
-            "wrong by the bound. Several servers are asked together, and what most of them say is told in the end.",
+            "The offset is the true time minus the machine's: +2 s means that this clock is two seconds behind. Its error is",
+            "within the bound. Several servers are queried together, and the majority result is printed last.",
             "",
-            "Exits with 0 if at least one server answered and most answers agree, else with 1.",
+            "Exits with 0 if at least one server responded and a majority agrees, else with 1.",
             "",
             "Examples:",
             "  meridian time query 127.0.0.1:11123",
@@ -39,20 +39,20 @@ final class TimeQueryCommand implements Callable<Integer> {
     private static final int SAMPLES_MAX = 100;
     private static final long MILLIS_MAX = 60_000;
 
-    @Parameters(arity = "1..*", paramLabel = "HOST[:PORT]", description = "The servers; on port 123 if none is said.")
+    @Parameters(arity = "1..*", paramLabel = "HOST[:PORT]", description = "The servers; on port 123 by default.")
     private List<String> servers = List.of();
 
     @Option(
             names = "--samples",
             paramLabel = "N",
-            description = "How often each is asked, half a second apart (default: ${DEFAULT-VALUE}).",
+            description = "Samples per server, half a second apart (default: ${DEFAULT-VALUE}).",
             defaultValue = "4")
     private int samples;
 
     @Option(
             names = "--timeout",
             paramLabel = "MILLIS",
-            description = "How long a server may take to answer (default: ${DEFAULT-VALUE}).",
+            description = "Timeout for a response (default: ${DEFAULT-VALUE}).",
             defaultValue = "1000")
     private long timeout;
 
@@ -73,7 +73,7 @@ final class TimeQueryCommand implements Callable<Integer> {
                 servers.stream().map(TimeQueryCommand::address).toList();
         try (NtpQuery query =
                 new NtpQuery(Machine.clock(), Machine.ticker(), Machine.randomness(), Duration.ofMillis(timeout))) {
-            NtpQuery.Report report = query.ask(addresses, samples);
+            NtpQuery.Report report = query.request(addresses, samples);
             show(report);
             return report.verdict().isPresent() ? ExitCode.OK : ExitCode.FAILED;
         }
@@ -98,7 +98,7 @@ final class TimeQueryCommand implements Callable<Integer> {
             case json -> screen.json(json(report));
             case text -> {
                 screen.table(rows(report.results()));
-                screen.say(conclusion(report));
+                screen.print(conclusion(report));
             }
         }
     }
@@ -114,7 +114,7 @@ final class TimeQueryCommand implements Callable<Integer> {
                     result.offset().map(Durations::signed).orElse("-"),
                     result.bound().map(Durations::of).orElse("-"),
                     result.delay().map(Durations::of).orElse("-"),
-                    Integer.toString(result.answers()),
+                    Integer.toString(result.responses()),
                     result.kernelStamps() ? "kernel" : "own",
                     result.failure()));
         }
@@ -124,12 +124,12 @@ final class TimeQueryCommand implements Callable<Integer> {
     static String conclusion(NtpQuery.Report report) {
         return report.verdict()
                 .map(verdict -> "This clock is off by " + Durations.signed(verdict.offset()) + ", give or take "
-                        + Durations.of(verdict.bound()) + " (" + verdict.agreeing() + " of " + verdict.asked()
-                        + (verdict.asked() == 1 ? " server)" : " servers)"))
+                        + Durations.of(verdict.bound()) + " (" + verdict.agreeing() + " of " + verdict.requested()
+                        + (verdict.requested() == 1 ? " server)" : " servers)"))
                 .orElse(
                         report.results().stream()
                                         .allMatch(result -> result.offset().isEmpty())
-                                ? "No server told the time."
+                                ? "No server provided the time."
                                 : "The servers contradict each other, and no majority agrees.");
     }
 
@@ -150,7 +150,7 @@ final class TimeQueryCommand implements Callable<Integer> {
                 .put("offsetSeconds", seconds(result.offset()))
                 .put("boundSeconds", seconds(result.bound()))
                 .put("delaySeconds", seconds(result.delay()))
-                .put("answers", result.answers())
+                .put("answers", result.responses())
                 .put("kernelStamps", result.kernelStamps())
                 .put("trouble", result.failure());
     }
@@ -160,7 +160,7 @@ final class TimeQueryCommand implements Callable<Integer> {
                 .put("offsetSeconds", Durations.seconds(verdict.offset()))
                 .put("boundSeconds", Durations.seconds(verdict.bound()))
                 .put("agreeing", verdict.agreeing())
-                .put("asked", verdict.asked());
+                .put("asked", verdict.requested());
     }
 
     private static @Nullable Double seconds(Optional<Duration> time) {

@@ -1,4 +1,4 @@
-/** The commands of this room. */
+/** The commands of this module. */
 @NullMarked
 package meridian.time.command;
 

@@ -8,11 +8,11 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * How many answers each client still gets: so many a second, and once a second the word that it asks too often. Of IPv6 the
- * first half of the address counts, since whoever has one address there has them all.
+ * Per-client rate limit: a number of responses per second, then one RATE kiss-o'-death per second. IPv6 clients are
+ * identified by /64 prefix, since one host has all of it.
  */
 final class ClientRateLimit {
-    /** Beyond this the client that was quiet the longest is forgotten. */
+    /** Beyond this the least recently seen client is evicted. */
     static final int CLIENTS_MAX = 4_096;
 
     private static final int NETWORK_BYTES = 8;
@@ -30,7 +30,7 @@ final class ClientRateLimit {
         this.perSecond = perSecond;
     }
 
-    Grant ask(InetAddress client, long tick) {
+    Grant request(InetAddress client, long tick) {
         return buckets.computeIfAbsent(network(client), any -> new Bucket(tick)).take(tick);
     }
 

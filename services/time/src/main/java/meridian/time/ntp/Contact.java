@@ -4,24 +4,24 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import meridian.base.Address;
 
-/** A server, as it is to be asked. */
+/** How to reach and authenticate a server. */
 public interface Contact {
-    /** What to do for the next question, or why nothing can be done at the moment. */
+    /** The parameters of the next request, or why none can be sent now. */
     Call next() throws IOException;
 
     /**
-     * Says what became of the question.
+     * Reports the result of the request.
      *
-     * @param outvoted do most servers contradict this one?
-     * @return will another server be asked next?
+     * @param outvoted whether most servers contradict this one
+     * @return whether another server is polled next
      */
-    default boolean heard(Reply reply, boolean outvoted) {
+    default boolean received(Reply reply, boolean outvoted) {
         return false;
     }
 
     record Call(InetSocketAddress server, PacketAuthenticator proof) {}
 
-    /** One that is asked where the configuration says. */
+    /** A server at a configured address. */
     record Direct(Address server, PacketAuthenticator proof) implements Contact {
         /** The name is looked up each time, since a server may move. */
         @Override

@@ -12,7 +12,7 @@ import meridian.time.nts.NtsContact;
 import meridian.time.nts.NtsKeyExchange;
 import meridian.time.nts.Secrets;
 
-/** Knows how each server is to be asked. */
+/** Factory of {@link Contact}s. */
 public record Contacts(Secrets secrets, Ticker ticker, Randomness randomness, Set<InetAddress> ofPools) {
     private static final Duration KEY_EXCHANGE_MAX = Duration.ofSeconds(5);
 
@@ -21,16 +21,16 @@ public record Contacts(Secrets secrets, Ticker ticker, Randomness randomness, Se
     }
 
     /**
-     * One for each server that goes by the name.
+     * One for each server under the name.
      *
-     * @throws IllegalArgumentException when the server's key is not among the keys
+     * @throws IllegalArgumentException if the server's key is missing
      */
     public Stream<Contact> to(TimeConfig.Server server) {
         if (server.pool().isEmpty()) {
             return Stream.of(toOne(server));
         }
         Pool pool = new Pool(server.address(), Pool.DNS, ofPools);
-        return Stream.<Contact>generate(() -> new PoolContact(pool)).limit(server.asked());
+        return Stream.<Contact>generate(() -> new PoolContact(pool)).limit(server.requested());
     }
 
     private Contact toOne(TimeConfig.Server server) {

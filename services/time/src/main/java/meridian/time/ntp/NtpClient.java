@@ -10,7 +10,7 @@ import meridian.base.Ticker;
 import meridian.time.socket.TimeSocket;
 import meridian.time.socket.TimeSockets;
 
-/** Asks a server once, and waits for its answer. */
+/** NTP client for one blocking request. */
 public final class NtpClient {
     private final TimeSockets sockets;
     private final Ticker ticker;
@@ -24,31 +24,31 @@ public final class NtpClient {
         this.timeout = timeout;
     }
 
-    public Reply ask(InetSocketAddress server) {
-        return ask(server, PacketAuthenticator.NONE, Optional.empty());
+    public Reply request(InetSocketAddress server) {
+        return request(server, PacketAuthenticator.NONE, Optional.empty());
     }
 
-    /** @param earlier the last answer, if it came from this server: it is asked when exactly that left */
-    public Reply ask(InetSocketAddress server, PacketAuthenticator proof, Optional<NtpRequest.Earlier> earlier) {
+    /** @param earlier the last response from this server, whose precise transmit timestamp is requested */
+    public Reply request(InetSocketAddress server, PacketAuthenticator proof, Optional<NtpRequest.Earlier> earlier) {
         if (server.isUnresolved()) {
             return new Reply.Unreachable("no address is known for " + server.getHostString());
         }
         NtpRequest question = new NtpRequest(
                 randomness.nextLong(),
                 proof,
-                earlier.filter(answer -> answer.server().equals(server)));
+                earlier.filter(response -> response.server().equals(server)));
         try (TimeSocket socket = sockets.open(server)) {
             socket.send(question.packet());
-            return answer(socket, question);
+            return respond(socket, question);
         } catch (PortUnreachableException e) {
-            return new Reply.Unreachable("nobody listens there");
+            return new Reply.Unreachable("the port is unreachable");
         } catch (IOException e) {
             return new Reply.Unreachable(String.valueOf(e.getMessage()));
         }
     }
 
-    /** What is foreign may have been sent to keep us from hearing the answer, so we go on listening. */
-    private Reply answer(TimeSocket socket, NtpRequest question) throws IOException {
+    /** A bogus packet may be meant to mask the response, so keep listening. */
+    private Reply respond(TimeSocket socket, NtpRequest question) throws IOException {
         long deadline = ticker.nanos() + timeout.toNanos();
         Reply last = new Reply.Silence();
         for (long left = timeout.toNanos(); left > 0; left = deadline - ticker.nanos()) {

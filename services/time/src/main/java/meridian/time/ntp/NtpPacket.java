@@ -1,11 +1,11 @@
 package meridian.time.ntp;
 
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import meridian.time.Leap;
 
 /**
- * NTP's header (RFC 5905, 7.3) as it stands in a packet. Timestamps and intervals are as on the wire; what follows the
- * header is not read.
+ * The NTP header (RFC 5905, 7.3). Timestamps and intervals are in wire format; anything after the header is not read.
  */
 public record NtpPacket(
         Leap leap,
@@ -27,7 +27,7 @@ public record NtpPacket(
     public static final int VERSION = 4;
     public static final int STRATUM_MAX = 15;
 
-    /** Reads the header, of which there must be all bytes, from the buffer's position on. */
+    /** Reads a complete header from the buffer's position. */
     public static NtpPacket read(ByteBuffer packet) {
         int first = packet.get() & 0xff;
         return new NtpPacket(
@@ -64,5 +64,11 @@ public record NtpPacket(
         byte[] bytes = new byte[BYTES];
         write(ByteBuffer.wrap(bytes));
         return bytes;
+    }
+
+    /** A reference id or kiss code as text. */
+    public static String letters(int reference) {
+        byte[] bytes = ByteBuffer.allocate(Integer.BYTES).putInt(reference).array();
+        return new String(bytes, StandardCharsets.ISO_8859_1).replaceAll("[^A-Z0-9]", "");
     }
 }

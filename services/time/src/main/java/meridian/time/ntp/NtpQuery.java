@@ -17,9 +17,9 @@ import meridian.time.socket.StampClock;
 import meridian.time.socket.TimeSockets;
 import org.jspecify.annotations.Nullable;
 
-/** Asks servers for the time a few times, for somebody who wants to know it now. */
+/** One-off query of NTP servers, with a few samples each. */
 public final class NtpQuery implements AutoCloseable {
-    /** A server is not asked faster than so, whoever waits. */
+    /** The minimum interval between requests to a server. */
     private static final Duration PAUSE = Duration.ofMillis(500);
 
     private final StampClock clocks;
@@ -32,27 +32,28 @@ public final class NtpQuery implements AutoCloseable {
         this.client = new NtpClient(sockets, ticker, randomness, timeout);
     }
 
-    /** Asks every server so many times, and gives up on one that does not answer. */
-    public Report ask(List<Address> servers, int samples) throws InterruptedException {
-        List<Asked> asked = servers.stream().map(Asked::new).toList();
+    /** Samples every server this many times, and gives up on one that does not respond. */
+    public Report request(List<Address> servers, int samples) throws InterruptedException {
+        List<PendingRequest> requested =
+                servers.stream().map(PendingRequest::new).toList();
         for (int i = 0; i < samples; i++) {
             if (i > 0) {
                 Thread.sleep(PAUSE);
             }
-            asked.stream().filter(Asked::isWorthwhile).forEach(Asked::ask);
+            requested.stream().filter(PendingRequest::isWorthwhile).forEach(PendingRequest::request);
         }
         StampClock.Reading reading = clocks.read();
-        return new Report(asked.stream().map(one -> one.result(reading)).toList(), verdict(asked, reading));
+        return new Report(requested.stream().map(one -> one.result(reading)).toList(), verdict(requested, reading));
     }
 
-    /** What the servers say together: the span in which a majority of those that answer agrees. */
-    private static Optional<Verdict> verdict(List<Asked> asked, StampClock.Reading reading) {
+    /** The combined result: the interval on which a majority of the responding servers agrees. */
+    private static Optional<Verdict> verdict(List<PendingRequest> requested, StampClock.Reading reading) {
         List<TimeInterval> spans =
-                asked.stream().flatMap(one -> one.span(reading).stream()).toList();
+                requested.stream().flatMap(one -> one.span(reading).stream()).toList();
         return Selection.agreed(spans, 1).map(truth -> {
             int agreeing = (int)
                     spans.stream().filter(span -> span.meet(truth).isPresent()).count();
-            return new Verdict(offset(truth, reading), bound(truth), agreeing, asked.size());
+            return new Verdict(offset(truth, reading), bound(truth), agreeing, requested.size());
         });
     }
 
@@ -69,14 +70,14 @@ public final class NtpQuery implements AutoCloseable {
         sockets.close();
     }
 
-    /** @param verdict empty when no majority of those that answer agrees */
+    /** @param verdict empty if no majority of the responding servers agrees */
     public record Report(List<Result> results, Optional<Verdict> verdict) {}
 
     /**
-     * What one server says.
+     * The result of one server.
      *
-     * @param offset the true time less the machine's; empty without a usable answer, and then there is trouble to tell
-     * @param bound how wrong the offset may be
+     * @param offset the true time minus the machine's; empty without a usable response, and then there is an error
+     * @param bound the offset's error bound
      */
     public record Result(
             Address server,
@@ -86,21 +87,21 @@ public final class NtpQuery implements AutoCloseable {
             int stratum,
             String reference,
             String leap,
-            int answers,
+            int responses,
             boolean kernelStamps,
             String failure) {}
 
-    /** What they say together. */
-    public record Verdict(Duration offset, Duration bound, int agreeing, int asked) {}
+    /** The combined result. */
+    public record Verdict(Duration offset, Duration bound, int agreeing, int requested) {}
 
-    private final class Asked {
+    private final class PendingRequest {
         private final Address server;
         private final SourceMemory memory = new SourceMemory();
-        private int answers;
+        private int responses;
         private @Nullable String failure;
         private boolean kernelStamps;
 
-        Asked(Address server) {
+        PendingRequest(Address server) {
             this.server = server;
         }
 
@@ -108,14 +109,14 @@ public final class NtpQuery implements AutoCloseable {
             return failure == null;
         }
 
-        void ask() {
-            Reply reply = client.ask(new InetSocketAddress(server.host(), server.port()));
-            if (reply instanceof Reply.Answer answer) {
-                memory.add(answer.exchange());
-                kernelStamps = answer.kernelStamps();
-                answers++;
+        void request() {
+            Reply reply = client.request(new InetSocketAddress(server.host(), server.port()));
+            if (reply instanceof Reply.Response response) {
+                memory.add(response.exchange());
+                kernelStamps = response.kernelStamps();
+                responses++;
             } else {
-                failure = reply.complaint();
+                failure = reply.errorMessage();
             }
         }
 
@@ -134,7 +135,7 @@ public final class NtpQuery implements AutoCloseable {
                     upstream.map(Exchange.Upstream::stratum).orElse(0),
                     upstream.map(Exchange.Upstream::referenceText).orElse(""),
                     upstream.map(known -> known.leap().text()).orElse(""),
-                    answers,
+                    responses,
                     kernelStamps,
                     failure == null ? "" : failure);
         }

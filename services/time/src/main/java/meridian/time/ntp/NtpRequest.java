@@ -2,22 +2,21 @@ package meridian.time.ntp;
 
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import meridian.time.Exchange;
 import meridian.time.Leap;
 
 /**
- * One question to a server, and the check of what comes back.
+ * One NTP request, and the validation of its response.
  *
- * @param cookie a random number in place of our time, which the answer must repeat: so nobody who does not see the
- *     question can answer it, and a server learns nothing about our clock
- * @param proof that it is ours, and that the answer is the server's
- * @param earlier the server's last answer: it may say now when exactly that left, which it knew only afterwards
- *     (interleaved mode, RFC 9769)
+ * @param cookie a random number instead of our time, which the response must echo: it prevents off-path spoofing, and
+ *     hides our clock from the server
+ * @param proof authenticates request and response
+ * @param earlier the server's last response, whose precise transmit timestamp it may now send (interleaved mode, RFC
+ *     9769)
  */
 public record NtpRequest(long cookie, PacketAuthenticator proof, Optional<Earlier> earlier) {
-    /** Beyond this a server does not know the time well enough to be asked (RFC 5905 calls it MAXDISP). */
+    /** Beyond this error a server is unusable (MAXDISP in RFC 5905). */
     private static final long DISTANCE_MAX = 16_000_000_000L;
 
     private static final int VERSION_OLDEST = 3;
@@ -50,119 +49,115 @@ public record NtpRequest(long cookie, PacketAuthenticator proof, Optional<Earlie
                 .bytes());
     }
 
-    /** What is repeated by an answer that tells of the earlier one. It is as hard to guess as the cookie, and never the same. */
+    /** The value that an interleaved response echoes. As hard to guess as the cookie, and never equal to it. */
     private long cookieOfSequel() {
         return ~cookie;
     }
 
-    /** Reads what came back, between the buffer's position and limit. */
+    /** Parses the response between the buffer's position and limit. */
     public Reply read(ByteBuffer packet, Stamps stamps) {
         if (packet.remaining() < NtpPacket.BYTES) {
             return new Reply.Foreign("only " + packet.remaining() + " bytes");
         }
         byte[] whole = new byte[packet.remaining()];
         packet.get(packet.position(), whole);
-        NtpPacket answer = NtpPacket.read(packet);
-        return foreign(answer)
-                .or(() -> proof.flaw(whole).map(Reply.Foreign::new))
-                .or(() -> useless(answer))
-                .orElseGet(() -> told(answer, stamps));
+        NtpPacket response = NtpPacket.read(packet);
+        return foreign(response)
+                .or(() -> proof.defect(whole).map(Reply.Foreign::new))
+                .or(() -> useless(response))
+                .orElseGet(() -> reported(response, stamps));
     }
 
-    private Reply told(NtpPacket answer, Stamps stamps) {
+    private Reply reported(NtpPacket response, Stamps stamps) {
         Optional<Exchange> completed =
-                earlier.filter(_ -> isSequel(answer)).map(known -> known.completed(answer.transmit()));
-        // Of this answer a sequel does not say when it left, but it was not before the question came.
-        long transmit = completed.isPresent() ? answer.receive() : answer.transmit();
-        Exchange exchange = exchange(answer, transmit, stamps);
+                earlier.filter(_ -> isSequel(response)).map(known -> known.completed(response.transmit()));
+        // An interleaved response lacks its own transmit time, which is not before its receive time.
+        long transmit = completed.isPresent() ? response.receive() : response.transmit();
+        Exchange exchange = exchange(response, transmit, stamps);
         if (exchange.sent() < exchange.received()
                 || completed.filter(known -> known.sent() < known.received()).isPresent()) {
-            return new Reply.Useless("it answered before it was asked");
+            return new Reply.Useless("its transmit timestamp is before its receive timestamp");
         }
         return exchange.isPossible() && completed.map(Exchange::isPossible).orElse(true)
-                ? new Reply.Answer(exchange, completed, answer.receive(), stamps.ofKernel())
-                : new Reply.Useless("it says it held the question for longer than we waited");
+                ? new Reply.Response(exchange, completed, response.receive(), stamps.ofKernel())
+                : new Reply.Useless("its processing time exceeds the round trip");
     }
 
-    private boolean isSequel(NtpPacket answer) {
-        return earlier.isPresent() && answer.origin() == cookieOfSequel();
+    private boolean isSequel(NtpPacket response) {
+        return earlier.isPresent() && response.origin() == cookieOfSequel();
     }
 
-    private Optional<Reply> foreign(NtpPacket answer) {
-        if (answer.origin() != cookie && !isSequel(answer)) {
-            return Optional.of(new Reply.Foreign("it repeats another question"));
+    private Optional<Reply> foreign(NtpPacket response) {
+        if (response.origin() != cookie && !isSequel(response)) {
+            return Optional.of(new Reply.Foreign("it echoes another request"));
         }
-        if (answer.mode() != NtpPacket.MODE_SERVER) {
-            return Optional.of(new Reply.Foreign("mode " + answer.mode() + " is not a server's"));
+        if (response.mode() != NtpPacket.MODE_SERVER) {
+            return Optional.of(new Reply.Foreign("mode " + response.mode() + " is not a server's"));
         }
-        if (answer.version() < VERSION_OLDEST || answer.version() > NtpPacket.VERSION) {
-            return Optional.of(new Reply.Foreign("version " + answer.version() + " of NTP is not known"));
+        if (response.version() < VERSION_OLDEST || response.version() > NtpPacket.VERSION) {
+            return Optional.of(new Reply.Foreign("version " + response.version() + " of NTP is not known"));
         }
         return Optional.empty();
     }
 
-    private static Optional<Reply> useless(NtpPacket answer) {
-        if (answer.stratum() == 0 && answer.reference() != 0) {
-            return Optional.of(new Reply.Kiss(letters(answer.reference())));
+    private static Optional<Reply> useless(NtpPacket response) {
+        if (response.stratum() == 0 && response.reference() != 0) {
+            return Optional.of(new Reply.Kiss(NtpPacket.letters(response.reference())));
         }
-        if (answer.leap() == Leap.UNSYNCHRONISED || answer.stratum() == 0 || answer.stratum() > NtpPacket.STRATUM_MAX) {
-            return Optional.of(new Reply.Useless("it does not know the time itself"));
+        if (response.leap() == Leap.UNSYNCHRONISED
+                || response.stratum() == 0
+                || response.stratum() > NtpPacket.STRATUM_MAX) {
+            return Optional.of(new Reply.Useless("it is not synchronised"));
         }
-        if (answer.transmit() == 0 || answer.receive() == 0) {
-            return Optional.of(new Reply.Useless("it does not say when it was asked"));
+        if (response.transmit() == 0 || response.receive() == 0) {
+            return Optional.of(new Reply.Useless("its receive timestamp is missing"));
         }
-        Exchange.Upstream upstream = upstream(answer);
+        Exchange.Upstream upstream = upstream(response);
         if (upstream.distance() >= DISTANCE_MAX) {
             return Optional.of(new Reply.Useless("it may be wrong by " + upstream.distance() / 1_000_000 + " ms"));
         }
         return Optional.empty();
     }
 
-    private static Exchange exchange(NtpPacket answer, long transmit, Stamps stamps) {
+    private static Exchange exchange(NtpPacket response, long transmit, Stamps stamps) {
         return new Exchange(
                 stamps.sent(),
-                NtpTime.toUnix(answer.receive()),
+                NtpTime.toUnix(response.receive()),
                 NtpTime.toUnix(transmit),
-                stamps.heard(),
+                stamps.received(),
                 stamps.error(),
-                upstream(answer));
+                upstream(response));
     }
 
-    private static Exchange.Upstream upstream(NtpPacket answer) {
+    private static Exchange.Upstream upstream(NtpPacket response) {
         return new Exchange.Upstream(
-                answer.stratum(),
-                answer.leap(),
-                NtpTime.shortToNanos(answer.rootDelay()),
-                NtpTime.shortToNanos(answer.rootDispersion()),
-                answer.precision(),
-                answer.reference());
-    }
-
-    /** The four letters, as far as they can be shown: what a stranger sends goes to logs. */
-    public static String letters(int reference) {
-        byte[] bytes = ByteBuffer.allocate(Integer.BYTES).putInt(reference).array();
-        return new String(bytes, StandardCharsets.ISO_8859_1).replaceAll("[^A-Z0-9]", "");
+                response.stratum(),
+                response.leap(),
+                NtpTime.shortToNanos(response.rootDelay()),
+                NtpTime.shortToNanos(response.rootDispersion()),
+                response.precision(),
+                response.reference());
     }
 
     /**
-     * When the question left and the answer came, on our monotonic clock.
+     * When the request left and the response arrived, on our monotonic clock.
      *
-     * @param error how much later it may have left, or earlier come
-     * @param ofKernel did the kernel say so?
+     * @param error how much later it may have left, or earlier arrived
+     * @param ofKernel whether these are kernel timestamps
      */
-    public record Stamps(long sent, long heard, long error, boolean ofKernel) {}
+    public record Stamps(long sent, long received, long error, boolean ofKernel) {}
 
     /**
-     * An answer that came before.
+     * A previous response.
      *
-     * @param server who gave it
-     * @param mark when it had the question, as it wrote it: by that it finds its answer again
+     * @param server its sender
+     * @param mark its raw receive timestamp, by which the server finds it again
      */
     public record Earlier(InetSocketAddress server, long mark, Exchange exchange) {
-        /** What may be asked about after this. */
+        /** The response that the next request may refer to. */
         public static Optional<Earlier> of(InetSocketAddress server, Reply reply) {
-            return reply instanceof Reply.Answer answer
-                    ? Optional.of(new Earlier(server, answer.mark(), answer.exchange()))
+            return reply instanceof Reply.Response response
+                    ? Optional.of(new Earlier(server, response.mark(), response.exchange()))
                     : Optional.empty();
         }
 

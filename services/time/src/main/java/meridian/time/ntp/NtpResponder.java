@@ -15,8 +15,8 @@ import meridian.time.TimeConfig;
 import meridian.time.TrueTime;
 
 /**
- * Answers questions for the time, and nothing else: what is not a client's question stays without an answer, and no answer
- * is longer than its question, so that nobody can be flooded through us.
+ * NTP server logic. It responds only to client requests, and never with more bytes than the request, so it cannot be
+ * used for amplification.
  */
 public final class NtpResponder {
     private static final int VERSION_OLDEST = 1;
@@ -37,16 +37,16 @@ public final class NtpResponder {
         this.time = time;
         this.ticker = ticker;
         this.allowed = serving.allowed();
-        this.allowance = new ClientRateLimit(serving.answersPerSecond());
+        this.allowance = new ClientRateLimit(serving.responsesPerSecond());
         this.keys = keys;
     }
 
     /**
-     * Reads the question that lies between the buffer's position and limit, and puts the answer, if any, in its place.
+     * Reads the request between the buffer's position and limit, and replaces it with the response, if any.
      *
-     * @param came when the question came, on the monotonic clock
+     * @param came the request's arrival on the monotonic clock
      */
-    Outcome answer(ByteBuffer packet, InetAddress from, LongSupplier came) {
+    Outcome respond(ByteBuffer packet, InetAddress from, LongSupplier came) {
         Now received = time.now();
         int start = packet.position();
         if (packet.remaining() < NtpPacket.BYTES || !isAllowed(from)) {
@@ -57,22 +57,23 @@ public final class NtpResponder {
         if (!isQuestion(question) || (seal.isPresent() && !isProved(seal.get(), packet, start))) {
             return Outcome.SILENCE;
         }
-        ClientRateLimit.Grant grant = allowance.ask(from, ticker.nanos());
+        ClientRateLimit.Grant grant = allowance.request(from, ticker.nanos());
         if (grant == ClientRateLimit.Grant.SILENCE) {
             return Outcome.SILENCE;
         }
-        NtpPacket answer = grant == ClientRateLimit.Grant.ANSWER ? told(question, received, came) : refused(question);
-        put(answer, seal, packet.position(start));
+        NtpPacket response =
+                grant == ClientRateLimit.Grant.ANSWER ? reported(question, received, came) : refused(question);
+        put(response, seal, packet.position(start));
         boolean wantsSequel = grant == ClientRateLimit.Grant.ANSWER && isOfSequels(question);
-        return new Outcome(grant, wantsSequel, answer.receive());
+        return new Outcome(grant, wantsSequel, response.receive());
     }
 
-    /** Takes in when an answer left, on the monotonic clock, for whoever asks about it. */
+    /** Records a response's monotonic transmit time, for interleaved mode. */
     void left(long mark, long tick) {
         sequels.keep(mark, NtpTime.ofUnix(time.unixNanosAt(tick)));
     }
 
-    /** Who repeats something of an answer before, and not the same twice, may ask about that. */
+    /** A request that echoes an earlier response, with two different timestamps, may be interleaved. */
     private static boolean isOfSequels(NtpPacket question) {
         return question.origin() != 0 && question.receive() != question.transmit();
     }
@@ -83,20 +84,20 @@ public final class NtpResponder {
                 && question.version() <= NtpPacket.VERSION;
     }
 
-    /** Who proves a question wants a proof in return, and a wrong one is as good as none. */
+    /** An authenticated request needs an authenticated response, and an invalid MAC counts as none. */
     private boolean isProved(PacketMac seal, ByteBuffer packet, int start) {
         byte[] header = new byte[NtpPacket.BYTES];
         packet.get(start, header);
         return keys.find(seal.keyId()).filter(key -> seal.isOf(header, key)).isPresent();
     }
 
-    private void put(NtpPacket answer, Optional<PacketMac> seal, ByteBuffer packet) {
+    private void put(NtpPacket response, Optional<PacketMac> seal, ByteBuffer packet) {
         int start = packet.position();
         Optional<SharedKey> key = seal.flatMap(of -> keys.find(of.keyId()));
         if (seal.isPresent() && key.isPresent()) {
-            packet.put(seal.get().answer(answer.bytes(), key.get()));
+            packet.put(seal.get().respond(response.bytes(), key.get()));
         } else {
-            answer.write(packet);
+            response.write(packet);
         }
         packet.flip().position(start);
     }
@@ -110,7 +111,7 @@ public final class NtpResponder {
         return false;
     }
 
-    private NtpPacket told(NtpPacket question, Now received, LongSupplier came) {
+    private NtpPacket reported(NtpPacket question, Now received, LongSupplier came) {
         Optional<TrueTime.Provenance> provenance = time.provenance();
         return received.isBounded()
                         && provenance.filter(TrueTime.Provenance::isNearEnough).isPresent()
@@ -118,7 +119,7 @@ public final class NtpResponder {
                 : unknown(question, received);
     }
 
-    /** The way to the root and what may be wrong beyond it make up our bound together: clients add half the first. */
+    /** Root delay and dispersion together make up our bound: clients add half the delay. */
     private NtpPacket known(NtpPacket question, Now received, TrueTime.Provenance provenance, LongSupplier came) {
         long bound = Math.max(received.time() - received.earliest(), received.latest() - received.time());
         ReferenceInfo lineage = provenance.lineage();
@@ -140,16 +141,16 @@ public final class NtpResponder {
                 sequel.orElseGet(() -> NtpTime.ofUnix(time.unixNanos())));
     }
 
-    /** So a client learns that we are there and do not know. */
+    /** Tells a client that we are reachable but unsynchronised. */
     private NtpPacket unknown(NtpPacket question, Now received) {
         return timeless(question, 0, NtpTime.ofUnix(received.time()), NtpTime.ofUnix(time.unixNanos()));
     }
 
     /**
-     * What became of a question.
+     * The result of a request.
      *
-     * @param wantsSequel will it be asked when exactly this answer left?
-     * @param mark by which that is found then
+     * @param wantsSequel whether the precise transmit time will be requested
+     * @param mark the key for looking it up
      */
     record Outcome(ClientRateLimit.Grant grant, boolean wantsSequel, long mark) {
         static final Outcome SILENCE = new Outcome(ClientRateLimit.Grant.SILENCE, false, 0);

@@ -14,7 +14,7 @@ import meridian.time.socket.TimeSockets;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Lets others ask for the time. One thread does it all. */
+/** Single-threaded NTP server. */
 public final class NtpServer implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(NtpServer.class);
 
@@ -24,7 +24,7 @@ public final class NtpServer implements AutoCloseable {
     private final ResponseSocket socket;
     private final NtpResponder answerer;
     private final Thread thread;
-    private final LongAdder answered = new LongAdder();
+    private final LongAdder responded = new LongAdder();
     private final LongAdder refused = new LongAdder();
     private final LongAdder dropped = new LongAdder();
 
@@ -36,31 +36,31 @@ public final class NtpServer implements AutoCloseable {
     }
 
     public static NtpServer open(Address listen, TimeSockets sockets, NtpResponder answerer) throws IOException {
-        NtpServer server =
-                new NtpServer(listen, sockets.answering(new InetSocketAddress(listen.host(), listen.port())), answerer);
+        NtpServer server = new NtpServer(
+                listen, sockets.responding(new InetSocketAddress(listen.host(), listen.port())), answerer);
         server.thread.start();
         return server;
     }
 
     private void serve() {
-        // What does not fit is cut off. There is room for more than a proof, so that nothing longer is taken for one.
+        // Longer packets are truncated. The buffer exceeds the largest MAC, so that nothing longer is mistaken for one.
         ByteBuffer packet = ByteBuffer.allocateDirect(NtpPacket.BYTES + PacketMac.BYTES_MAX + 1);
         try {
             while (true) {
                 InetAddress from = socket.receive(packet.clear());
                 if (from != null) {
-                    answer(packet.flip(), from);
+                    respond(packet.flip(), from);
                 }
             }
         } catch (ClosedChannelException e) {
-            log.debug("No questions are heard any more");
+            log.debug("Stopped receiving NTP requests");
         } catch (IOException e) {
             log.error("Time is no longer served: {} cannot be read", listen, e);
         }
     }
 
-    private void answer(ByteBuffer packet, InetAddress from) throws ClosedChannelException {
-        NtpResponder.Outcome outcome = answerer.answer(packet, from, socket::came);
+    private void respond(ByteBuffer packet, InetAddress from) throws ClosedChannelException {
+        NtpResponder.Outcome outcome = answerer.respond(packet, from, socket::came);
         ClientRateLimit.Grant grant = outcome.grant();
         if (grant == ClientRateLimit.Grant.SILENCE) {
             dropped.increment();
@@ -68,12 +68,12 @@ public final class NtpServer implements AutoCloseable {
         }
         try {
             send(packet, outcome);
-            (grant == ClientRateLimit.Grant.ANSWER ? answered : refused).increment();
+            (grant == ClientRateLimit.Grant.ANSWER ? responded : refused).increment();
         } catch (ClosedChannelException e) {
             throw e;
         } catch (IOException e) {
             dropped.increment();
-            log.debug("No answer can be sent to {}", from, e);
+            log.debug("Failed to send a response to {}", from, e);
         }
     }
 
@@ -86,7 +86,7 @@ public final class NtpServer implements AutoCloseable {
     }
 
     public TimeStatus.ServerCounts counts() {
-        return new TimeStatus.ServerCounts(listen, answered.sum(), refused.sum(), dropped.sum());
+        return new TimeStatus.ServerCounts(listen, responded.sum(), refused.sum(), dropped.sum());
     }
 
     @Override

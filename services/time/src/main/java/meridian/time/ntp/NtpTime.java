@@ -1,6 +1,6 @@
 package meridian.time.ntp;
 
-/** Between NTP's fixed-point numbers and nanoseconds. */
+/** Converts between NTP's fixed-point formats and nanoseconds. */
 public final class NtpTime {
     /** From 1900, where NTP's first era begins, to 1970. */
     private static final long SECONDS_TO_UNIX = 2_208_988_800L;
@@ -11,8 +11,8 @@ public final class NtpTime {
     private NtpTime() {}
 
     /**
-     * Nanoseconds since the Unix epoch. The 32 bits of seconds began again in 2036; numbers of their lower half are taken
-     * as after that, which is right from 1968 to 2104.
+     * Unix nanoseconds. The 32-bit seconds wrap in 2036; values in the lower half are taken as after that, which is
+     * correct from 1968 to 2104.
      */
     static long toUnix(long timestamp) {
         long seconds = timestamp >>> 32;
@@ -29,12 +29,12 @@ public final class NtpTime {
         return ((timestamp & 0xffff_ffffL) * NANOS_PER_SECOND) >>> 32;
     }
 
-    /** An interval in 16 bits of seconds and 16 of their parts, rounded up: it says how wrong something may be. */
+    /** NTP's 16.16 short format, rounded up because it is an error bound. */
     static long shortToNanos(int interval) {
         return ((interval & 0xffff_ffffL) * NANOS_PER_SECOND + 0xffff) >>> 16;
     }
 
-    /** Rounded up, and at most what fits. */
+    /** Rounded up, and saturating. */
     public static int nanosToShort(long nanos) {
         long whole = nanos / NANOS_PER_SECOND;
         if (whole > 0xffff) {

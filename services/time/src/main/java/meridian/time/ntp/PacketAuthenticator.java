@@ -3,7 +3,7 @@ package meridian.time.ntp;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** How one question is proved to be ours, and its answer to be the server's. */
+/** Authenticates one request and its response. */
 public interface PacketAuthenticator {
     PacketAuthenticator NONE = new PacketAuthenticator() {
         @Override
@@ -12,18 +12,18 @@ public interface PacketAuthenticator {
         }
 
         @Override
-        public Optional<String> flaw(byte[] packet) {
+        public Optional<String> defect(byte[] packet) {
             return Optional.empty();
         }
     };
 
-    /** The packet to send: the header, and behind it what proves it. */
+    /** The packet to send: the header, followed by its authentication data. */
     byte[] prove(byte[] header);
 
-    /** Why this packet, which has a whole header, may be anybody's; nothing when it is the server's. */
-    Optional<String> flaw(byte[] packet);
+    /** Why this packet, which has a complete header, is not authentic; empty if it is. */
+    Optional<String> defect(byte[] packet);
 
-    /** By a secret that both know. */
+    /** With a symmetric key. */
     record ByKey(SharedKey key) implements PacketAuthenticator {
         @Override
         public byte[] prove(byte[] header) {
@@ -31,7 +31,7 @@ public interface PacketAuthenticator {
         }
 
         @Override
-        public Optional<String> flaw(byte[] packet) {
+        public Optional<String> defect(byte[] packet) {
             ByteBuffer rest = ByteBuffer.wrap(packet);
             byte[] header = new byte[NtpPacket.BYTES];
             int version = NtpPacket.read(rest).version();
@@ -40,7 +40,7 @@ public interface PacketAuthenticator {
                             .filter(seal -> seal.isOf(header, key))
                             .isPresent()
                     ? Optional.empty()
-                    : Optional.of("it is not proved with " + key);
+                    : Optional.of("it is not authenticated with " + key);
         }
     }
 }

@@ -6,12 +6,15 @@ import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 
-/** What stands behind NTP's header when a packet is to be proved: the number of a key, and a proof made with it. */
+/** The MAC after the NTP header: a key id and a digest. */
 final class PacketMac {
-    /** The longest there is. */
+    /** The maximum size. */
     static final int BYTES_MAX = Integer.BYTES + 64;
 
-    /** From version 4 on a longer proof is cut off here, so that it is not taken for something else (RFC 7822). */
+    /**
+     * From version 4 on a longer digest is truncated to this, so that it is not mistaken for an extension field (RFC
+     * 7822).
+     */
     private static final int SHORTENED = 20;
 
     private static final int VERSION_THAT_SHORTENS = 4;
@@ -25,7 +28,7 @@ final class PacketMac {
         this.proof = proof;
     }
 
-    /** A packet of our version with its proof behind it. */
+    /** A packet of our version with its MAC appended. */
     static byte[] seal(byte[] header, SharedKey key) {
         return seal(header, key, SHORTENED);
     }
@@ -40,7 +43,7 @@ final class PacketMac {
                 .array();
     }
 
-    /** What stands behind the header that ends at the buffer's position, if it can be a seal. Anything else is passed over. */
+    /** Reads the MAC after the header, at the buffer's position. Anything else is ignored. */
     static Optional<PacketMac> read(ByteBuffer packet, int version) {
         int length = packet.remaining() - Integer.BYTES;
         if (!PROOFS.contains(length) || (length > SHORTENED && version >= VERSION_THAT_SHORTENS)) {
@@ -56,15 +59,15 @@ final class PacketMac {
         return keyId;
     }
 
-    /** Was it made for this header, with this key? Compares in a time that does not depend on what is wrong. */
+    /** Whether it matches this header and key. Compares in constant time. */
     boolean isOf(byte[] header, SharedKey key) {
         byte[] whole = key.proof(header);
         boolean isWhole = proof.length == whole.length || proof.length == SHORTENED;
         return keyId == key.id() && isWhole && MessageDigest.isEqual(Arrays.copyOf(whole, proof.length), proof);
     }
 
-    /** Whoever proved a question so gets an answer proved in the same way. */
-    byte[] answer(byte[] header, SharedKey key) {
+    /** Authenticates the response in the same way as the request. */
+    byte[] respond(byte[] header, SharedKey key) {
         return seal(header, key, proof.length);
     }
 }

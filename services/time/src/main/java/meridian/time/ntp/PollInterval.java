@@ -4,8 +4,8 @@ import java.time.Duration;
 import meridian.time.TimeConfig;
 
 /**
- * How long to wait until a server is asked again: briefly at first, so that the time is known soon, and longer and longer
- * once it answers well or as long as it does not answer at all (RFC 8633 tells the manners).
+ * The polling interval: short at first, for fast synchronisation, then growing while the server is stable or
+ * unreachable (RFC 8633).
  */
 public final class PollInterval {
     static final int BURST = 4;
@@ -29,16 +29,16 @@ public final class PollInterval {
         this.poll = polling.min();
     }
 
-    public void heard(Reply reply) {
+    public void received(Reply reply) {
         switch (reply) {
-            case Reply.Answer answer -> answered();
+            case Reply.Response response -> responded();
             case Reply.Kiss kiss when kiss.slower() -> slow();
             case Reply.Kiss kiss when kiss.never() -> over = true;
             default -> inVain++;
         }
     }
 
-    private void answered() {
+    private void responded() {
         inVain = 0;
         burstLeft = Math.max(0, burstLeft - 1);
         good++;
@@ -48,23 +48,23 @@ public final class PollInterval {
         }
     }
 
-    /** It is asked less often from now on, also than we were told to. */
+    /** Increases the interval, even beyond the configured one. */
     private void slow() {
         burstLeft = 0;
         good = 0;
         poll = shorter(poll.multipliedBy(2), LONGEST);
     }
 
-    /** Begins anew, for one who does not know the time any more. What a server forbade it still forbids. */
-    public void hurry() {
+    /** Restarts after synchronisation was lost. A server's rate limit still applies. */
+    public void expedite() {
         burstLeft = BURST - 1;
         inVain = 0;
         good = 0;
         poll = poll.compareTo(most) > 0 ? poll : least;
     }
 
-    /** Begins anew with another server, who forbade nothing; the slower, the longer none has answered. */
-    void anew() {
+    /** Restarts for a new server without rate limits; more slowly the longer none has responded. */
+    void reset() {
         over = false;
         poll = least;
         burstLeft = BURST - 1;
@@ -75,12 +75,12 @@ public final class PollInterval {
         return burstLeft > 0 ? shorter(BURST_PAUSE.multipliedBy(1L << Math.min(inVain, DOUBLED_MOST)), poll) : poll;
     }
 
-    /** Until the server is asked again as a rule. */
+    /** The regular polling interval. */
     Duration poll() {
         return poll;
     }
 
-    /** Does the server want no questions at all? */
+    /** Whether the server has denied access. */
     boolean isOver() {
         return over;
     }

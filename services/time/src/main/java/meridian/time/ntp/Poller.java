@@ -13,12 +13,12 @@ import meridian.time.TrueTime;
 import meridian.time.socket.StampClock;
 import org.jspecify.annotations.Nullable;
 
-/** Asks one server again and again, on a thread of its own: calls of the kernel would hold a virtual one's carrier. */
+/** Polls one server on a platform thread, since native calls would pin a virtual thread's carrier. */
 public final class Poller implements AutoCloseable {
-    /** So often it is seen whether the machine slept, or its clock was set. */
+    /** How often to check for a suspend or a clock step. */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** Servers should not hear from all their clients at once, so a pause is up to so large a part longer or shorter. */
+    /** Random jitter as a fraction of the interval, so that clients do not poll in step. */
     private static final double JITTER = 1.0 / 16;
 
     private final Contact contact;
@@ -58,7 +58,7 @@ public final class Poller implements AutoCloseable {
         try {
             do {
                 StampClock.Reading epoch = time.epoch();
-                ask();
+                request();
                 rest(epoch);
             } while (!isClosed() && !pace.isOver());
         } catch (InterruptedException e) {
@@ -66,24 +66,24 @@ public final class Poller implements AutoCloseable {
         }
     }
 
-    private void ask() {
+    private void request() {
         try {
             Contact.Call call = contact.next();
-            Reply reply = client.ask(call.server(), call.proof(), earlier);
+            Reply reply = client.request(call.server(), call.proof(), earlier);
             earlier = NtpRequest.Earlier.of(call.server(), reply);
-            heard(call.server().getAddress(), reply);
-            if (contact.heard(reply, time.isOutvoted(source))) {
+            received(call.server().getAddress(), reply);
+            if (contact.received(reply, time.isOutvoted(source))) {
                 time.forget(source);
-                pace.anew();
+                pace.reset();
             }
         } catch (IOException e) {
-            heard(null, new Reply.Unreachable(String.valueOf(e.getMessage())));
+            received(null, new Reply.Unreachable(String.valueOf(e.getMessage())));
         }
     }
 
-    private void heard(@Nullable InetAddress from, Reply reply) {
-        time.heard(source, from, reply);
-        pace.heard(reply);
+    private void received(@Nullable InetAddress from, Reply reply) {
+        time.received(source, from, reply);
+        pace.received(reply);
         poll = pace.poll();
     }
 
@@ -96,7 +96,7 @@ public final class Poller implements AutoCloseable {
             }
             time.watch();
             if (!time.epoch().equals(epoch)) {
-                pace.hurry();
+                pace.expedite();
                 return;
             }
         }
@@ -110,7 +110,7 @@ public final class Poller implements AutoCloseable {
         return poll;
     }
 
-    /** It asks no more, though it may still wait for an answer. */
+    /** Stops polling, though it may still wait for a response. */
     @Override
     public void close() {
         closed.countDown();

@@ -11,11 +11,11 @@ import java.util.Set;
 import meridian.base.Address;
 import org.jspecify.annotations.Nullable;
 
-/** A name that stands for many servers, and often for others when it is looked up again. */
+/** An NTP pool: a name that resolves to many, changing servers. */
 final class Pool {
     static final Lookup DNS = host -> List.of(InetAddress.getAllByName(host));
 
-    /** So many are remembered that want no questions. */
+    /** How many servers that denied access are remembered. */
     static final int REFUSED_MOST = 64;
 
     private final Address address;
@@ -24,20 +24,20 @@ final class Pool {
     private final Queue<InetAddress> free = new ArrayDeque<>();
     private final Queue<InetAddress> refused = new ArrayDeque<>();
 
-    /** @param taken what all pools have taken, so that no server has two votes; for many threads */
+    /** @param taken the servers in use by all pools, so that none has two votes; thread-safe */
     Pool(Address address, Lookup lookup, Set<InetAddress> taken) {
         this.address = address;
         this.lookup = lookup;
         this.taken = taken;
     }
 
-    /** Finds the addresses of a name. */
+    /** Resolves a name. */
     @FunctionalInterface
     interface Lookup {
         List<InetAddress> addresses(String host) throws UnknownHostException;
     }
 
-    /** A server that nobody else asks. Who comes while the name is looked up waits, rather than do the same. */
+    /** A server that is not in use yet. Concurrent callers wait for a lookup in progress. */
     synchronized InetSocketAddress take() throws IOException {
         InetAddress server = next();
         if (server == null) {
@@ -66,7 +66,7 @@ final class Pool {
         }
     }
 
-    /** Takes another one in place of one that is no good, which may be taken again later; the same when there is no other. */
+    /** Replaces a bad server, which may be used again later; returns the same if there is no other. */
     synchronized InetSocketAddress replace(InetSocketAddress server) {
         try {
             InetSocketAddress other = take();
@@ -77,7 +77,7 @@ final class Pool {
         }
     }
 
-    /** Nobody takes this one again. */
+    /** Never uses this server again. */
     synchronized void refuse(InetSocketAddress server) {
         refused.add(server.getAddress());
         if (refused.size() > REFUSED_MOST) {

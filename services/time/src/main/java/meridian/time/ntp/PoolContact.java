@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
-/** One server of a pool, as long as it is good for something. For one thread. */
+/** One server of a pool, replaced when it becomes unusable. Not thread-safe. */
 final class PoolContact implements Contact {
-    /** After so many questions without a good answer, which is what REACH shows, another one is asked. */
+    /** The server is replaced after this many requests without a good response, the width of REACH. */
     static final int FAILURES_MAX = 8;
 
     private final Pool pool;
@@ -19,25 +19,25 @@ final class PoolContact implements Contact {
 
     @Override
     public Call next() throws IOException {
-        InetSocketAddress asked = server == null ? pool.take() : server;
-        server = asked;
-        return new Call(asked, PacketAuthenticator.NONE);
+        InetSocketAddress requested = server == null ? pool.take() : server;
+        server = requested;
+        return new Call(requested, PacketAuthenticator.NONE);
     }
 
     @Override
-    public boolean heard(Reply reply, boolean outvoted) {
-        failures = reply instanceof Reply.Answer && !outvoted ? 0 : failures + 1;
-        InetSocketAddress asked = server;
-        if (asked == null) {
+    public boolean received(Reply reply, boolean outvoted) {
+        failures = reply instanceof Reply.Response && !outvoted ? 0 : failures + 1;
+        InetSocketAddress requested = server;
+        if (requested == null) {
             return false;
         }
         if (reply instanceof Reply.Kiss kiss && kiss.never()) {
-            pool.refuse(asked);
+            pool.refuse(requested);
             server = null;
         } else if (failures >= FAILURES_MAX || reply instanceof Reply.Unreachable) {
-            server = pool.replace(asked);
+            server = pool.replace(requested);
         }
-        if (asked.equals(server)) {
+        if (requested.equals(server)) {
             return false;
         }
         failures = 0;

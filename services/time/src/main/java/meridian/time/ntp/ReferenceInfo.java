@@ -10,19 +10,19 @@ import meridian.time.Leap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where our time comes from, as NTP says it.
+ * NTP's reference data for our time.
  *
- * @param rootDelay the way to the clock that all goes back to, and back, in nanoseconds
- * @param reference the server that we have the time from
+ * @param rootDelay the round-trip delay to the reference clock, in nanoseconds
+ * @param reference the reference id of our server
  */
 public record ReferenceInfo(int stratum, Leap leap, long rootDelay, int reference) {
 
-    public static ReferenceInfo below(Exchange answer, @Nullable InetAddress server) {
-        Exchange.Upstream upstream = answer.upstream();
+    public static ReferenceInfo below(Exchange response, @Nullable InetAddress server) {
+        Exchange.Upstream upstream = response.upstream();
         return new ReferenceInfo(
                 upstream.stratum() + 1,
                 upstream.leap(),
-                upstream.rootDelay() + answer.delay(),
+                upstream.rootDelay() + response.delay(),
                 server == null ? 0 : reference(server));
     }
 
@@ -30,7 +30,7 @@ public record ReferenceInfo(int stratum, Leap leap, long rootDelay, int referenc
         return new ReferenceInfo(stratum, other, rootDelay, reference);
     }
 
-    /** A short address stands for itself, a long one for the beginning of its hash (RFC 5905, 7.3). */
+    /** An IPv4 address itself, or the start of an IPv6 address's hash (RFC 5905, 7.3). */
     private static int reference(InetAddress server) {
         byte[] bytes = server instanceof Inet4Address ? server.getAddress() : hash(server.getAddress());
         return ByteBuffer.wrap(bytes).getInt();

@@ -3,40 +3,40 @@ package meridian.time.ntp;
 import java.util.Optional;
 import meridian.time.Exchange;
 
-/** What became of a question. */
+/** The result of a request. */
 public sealed interface Reply {
-    /** Why this cannot be used, in a few words about the server; nothing when it can. */
-    String complaint();
+    /** A short reason why it is unusable; empty if it is usable. */
+    String errorMessage();
 
-    /** Is it the server's, whether it can be used or not? */
+    /** Whether it came from the server, usable or not. */
     default boolean isOfServer() {
         return true;
     }
 
-    /** Will nobody ask again? Then what was said before must not count for ever. */
+    /** Whether polling stops. Earlier samples must then expire. */
     default boolean isLast() {
         return false;
     }
 
     /**
-     * The server told the time.
+     * A valid response.
      *
-     * @param earlier the exchange before, about which more is known now
-     * @param mark by which the server finds this answer again, to tell more about it
+     * @param earlier the previous exchange, now with its precise transmit time
+     * @param mark by which the server finds this response again, for interleaved mode
      */
-    public record Answer(Exchange exchange, Optional<Exchange> earlier, long mark, boolean kernelStamps)
+    public record Response(Exchange exchange, Optional<Exchange> earlier, long mark, boolean kernelStamps)
             implements Reply {
-        public Answer(Exchange exchange, boolean kernelStamps) {
+        public Response(Exchange exchange, boolean kernelStamps) {
             this(exchange, Optional.empty(), 0, kernelStamps);
         }
 
         @Override
-        public String complaint() {
+        public String errorMessage() {
             return "";
         }
     }
 
-    /** The server wants something else than more questions: NTP's kiss of death, of four letters. */
+    /** NTP's kiss-o'-death, with a four-letter code. */
     record Kiss(String code) implements Reply {
         boolean slower() {
             return code.equals("RATE");
@@ -52,19 +52,19 @@ public sealed interface Reply {
         }
 
         @Override
-        public String complaint() {
+        public String errorMessage() {
             if (slower()) {
-                return "it wants to be asked less often";
+                return "it requests a lower polling rate";
             }
-            return (never() ? "it wants no questions from us" : "it has no answer for us") + " (" + code + ")";
+            return (never() ? "it denies us access" : "it has no answer for us") + " (" + code + ")";
         }
     }
 
-    /** The server answered, but with nothing to know the time by. */
-    record Useless(String complaint) implements Reply {}
+    /** The server responded without a usable time. */
+    record Useless(String errorMessage) implements Reply {}
 
-    /** Nobody is there any more who could be asked. */
-    record Gone(String complaint) implements Reply {
+    /** No server is left to poll. */
+    record Gone(String errorMessage) implements Reply {
         @Override
         public boolean isOfServer() {
             return false;
@@ -76,11 +76,11 @@ public sealed interface Reply {
         }
     }
 
-    /** This is no answer to our question; the right one may yet come. */
+    /** Not a response to our request; the real one may still arrive. */
     record Foreign(String reason) implements Reply {
         @Override
-        public String complaint() {
-            return "what came was no answer to our question: " + reason;
+        public String errorMessage() {
+            return "the packet was not a response to our request: " + reason;
         }
 
         @Override
@@ -89,10 +89,10 @@ public sealed interface Reply {
         }
     }
 
-    /** Nothing came in time. */
+    /** The request timed out. */
     record Silence() implements Reply {
         @Override
-        public String complaint() {
+        public String errorMessage() {
             return "no answer";
         }
 
@@ -102,8 +102,8 @@ public sealed interface Reply {
         }
     }
 
-    /** The question could not be sent, or somebody on the way said that it cannot arrive. */
-    record Unreachable(String complaint) implements Reply {
+    /** The request could not be sent, or the server was reported unreachable. */
+    record Unreachable(String errorMessage) implements Reply {
         @Override
         public boolean isOfServer() {
             return false;

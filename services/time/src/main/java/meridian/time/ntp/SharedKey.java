@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import java.util.Locale;
 import meridian.time.nts.AesCmac;
 
-/** A secret that a server and its clients share, by which they prove that packets are theirs (RFC 5905, 7.3; RFC 8573). */
+/** A symmetric key for authenticating NTP packets (RFC 5905, 7.3; RFC 8573). */
 public final class SharedKey {
     private static final String HEX = "HEX:";
     private static final String ASCII = "ASCII:";
@@ -23,7 +23,7 @@ public final class SharedKey {
         this.secret = secret;
     }
 
-    /** How a proof is made of secret and packet; named as chrony names them. */
+    /** The MAC algorithm, named as in chrony. */
     private enum Algorithm {
         AES128(16),
         AES256(32),
@@ -52,8 +52,8 @@ public final class SharedKey {
     }
 
     /**
-     * Reads a line of a key file as chrony writes it: number, algorithm, and the secret in letters or behind HEX. What is
-     * wrong is told without any of the words, since each could be the secret.
+     * Parses a line of a chrony key file: id, algorithm, and the secret as text or after HEX. Errors quote no words,
+     * since any could be the secret.
      */
     static SharedKey parse(String line) {
         String[] words = line.split("\\s+", -1);
@@ -92,7 +92,7 @@ public final class SharedKey {
         try {
             return HexFormat.of().parseHex(text.substring(HEX.length()));
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("what stands behind HEX: is not pairs of hexadecimal digits");
+            throw new IllegalArgumentException("the secret after HEX: is not pairs of hexadecimal digits");
         }
     }
 

@@ -5,9 +5,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The keys of a node, by their numbers. */
+/** A node's keys, by id. */
 public final class SharedKeys {
-    /** Of a few lines each; what is larger is no key file. */
+    /** A larger file is not a key file. */
     private static final int KEYS_MAX = 1_024;
 
     private static final List<String> COMMENTS = List.of("#", "!", ";", "%");
@@ -23,9 +23,9 @@ public final class SharedKeys {
     }
 
     /**
-     * Reads a key file as chrony writes it, with a key in each line.
+     * Parses a chrony key file, with one key per line.
      *
-     * @throws IllegalArgumentException with the number of the line that is wrong, and never with a secret
+     * @throws IllegalArgumentException with the number of the invalid line, and never with a secret
      */
     public static SharedKeys parse(String text) {
         Map<Integer, SharedKey> keys = new HashMap<>();

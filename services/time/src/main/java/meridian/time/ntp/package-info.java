@@ -1,4 +1,4 @@
-/** NTP: asks servers for the time, and answers clients. */
+/** NTP client and server. */
 @NullMarked
 package meridian.time.ntp;
 

@@ -6,7 +6,7 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/** AES-CMAC (RFC 4493): the last block of a message encrypted in a chain, with the end marked by one of two subkeys. */
+/** AES-CMAC (RFC 4493): a CBC-MAC whose last block is masked by one of two subkeys. */
 public final class AesCmac {
     static final int BYTES = 16;
 
@@ -46,7 +46,7 @@ public final class AesCmac {
         return aes.doFinal(blocks);
     }
 
-    /** Times two, in the field of 2 to the 128th elements. */
+    /** Doubling in GF(2^128). */
     static byte[] doubled(byte[] block) {
         byte[] result = new byte[BYTES];
         int carry = 0;

@@ -9,17 +9,14 @@ import javax.crypto.Cipher;
 import javax.crypto.spec.IvParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
-/**
- * AES-SIV-CMAC-256 (RFC 5297): a proof over all that is said, which is also what the secret part of it is encrypted with.
- * Half of the key is for each.
- */
+/** AES-SIV-CMAC-256 (RFC 5297): the MAC over all input is also the IV for encryption. Each uses half of the key. */
 final class AesSiv {
     static final int KEY_BYTES = 32;
     static final int PROOF_BYTES = AesCmac.BYTES;
 
     private static final byte[] ZERO = new byte[PROOF_BYTES];
 
-    /** Two bits of the proof are not used for the counter, so that it does not overflow in their places. */
+    /** Two bits of the IV are cleared in the counter, so that it does not carry there. */
     private static final int[] CLEARED_AT = {8, 12};
 
     private final byte[] proving;
@@ -30,7 +27,7 @@ final class AesSiv {
         hiding = Arrays.copyOfRange(key, KEY_BYTES / 2, KEY_BYTES);
     }
 
-    /** @param open what is said openly, in parts */
+    /** @param open the associated data, in parts */
     byte[] seal(byte[] secret, List<byte[]> open) {
         byte[] proof = proof(secret, open);
         byte[] sealed = Arrays.copyOf(proof, PROOF_BYTES + secret.length);
@@ -38,7 +35,7 @@ final class AesSiv {
         return sealed;
     }
 
-    /** What was secret; nothing when it was not sealed so with this key. */
+    /** The plaintext; empty if authentication fails. */
     Optional<byte[]> open(byte[] sealed, List<byte[]> open) {
         if (sealed.length < PROOF_BYTES) {
             return Optional.empty();
@@ -68,7 +65,7 @@ final class AesSiv {
         return into;
     }
 
-    /** Hides, and shows again. */
+    /** Encrypts or decrypts. */
     private byte[] hide(byte[] text, byte[] proof) {
         byte[] counter = proof.clone();
         for (int at : CLEARED_AT) {

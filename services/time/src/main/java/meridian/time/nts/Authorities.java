@@ -12,7 +12,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Whose word is taken for who a server is. */
+/** Trusted certificate authorities for NTS servers. */
 public final class Authorities {
     private final Supplier<SSLContext> context;
 
@@ -20,7 +20,7 @@ public final class Authorities {
         this.context = context;
     }
 
-    /** Those that Java comes with. They are read when the first server is asked: that takes a while, and most need none. */
+    /** Java's default trust store. Loaded on first use: that is slow, and most nodes need none. */
     public static Authorities known() {
         return new Authorities(() -> {
             try {
@@ -32,10 +32,10 @@ public final class Authorities {
     }
 
     /**
-     * Only those whose certificates these are.
+     * Trusts only these certificates.
      *
      * @param certificates one or more, as PEM
-     * @throws IllegalArgumentException when there is none, or they cannot be read
+     * @throws IllegalArgumentException if there is none, or they cannot be read
      */
     public static Authorities of(byte[] certificates) {
         try {

@@ -9,8 +9,8 @@ import meridian.time.ntp.NtpPacket;
 import meridian.time.ntp.PacketAuthenticator;
 
 /**
- * Proves one question by a cookie and the keys that came with it (RFC 8915, 5). The server keeps nothing about us: the
- * cookie tells it the keys, and it gives back a new one for each that the question has room for.
+ * Authenticates one request with a cookie and its keys (RFC 8915, 5). The server is stateless: the cookie carries the
+ * keys, and it returns a new cookie for each cookie and placeholder in the request.
  */
 final class NtsAuthenticator implements PacketAuthenticator {
     static final int UNIQUE_BYTES = 32;
@@ -24,7 +24,7 @@ final class NtsAuthenticator implements PacketAuthenticator {
     private static final int ALIGNMENT = 4;
     private static final int NONCE_BYTES = 16;
 
-    /** Room for more cookies is made as long as the question, and so the answer, gets through everywhere. */
+    /** Cookie placeholders are added only up to this size, so that request and response fit any path MTU. */
     private static final int PACKET_MAX = 1_200;
 
     private final NtsGrant grant;
@@ -33,7 +33,7 @@ final class NtsAuthenticator implements PacketAuthenticator {
     private final byte[] nonce;
 
     /**
-     * @param unique random bytes that the answer has to repeat
+     * @param unique random bytes that the response must echo
      * @param nonce random bytes
      */
     NtsAuthenticator(NtsGrant grant, byte[] cookie, byte[] unique, byte[] nonce) {
@@ -54,7 +54,7 @@ final class NtsAuthenticator implements PacketAuthenticator {
             put(packet, PLACEHOLDER, new byte[cookie.length]);
         }
         byte[] open = Arrays.copyOf(packet.array(), packet.position());
-        put(packet, AUTHENTICATOR, authenticator(nonce, grant.ours().seal(new byte[0], List.of(open, nonce))));
+        put(packet, AUTHENTICATOR, authenticator(nonce, grant.local().seal(new byte[0], List.of(open, nonce))));
         return Arrays.copyOf(packet.array(), packet.position());
     }
 
@@ -82,14 +82,14 @@ final class NtsAuthenticator implements PacketAuthenticator {
     }
 
     @Override
-    public Optional<String> flaw(byte[] packet) {
+    public Optional<String> defect(byte[] packet) {
         ByteBuffer rest = ByteBuffer.wrap(packet).position(NtpPacket.BYTES);
         boolean repeatsUnique = false;
         while (rest.hasRemaining()) {
             int start = rest.position();
             Optional<Field> field = Field.read(rest);
             if (field.isEmpty()) {
-                return Optional.of("what stands behind its header cannot be read");
+                return Optional.of("its extension fields cannot be read");
             }
             if (field.get().type() == UNIQUE) {
                 repeatsUnique = Arrays.equals(field.get().body(), unique);
@@ -98,13 +98,13 @@ final class NtsAuthenticator implements PacketAuthenticator {
                 byte[] open = Arrays.copyOf(packet, start);
                 return repeatsUnique && isProved(open, field.get().body())
                         ? Optional.empty()
-                        : Optional.of("it is not proved with the keys that the server gave us");
+                        : Optional.of("it is not authenticated with the keys that the server gave us");
             }
         }
-        return Optional.of("it is not proved");
+        return Optional.of("it is not authenticated");
     }
 
-    /** Takes the cookies out of what is proved: they are hidden, so that nobody on the way knows the next question's. */
+    /** Extracts the new cookies, which are encrypted so that observers cannot link requests. */
     private boolean isProved(byte[] open, byte[] authenticator) {
         ByteBuffer body = ByteBuffer.wrap(authenticator);
         if (body.remaining() < 2 * Short.BYTES) {
@@ -119,7 +119,7 @@ final class NtsAuthenticator implements PacketAuthenticator {
         byte[] sealed = new byte[sealedLength];
         int start = body.position();
         body.get(start, theirNonce).get(start + padded(nonceLength), sealed);
-        Optional<byte[]> secret = grant.theirs().open(sealed, List.of(open, theirNonce));
+        Optional<byte[]> secret = grant.remote().open(sealed, List.of(open, theirNonce));
         secret.ifPresent(fields -> cookies(fields).forEach(grant::add));
         return secret.isPresent();
     }
@@ -138,7 +138,7 @@ final class NtsAuthenticator implements PacketAuthenticator {
         return cookies;
     }
 
-    /** What may stand behind NTP's header (RFC 7822). */
+    /** An extension field (RFC 7822). */
     @SuppressWarnings("ArrayRecordComponent")
     private record Field(int type, byte[] body) {
         static Optional<Field> read(ByteBuffer packet) {

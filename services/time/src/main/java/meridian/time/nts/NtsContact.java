@@ -12,12 +12,12 @@ import meridian.time.ntp.PacketAuthenticator;
 import meridian.time.ntp.Reply;
 import org.jspecify.annotations.Nullable;
 
-/** A server whose answers are proved by NTS. For one thread. */
+/** A server authenticated by NTS. Not thread-safe. */
 public final class NtsContact implements Contact {
     private static final Duration RETRY_FIRST = Duration.ofSeconds(10);
     private static final Duration RETRY_LAST = Duration.ofHours(1);
 
-    /** After so many questions without a proved answer the server may have changed its keys. */
+    /** After this many requests without an authenticated response the server may have rotated its keys. */
     private static final int FAILURES_MAX = 3;
 
     private static final int NONCE_BYTES = 16;
@@ -32,7 +32,7 @@ public final class NtsContact implements Contact {
     private long retryAt;
     private String error = "";
 
-    /** @param server where keys are to be had */
+    /** @param server the NTS-KE server */
     public NtsContact(Address server, KeyExchange exchange, Ticker ticker, Randomness randomness) {
         this.server = server;
         this.exchange = exchange;
@@ -51,9 +51,10 @@ public final class NtsContact implements Contact {
     public Call next() throws IOException {
         NtsGrant usable = usable();
         byte[] cookie = usable.take().orElseThrow(() -> new IOException("the server gave no cookies"));
-        PacketAuthenticator proof = new NtsAuthenticator(usable, cookie, random(NtsAuthenticator.UNIQUE_BYTES), random(NONCE_BYTES));
-        Address asked = usable.server();
-        return new Call(new InetSocketAddress(asked.host(), asked.port()), proof);
+        PacketAuthenticator proof =
+                new NtsAuthenticator(usable, cookie, random(NtsAuthenticator.UNIQUE_BYTES), random(NONCE_BYTES));
+        Address requested = usable.server();
+        return new Call(new InetSocketAddress(requested.host(), requested.port()), proof);
     }
 
     private NtsGrant usable() throws IOException {
@@ -70,7 +71,7 @@ public final class NtsContact implements Contact {
         return fresh;
     }
 
-    /** A server that has no keys for us, or whose keys are no good, is asked for others more and more rarely. */
+    /** Key exchanges back off if they fail or yield unusable keys. */
     private NtsGrant exchange() throws IOException {
         retryAt = ticker.nanos() + retry.toNanos();
         retry = retry.multipliedBy(2).compareTo(RETRY_LAST) < 0 ? retry.multipliedBy(2) : RETRY_LAST;
@@ -84,7 +85,7 @@ public final class NtsContact implements Contact {
     }
 
     @Override
-    public boolean heard(Reply reply, boolean outvoted) {
+    public boolean received(Reply reply, boolean outvoted) {
         if (reply.isOfServer()) {
             failures = 0;
             retry = RETRY_FIRST;

@@ -6,28 +6,28 @@ import java.util.Deque;
 import java.util.Optional;
 import meridian.base.Address;
 
-/** What a server grants to whoever proved itself to be worth it: two keys, and cookies, of which each question spends one. */
+/** The result of an NTS key exchange: two keys, and cookies, one of which each request uses. */
 public final class NtsGrant {
     /** As many as a server gives at once. */
     static final int COOKIES_MAX = 8;
 
-    /** Longer ones would make packets that do not get through everywhere. */
+    /** Longer cookies would make packets exceed some path MTUs. */
     static final int COOKIE_BYTES_MAX = 256;
 
     private final Address server;
-    private final AesSiv ours;
-    private final AesSiv theirs;
+    private final AesSiv local;
+    private final AesSiv remote;
     private final Deque<byte[]> cookies = new ArrayDeque<>();
 
     /**
-     * @param server whom to ask with them
-     * @param ours with which our questions are proved
-     * @param theirs with which the server's answers are
+     * @param server the NTP server to use them with
+     * @param local the client-to-server key
+     * @param remote the server-to-client key
      */
-    NtsGrant(Address server, AesSiv ours, AesSiv theirs, Collection<byte[]> cookies) {
+    NtsGrant(Address server, AesSiv local, AesSiv remote, Collection<byte[]> cookies) {
         this.server = server;
-        this.ours = ours;
-        this.theirs = theirs;
+        this.local = local;
+        this.remote = remote;
         cookies.forEach(this::add);
     }
 
@@ -35,12 +35,12 @@ public final class NtsGrant {
         return server;
     }
 
-    AesSiv ours() {
-        return ours;
+    AesSiv local() {
+        return local;
     }
 
-    AesSiv theirs() {
-        return theirs;
+    AesSiv remote() {
+        return remote;
     }
 
     void add(byte[] cookie) {
@@ -49,7 +49,7 @@ public final class NtsGrant {
         }
     }
 
-    /** None is used twice, so that nobody can tell that two questions are ours. */
+    /** No cookie is used twice, so that requests cannot be linked. */
     Optional<byte[]> take() {
         return Optional.ofNullable(cookies.pollFirst());
     }

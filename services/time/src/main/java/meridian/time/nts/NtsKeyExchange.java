@@ -15,11 +15,11 @@ import meridian.base.Address;
 import meridian.base.Ticker;
 import meridian.time.TimeConfig;
 
-/** Gets keys and cookies from a server over TLS, whose certificate says who it is (RFC 8915, 4). */
+/** NTS-KE client: gets keys and cookies over TLS from a server authenticated by its certificate (RFC 8915, 4). */
 public final class NtsKeyExchange {
     private static final String PROTOCOL = "ntske/1";
     private static final String LABEL = "EXPORTER-network-time-security";
-    private static final int ANSWER_MAX = 16_384;
+    private static final int RESPONSE_MAX = 16_384;
 
     private final SSLSocketFactory sockets;
     private final Ticker ticker;
@@ -54,24 +54,24 @@ public final class NtsKeyExchange {
         }
         socket.getOutputStream().write(NtsRecords.request());
         NtsRecords.Offer offer =
-                NtsRecords.read(answer(socket, deadline), new Address(server.host(), TimeConfig.NTP_PORT));
+                NtsRecords.read(respond(socket, deadline), new Address(server.host(), TimeConfig.NTP_PORT));
         ExtendedSSLSession session = (ExtendedSSLSession) socket.getSession();
         return new NtsGrant(offer.server(), key(session, 0), key(session, 1), offer.cookies());
     }
 
-    private ByteBuffer answer(SSLSocket socket, long deadline) throws IOException {
-        byte[] answer = new byte[ANSWER_MAX];
+    private ByteBuffer respond(SSLSocket socket, long deadline) throws IOException {
+        byte[] response = new byte[RESPONSE_MAX];
         InputStream in = socket.getInputStream();
         int length = 0;
-        while (!NtsRecords.isWhole(ByteBuffer.wrap(answer, 0, length))) {
+        while (!NtsRecords.isWhole(ByteBuffer.wrap(response, 0, length))) {
             socket.setSoTimeout(left(deadline));
-            int read = in.read(answer, length, answer.length - length);
+            int read = in.read(response, length, response.length - length);
             if (read <= 0) {
-                throw new IOException(read < 0 ? "the answer breaks off" : "the answer does not end");
+                throw new IOException(read < 0 ? "the response is truncated" : "the response does not end");
             }
             length += read;
         }
-        return ByteBuffer.wrap(answer, 0, length);
+        return ByteBuffer.wrap(response, 0, length);
     }
 
     private int left(long deadline) throws IOException {
@@ -82,7 +82,7 @@ public final class NtsKeyExchange {
         return Math.toIntExact(millis);
     }
 
-    /** Both sides make the same keys out of what only they know of the connection. */
+    /** Both sides export the same keys from the TLS session. */
     private static AesSiv key(ExtendedSSLSession session, int direction) throws IOException {
         byte[] context = {0, 0, 0, NtsRecords.AES_SIV_CMAC_256, (byte) direction};
         byte[] key = session.exportKeyingMaterialData(LABEL, context, AesSiv.KEY_BYTES);

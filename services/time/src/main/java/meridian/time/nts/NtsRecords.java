@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import meridian.base.Address;
 
-/** What client and server tell each other to agree on keys (RFC 8915, 4): records of a type and a body. */
+/** NTS-KE records (RFC 8915, 4), each with a type and a body. */
 final class NtsRecords {
     static final int AES_SIV_CMAC_256 = 15;
 
@@ -32,7 +32,7 @@ final class NtsRecords {
     /** What a server offers. */
     record Offer(Address server, List<byte[]> cookies) {}
 
-    /** What we ask for: NTP, proved by the one algorithm that every server has. */
+    /** Requests NTP with the mandatory AEAD algorithm. */
     static byte[] request() {
         ByteArrayOutputStream request = new ByteArrayOutputStream();
         write(request, PROTOCOL | CRITICAL, number(NTP_4));
@@ -51,9 +51,9 @@ final class NtsRecords {
         out.writeBytes(body);
     }
 
-    /** Is there all of an answer, up to the record that ends it? */
-    static boolean isWhole(ByteBuffer answer) {
-        ByteBuffer rest = answer.duplicate();
+    /** Whether the response is complete, up to its End of Message record. */
+    static boolean isWhole(ByteBuffer response) {
+        ByteBuffer rest = response.duplicate();
         while (rest.remaining() >= HEAD) {
             int type = type(rest.getShort());
             int length = Short.toUnsignedInt(rest.getShort());
@@ -73,23 +73,23 @@ final class NtsRecords {
     }
 
     /**
-     * Reads a whole answer.
+     * Parses a complete response.
      *
-     * @param fallback whom to ask, if the answer does not say
-     * @throws IOException when it grants nothing that we can use
+     * @param fallback the NTP server if the response names none
+     * @throws IOException if it grants nothing usable
      */
-    static Offer read(ByteBuffer answer, Address fallback) throws IOException {
+    static Offer read(ByteBuffer response, Address fallback) throws IOException {
         Reading reading = new Reading(fallback);
-        while (answer.remaining() >= HEAD) {
-            short head = answer.getShort();
-            byte[] body = new byte[Math.min(Short.toUnsignedInt(answer.getShort()), answer.remaining())];
-            answer.get(body);
+        while (response.remaining() >= HEAD) {
+            short head = response.getShort();
+            byte[] body = new byte[Math.min(Short.toUnsignedInt(response.getShort()), response.remaining())];
+            response.get(body);
             if (type(head) == END) {
                 return reading.offer();
             }
             reading.take(type(head), (head & CRITICAL) != 0, body);
         }
-        throw new IOException("the answer breaks off");
+        throw new IOException("the response is truncated");
     }
 
     private static final class Reading {
@@ -118,7 +118,7 @@ final class NtsRecords {
                 case WARNING -> throw new IOException("the server answers with warning " + code(body));
                 default -> {
                     if (critical) {
-                        throw new IOException("the answer needs something that is not known, record " + type);
+                        throw new IOException("the response has an unknown critical record " + type);
                     }
                 }
             }
@@ -145,13 +145,13 @@ final class NtsRecords {
 
         Offer offer() throws IOException {
             if (!isNtp || !isSealedAsAsked) {
-                throw new IOException("the server does not do NTP proved by AES-SIV-CMAC-256");
+                throw new IOException("the server does not support NTP with AES-SIV-CMAC-256");
             }
             if (cookies.isEmpty()) {
                 throw new IOException("the server gave no cookies");
             }
             if (!HOST.matcher(host).matches() || port == 0) {
-                throw new IOException("the server sends us to where nobody can be, port " + port);
+                throw new IOException("the server redirects to an invalid port " + port);
             }
             return new Offer(new Address(host, port), cookies);
         }

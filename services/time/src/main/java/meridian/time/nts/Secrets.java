@@ -3,13 +3,13 @@ package meridian.time.nts;
 import meridian.time.ntp.SharedKeys;
 
 /**
- * By what servers and clients prove who they are.
+ * Credentials for authenticating servers and clients.
  *
- * @param keys that they share with us
- * @param authorities whose word is taken for who a server with NTS is
+ * @param keys the symmetric keys
+ * @param authorities the CAs for NTS servers
  */
 public record Secrets(SharedKeys keys, Authorities authorities) {
-    /** No keys, and the authorities that Java comes with. */
+    /** No keys, and Java's default trust store. */
     public static Secrets none() {
         return new Secrets(SharedKeys.none(), Authorities.known());
     }

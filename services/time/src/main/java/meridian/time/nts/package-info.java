@@ -1,4 +1,4 @@
-/** Network Time Security: keys and cookies by which the answers of NTP servers are proved (RFC 8915). */
+/** Network Time Security: authentication of NTP servers (RFC 8915). */
 @NullMarked
 package meridian.time.nts;
 

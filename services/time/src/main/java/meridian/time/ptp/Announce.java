@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * By which a clock says that it tells the time, and how good that is.
+ * PTP Announce message: a master and its quality.
  *
- * @param utcOffset by how many seconds atomic time is ahead of UTC, if the header says that this is so
- * @param steps how many clocks are between it and the grandmaster, from which the time comes
+ * @param utcOffset TAI minus UTC in seconds, if the header marks it valid
+ * @param steps steps removed from the grandmaster
  */
 public record Announce(
         Header header,
@@ -22,7 +22,7 @@ public record Announce(
         implements Message {
     static final int BYTES = 30;
 
-    /** As far as steps are followed; a message that goes round in a circle is stopped there. */
+    /** The maximum steps removed, which stops looping messages. */
     static final int STEPS_MAX = 254;
 
     static Announce read(Header header, ByteBuffer packet) {
@@ -60,9 +60,9 @@ public record Announce(
     }
 
     /**
-     * What is to be added to UTC to get its scale; nothing for a clock that tells UTC itself.
+     * The offset of its timescale from UTC; zero for a clock on UTC.
      *
-     * @param usual by how many seconds atomic time is ahead, where the clock does not know
+     * @param usual the TAI-UTC offset in seconds if the clock does not know it
      */
     Duration aheadOfUtc(int usual) {
         if (!header.has(Header.ATOMIC_TIME)) {
@@ -88,9 +88,9 @@ public record Announce(
     }
 
     /**
-     * Is this the better clock to follow (IEEE 1588-2019, 9.3.4)? Of two ways to one grandmaster the shorter one is, of
-     * two grandmasters the one that is preferred, or says that it is better. All that is announced is heard by one port,
-     * so the standard's cases of two ports do not come up.
+     * The best master clock comparison (IEEE 1588-2019, 9.3.4). Of two paths to one grandmaster the shorter wins; of
+     * two grandmasters, priority and quality decide. There is only one port, so the standard's two-port cases do not
+     * arise.
      */
     boolean isBetterThan(Announce other) {
         int order = grandmaster == other.grandmaster ? byWay(other) : byGrandmaster(other);
@@ -103,11 +103,11 @@ public record Announce(
     }
 
     private int byGrandmaster(Announce other) {
-        int[] ours = preference();
-        int[] theirs = other.preference();
-        for (int i = 0; i < ours.length; i++) {
-            if (ours[i] != theirs[i]) {
-                return Integer.compare(ours[i], theirs[i]);
+        int[] local = preference();
+        int[] remote = other.preference();
+        for (int i = 0; i < local.length; i++) {
+            if (local[i] != remote[i]) {
+                return Integer.compare(local[i], remote[i]);
             }
         }
         return Long.compareUnsigned(grandmaster, other.grandmaster);

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How good a clock says it is.
+ * A clock's announced quality.
  *
- * @param rank its class: 6 follows a primary reference, 248 nothing in particular, 255 never tells the time
- * @param accuracy a code for how wrong it is at most
- * @param variance how much it wanders, as a logarithm
+ * @param rank its clock class: 6 follows a primary reference, 248 is the default, 255 is receiver-only
+ * @param accuracy the clock accuracy code
+ * @param variance its logarithmic variance
  */
 public record ClockQuality(int rank, int accuracy, int variance) {
     static final int RANK_OF_NOTHING_IN_PARTICULAR = 248;
@@ -19,7 +19,7 @@ public record ClockQuality(int rank, int accuracy, int variance) {
     private static final int ACCURACY_BEYOND_ALL = 0x31;
     private static final int VARIANCE_UNKNOWN = 0xffff;
 
-    /** What the codes from this one on mean, in nanoseconds. */
+    /** The meanings of the codes from this one on, in nanoseconds. */
     private static final int ACCURACY_FIRST = 0x20;
 
     private static final long[] ACCURACIES = {
@@ -42,12 +42,12 @@ public record ClockQuality(int rank, int accuracy, int variance) {
         10_000_000_000L
     };
 
-    /** Of a clock that only listens. */
+    /** Of a receiver-only clock. */
     static final ClockQuality RECEIVER = new ClockQuality(RANK_OF_RECEIVERS, ACCURACY_UNKNOWN, VARIANCE_UNKNOWN);
 
     /**
-     * Of a clock that is wrong by no more than this, and was this good before. It gets better only when it is so by far:
-     * else two clocks near the limit between two codes would take turns at telling the time.
+     * The quality for an error bound, with hysteresis: it improves only by a clear margin, or two clocks near the
+     * boundary between two codes would alternate as master.
      */
     static ClockQuality within(Duration bound, ClockQuality before) {
         int code = code(bound.toNanos());
@@ -76,7 +76,7 @@ public record ClockQuality(int rank, int accuracy, int variance) {
         packet.put((byte) rank).put((byte) accuracy).putShort((short) variance);
     }
 
-    /** How wrong it is at most, if it says. */
+    /** Its error bound, if announced. */
     public Optional<Duration> bound() {
         if (accuracy < ACCURACY_FIRST) {
             // Codes of the 2019 edition for parts of a nanosecond.

@@ -4,9 +4,9 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What a port tells of itself to those who ask, as linuxptp's {@code pmc} does. Nobody may change anything. */
+/** A port's read-only data sets, for management clients such as linuxptp's {@code pmc}. */
 record DataSets(
-        PtpSettings settings, PortIdentity us, Announce ours, Optional<Receiver> receiver, PtpPort.State state) {
+        PtpSettings settings, PortIdentity us, Announce local, Optional<Receiver> receiver, PtpPort.State state) {
     private static final int NOTHING = 0x0000;
     private static final int DEFAULT = 0x2000;
     private static final int CURRENT = 0x2001;
@@ -29,17 +29,17 @@ record DataSets(
     private static final int NOT_MEASURED_VARIANCE = 0xffff;
     private static final int NOT_MEASURED_RATE = 0x7fff_ffff;
 
-    Optional<Management> answer(Management question) {
+    Optional<Management> respond(Management question) {
         if (question.action() == Management.SET) {
-            return Optional.of(question.answer(us, Management.Answer.NOT_SETABLE, Management.NO_DATA));
+            return Optional.of(question.respond(us, Management.Result.NOT_SETABLE, Management.NO_DATA));
         }
         if (question.action() != Management.GET) {
             return Optional.empty();
         }
         Optional<ByteBuffer> data = data(question.id());
-        return Optional.of(question.answer(
+        return Optional.of(question.respond(
                 us,
-                data.isPresent() ? Management.Answer.DATA : Management.Answer.NO_SUCH_ID,
+                data.isPresent() ? Management.Result.DATA : Management.Result.NO_SUCH_ID,
                 data.orElse(Management.NO_DATA)));
     }
 
@@ -74,7 +74,7 @@ record DataSets(
                 .put((byte) 0)
                 .putShort((short) 1)
                 .put((byte) settings.priority1());
-        ours.quality().write(data);
+        local.quality().write(data);
         data.put((byte) settings.priority2())
                 .putLong(us.clock())
                 .put((byte) settings.domain())
@@ -107,9 +107,9 @@ record DataSets(
                 .put((byte) parent.timeSource());
     }
 
-    /** Who follows nobody is his own parent. */
+    /** A clock without a master is its own parent. */
     private Announce followed() {
-        return receiver.map(Receiver::master).orElse(ours);
+        return receiver.map(Receiver::master).orElse(local);
     }
 
     private void writePort(ByteBuffer data) {

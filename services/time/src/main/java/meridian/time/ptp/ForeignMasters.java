@@ -8,9 +8,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which other clocks announce themselves. One that was heard only once is not counted on. */
+/** The foreign master table. A clock with only one Announce is not qualified. */
 final class ForeignMasters {
-    /** Beyond this the one that was heard of last the longest ago is forgotten. */
+    /** Beyond this the least recently heard clock is evicted. */
     static final int MOST = 16;
 
     private static final int HEARD_LEAST = 2;
@@ -24,25 +24,25 @@ final class ForeignMasters {
     private final int silentIntervals;
     private final Map<PortIdentity, Foreigner> known = new HashMap<>();
 
-    /** @param silentIntervals after so many without an announcement a clock is gone */
+    /** @param silentIntervals the announce receipt timeout, in intervals */
     ForeignMasters(int silentIntervals) {
         this.silentIntervals = silentIntervals;
     }
 
-    void hear(Announce announce, long now) {
+    void receive(Announce announce, long now) {
         if (announce.steps() > Announce.STEPS_MAX || announce.header().has(Header.ALTERNATE)) {
             return;
         }
         known.computeIfAbsent(announce.sender(), ignored -> new Foreigner(announce))
-                .hear(announce, now);
+                .receive(announce, now);
         if (known.size() > MOST) {
             known.values().stream()
-                    .min(Comparator.comparingLong(Foreigner::heardLast))
+                    .min(Comparator.comparingLong(Foreigner::lastReceived))
                     .ifPresent(oldest -> known.remove(oldest.announce.sender()));
         }
     }
 
-    /** The best clock that was heard of enough, and lately. */
+    /** The best qualified clock that has not timed out. */
     Optional<Announce> best(long now) {
         known.values().removeIf(foreigner -> foreigner.isGone(now, silentIntervals));
         Announce best = null;
@@ -56,23 +56,23 @@ final class ForeignMasters {
 
     private static final class Foreigner {
         private Announce announce;
-        private final Deque<Long> heard = new ArrayDeque<>(HEARD_LEAST);
+        private final Deque<Long> received = new ArrayDeque<>(HEARD_LEAST);
         private boolean isCountedOn;
 
         Foreigner(Announce announce) {
             this.announce = announce;
         }
 
-        void hear(Announce latest, long now) {
+        void receive(Announce latest, long now) {
             announce = latest;
-            if (heard.size() == HEARD_LEAST) {
-                heard.removeFirst();
+            if (received.size() == HEARD_LEAST) {
+                received.removeFirst();
             }
-            heard.addLast(now);
+            received.addLast(now);
         }
 
-        long heardLast() {
-            return heard.getLast();
+        long lastReceived() {
+            return received.getLast();
         }
 
         private long interval() {
@@ -82,11 +82,11 @@ final class ForeignMasters {
         }
 
         boolean isGone(long now, int silentIntervals) {
-            return now - heardLast() > silentIntervals * interval();
+            return now - lastReceived() > silentIntervals * interval();
         }
 
         boolean isHeardEnough(long now) {
-            isCountedOn |= heard.size() == HEARD_LEAST && now - heard.getFirst() <= WINDOW_INTERVALS * interval();
+            isCountedOn |= received.size() == HEARD_LEAST && now - received.getFirst() <= WINDOW_INTERVALS * interval();
             return isCountedOn;
         }
     }

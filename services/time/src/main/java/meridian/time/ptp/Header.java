@@ -3,11 +3,11 @@ package meridian.time.ptp;
 import java.nio.ByteBuffer;
 
 /**
- * What every message begins with.
+ * The common PTP header.
  *
- * @param flags of both bytes, the first one's above the second's
- * @param correction how long the message was held on its way, in nanoseconds times 65,536
- * @param interval between two such messages, as a power of two of seconds
+ * @param flags both bytes, the first in the high bits
+ * @param correction the residence time, in nanoseconds times 65,536
+ * @param interval the message interval, as log2 seconds
  */
 record Header(int type, int domain, int flags, long correction, PortIdentity source, int sequence, int interval) {
     static final int BYTES = 34;
@@ -42,7 +42,7 @@ record Header(int type, int domain, int flags, long correction, PortIdentity sou
         return new Header(type, domain, 0, 0, source, sequence, NO_INTERVAL);
     }
 
-    /** Does a packet that begins so claim to be ours to read, and to be no longer than it is? */
+    /** Whether the packet has a supported header and is at least as long as it declares. */
     static boolean isPossible(ByteBuffer packet) {
         int start = packet.position();
         if (packet.remaining() < BYTES || (packet.get(start + 1) & LOW_BITS) != VERSION) {
@@ -82,7 +82,7 @@ record Header(int type, int domain, int flags, long correction, PortIdentity sou
         packet.putShort((short) sequence).put((byte) control()).put((byte) interval);
     }
 
-    /** The older edition's name for the type. */
+    /** The control field of the older edition. */
     private int control() {
         return switch (type) {
             case SYNC, DELAY_REQUEST -> type;
@@ -93,12 +93,12 @@ record Header(int type, int domain, int flags, long correction, PortIdentity sou
         };
     }
 
-    /** Of a message that is sent to one clock alone, and at no interval that all know. */
+    /** For a unicast message, without an interval. */
     Header toOne() {
         return new Header(type, domain, flags | TO_ONE, correction, source, sequence, NO_INTERVAL);
     }
 
-    /** How far apart such messages are; where that is not said, as it is usual. */
+    /** The message interval, or the default if unspecified. */
     int interval(int usual) {
         return interval == NO_INTERVAL ? usual : interval;
     }

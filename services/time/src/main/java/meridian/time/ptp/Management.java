@@ -4,13 +4,13 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 /**
- * A question about a port, or an answer to one.
+ * A PTP management request or response.
  *
- * @param target whose business it is
- * @param hops how many clocks between may pass it on
- * @param id what is asked about
+ * @param target the addressed port
+ * @param hops the remaining boundary hops
+ * @param id the management id
  */
-record Management(Header header, PortIdentity target, int hops, int action, Answer kind, int id, ByteBuffer data)
+record Management(Header header, PortIdentity target, int hops, int action, Result kind, int id, ByteBuffer data)
         implements Message {
     static final ByteBuffer NO_DATA = ByteBuffer.allocate(0);
 
@@ -28,20 +28,20 @@ record Management(Header header, PortIdentity target, int hops, int action, Answ
     private static final int ERROR_BYTES = 8;
     private static final int ACTION_BITS = 0xf;
 
-    /** Data, or why there is none. */
-    enum Answer {
+    /** Data or an error. */
+    enum Result {
         DATA(0),
         NO_SUCH_ID(2),
         NOT_SETABLE(4);
 
         private final int code;
 
-        Answer(int code) {
+        Result(int code) {
             this.code = code;
         }
     }
 
-    /** Only questions are read: nobody here asks any. */
+    /** Only requests are parsed: this node sends none. */
     static Optional<Management> read(Header header, ByteBuffer packet) {
         if (packet.remaining() < HEAD_BYTES + FRAME_BYTES + ID_BYTES) {
             return Optional.empty();
@@ -55,22 +55,22 @@ record Management(Header header, PortIdentity target, int hops, int action, Answ
         int length = Short.toUnsignedInt(packet.getShort());
         return type == TYPE_MANAGEMENT && length >= ID_BYTES && length <= packet.remaining()
                 ? Optional.of(new Management(
-                        header, target, hops, action, Answer.DATA, Short.toUnsignedInt(packet.getShort()), NO_DATA))
+                        header, target, hops, action, Result.DATA, Short.toUnsignedInt(packet.getShort()), NO_DATA))
                 : Optional.empty();
     }
 
-    /** @param us whose answer it is */
-    Management answer(PortIdentity us, Answer kind, ByteBuffer data) {
-        Header ours = Header.request(Header.MANAGEMENT, header.domain(), us, header.sequence());
+    /** @param us the responding port */
+    Management respond(PortIdentity us, Result kind, ByteBuffer data) {
+        Header local = Header.request(Header.MANAGEMENT, header.domain(), us, header.sequence());
         int reply = action == COMMAND ? ACKNOWLEDGE : RESPONSE;
-        return new Management(ours, header.source(), hops, reply, kind, id, data);
+        return new Management(local, header.source(), hops, reply, kind, id, data);
     }
 
     @Override
     public void writeBody(ByteBuffer packet) {
         target.write(packet);
         packet.put((byte) hops).put((byte) hops).put((byte) action).put((byte) 0);
-        if (kind == Answer.DATA) {
+        if (kind == Result.DATA) {
             packet.putShort((short) TYPE_MANAGEMENT)
                     .putShort((short) (ID_BYTES + data.remaining()))
                     .putShort((short) id)

@@ -1,15 +1,15 @@
 package meridian.time.ptp;
 
-/** Whoever wants to know what time it is by the clock that a port follows. */
+/** Receives a port's measurements of its master. */
 public interface MeasurementListener {
-    /** Another clock is followed from now on, and what the last one said counts no more. */
+    /** The master has changed; earlier measurements no longer count. */
     void follows(Announce master);
 
     void measured(DelayMeasurement passage);
 
-    /** There was nothing to measure, for a reason in a few words. */
+    /** A measurement failed, with a short reason. */
     void missed(String reason);
 
-    /** No clock is followed any more, for a reason in a few words, and what the last one said counts no more. */
+    /** There is no master any more, with a short reason; earlier measurements no longer count. */
     void left(String reason);
 }

@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** What one packet says. Times are nanoseconds since 1970, on the scale of whoever sent them. */
+/** A PTP message. Times are nanoseconds since 1970, on the sender's timescale. */
 sealed interface Message
         permits Message.Sync,
                 Message.FollowUp,
@@ -17,10 +17,10 @@ sealed interface Message
 
     Header header();
 
-    /** Writes what stands behind the header. */
+    /** Writes the body after the header. */
     void writeBody(ByteBuffer packet);
 
-    /** Reads a packet, from the buffer's position to its limit; nothing when it cannot be understood. */
+    /** Parses a packet between the buffer's position and limit; empty if it is invalid. */
     static Optional<Message> read(ByteBuffer packet) {
         if (!Header.isPossible(packet)) {
             return Optional.empty();
@@ -56,7 +56,7 @@ sealed interface Message
         return bytes;
     }
 
-    /** The time of a clock that tells it. A two-step clock says when this left in a message that follows. */
+    /** Sync message. A two-step clock sends its transmit time in a Follow_Up. */
     record Sync(Header header, long origin) implements Message {
         @Override
         public void writeBody(ByteBuffer packet) {

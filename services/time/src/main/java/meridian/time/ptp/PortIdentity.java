@@ -4,14 +4,14 @@ import java.nio.ByteBuffer;
 import java.util.Comparator;
 
 /**
- * A port of a clock. No two have the same, since clocks are numbered by their network cards.
+ * A port identity, unique because it derives from the MAC address.
  *
  * @param clock 64 bits, compared as unsigned
  */
 public record PortIdentity(long clock, int port) implements Comparable<PortIdentity> {
     static final int BYTES = 10;
 
-    /** Stands for all clocks, or for all ports of one. */
+    /** Wildcard for all clocks, or for all ports of one. */
     private static final long ANY_CLOCK = -1;
 
     private static final int ANY_PORT = 0xffff;
@@ -42,7 +42,7 @@ public record PortIdentity(long clock, int port) implements Comparable<PortIdent
         packet.putLong(clock).putShort((short) port);
     }
 
-    /** Is a message to this one also to the other? */
+    /** Whether a message to this identity also addresses the other. */
     boolean covers(PortIdentity other) {
         return (clock == ANY_CLOCK || clock == other.clock) && (port == ANY_PORT || port == other.port);
     }

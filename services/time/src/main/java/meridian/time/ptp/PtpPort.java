@@ -9,9 +9,8 @@ import meridian.base.Randomness;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One port of an ordinary clock: hears who tells the time, follows the best, or tells it where it may and nobody better
- * does. It computes and nothing else; packets go over a {@link PtpTransport}, and time comes with every call. For one thread at a
- * time.
+ * One port of a PTP ordinary clock: it follows the best master, or becomes master if allowed and no better one exists.
+ * It does no I/O: packets go over a {@link PtpTransport}, and every call passes the time. Not thread-safe.
  */
 public final class PtpPort {
     private final PtpSettings settings;
@@ -45,7 +44,7 @@ public final class PtpPort {
         this.startedListening = now;
     }
 
-    /** What it is doing; numbered as the standard does. */
+    /** The port state, numbered as in the standard. */
     public enum State {
         LISTENING(4),
         TRANSMITTING(6),
@@ -82,8 +81,8 @@ public final class PtpPort {
         return us;
     }
 
-    /** Takes in a packet, which lies between the buffer's position and limit. What is not understood is passed over. */
-    public void hear(ByteBuffer packet, InetAddress from, Stamp stamp) {
+    /** Handles the packet between the buffer's position and limit. Invalid ones are ignored. */
+    public void onMessage(ByteBuffer packet, InetAddress from, Stamp stamp) {
         Optional<Message> message = Message.read(packet);
         if (message.isPresent()
                 && message.get().header().domain() == settings.domain()
@@ -95,62 +94,62 @@ public final class PtpPort {
     private void take(Message message, InetAddress from, Stamp stamp) {
         switch (message) {
             case Announce announce -> {
-                subscriptions.hear(announce, from, stamp.tick());
-                hear(announce, stamp.tick());
+                subscriptions.receive(announce, from, stamp.tick());
+                onMessage(announce, stamp.tick());
             }
-            case Management management -> answer(management);
-            case Signaling signaling -> hear(signaling, from, stamp.tick());
-            case Message.DelayRequest request -> hear(request, from, stamp);
-            case Message.Sync sync when receiver != null -> receiver.hear(sync, stamp);
-            case Message.FollowUp followUp when receiver != null -> receiver.hear(followUp);
-            case Message.DelayResponse response when receiver != null -> receiver.hear(response, stamp.tick());
+            case Management management -> respond(management);
+            case Signaling signaling -> onMessage(signaling, from, stamp.tick());
+            case Message.DelayRequest request -> onMessage(request, from, stamp);
+            case Message.Sync sync when receiver != null -> receiver.receive(sync, stamp);
+            case Message.FollowUp followUp when receiver != null -> receiver.receive(followUp);
+            case Message.DelayResponse response when receiver != null -> receiver.receive(response, stamp.tick());
             default -> {
                 // Between other clocks.
             }
         }
     }
 
-    private void hear(Announce announce, long now) {
-        foreigners.hear(announce, now);
+    private void onMessage(Announce announce, long now) {
+        foreigners.receive(announce, now);
         if (receiver != null && receiver.master().sender().equals(announce.sender())) {
-            receiver.hear(announce);
+            receiver.receive(announce);
         }
         decide(now);
     }
 
-    /** What time it is may not be known any more: the machine may have slept since it was looked at last. */
-    private void hear(Message.DelayRequest request, InetAddress from, Stamp stamp) {
+    /** The time may have become unknown: the machine may have been suspended since the last check. */
+    private void onMessage(Message.DelayRequest request, InetAddress from, Stamp stamp) {
         decide(stamp.tick());
         boolean isForUsAlone = request.header().has(Header.TO_ONE);
-        if (transmitter != null && (!isForUsAlone || settings.mayAsk(from))) {
-            transmitter.hear(request, isForUsAlone ? Optional.of(from) : Optional.empty(), stamp);
+        if (transmitter != null && (!isForUsAlone || settings.mayRequest(from))) {
+            transmitter.receive(request, isForUsAlone ? Optional.of(from) : Optional.empty(), stamp);
         }
     }
 
-    /** Who is not named as one that may ask hears nothing, so that nobody can have a stranger flooded. */
-    private void hear(Signaling signaling, InetAddress from, long now) {
+    /** Senders that are not allowed get no response, to prevent reflection attacks. */
+    private void onMessage(Signaling signaling, InetAddress from, long now) {
         if (!signaling.target().covers(us)) {
             return;
         }
-        List<Signaling.Clause> answers = signaling.clauses().stream()
-                .flatMap(clause -> answer(clause, from, now).stream())
+        List<Signaling.Clause> responses = signaling.clauses().stream()
+                .flatMap(clause -> respond(clause, from, now).stream())
                 .toList();
-        if (!answers.isEmpty()) {
-            Header asked = signaling.header();
-            Header header = Header.request(Header.SIGNALING, settings.domain(), us, asked.sequence());
-            wire.send(new Signaling(header.toOne(), asked.source(), answers).bytes(), from);
+        if (!responses.isEmpty()) {
+            Header requested = signaling.header();
+            Header header = Header.request(Header.SIGNALING, settings.domain(), us, requested.sequence());
+            wire.send(new Signaling(header.toOne(), requested.source(), responses).bytes(), from);
         }
     }
 
-    private Optional<Signaling.Clause> answer(Signaling.Clause clause, InetAddress from, long now) {
+    private Optional<Signaling.Clause> respond(Signaling.Clause clause, InetAddress from, long now) {
         return switch (clause.kind()) {
-            case REQUEST -> settings.mayAsk(from) ? Optional.of(grant(clause, from, now)) : Optional.empty();
+            case REQUEST -> settings.mayRequest(from) ? Optional.of(grant(clause, from, now)) : Optional.empty();
             case CANCEL -> {
                 boolean isOfMaster = subscriptions.cancelled(clause, from, now);
                 if (transmitter != null) {
                     transmitter.cancel(clause, from);
                 }
-                yield isOfMaster || settings.mayAsk(from) ? Optional.of(clause.acknowledged()) : Optional.empty();
+                yield isOfMaster || settings.mayRequest(from) ? Optional.of(clause.acknowledged()) : Optional.empty();
             }
             case GRANT -> {
                 subscriptions.granted(clause, from, now);
@@ -164,15 +163,15 @@ public final class PtpPort {
         return transmitter == null ? wanted.granted(0) : transmitter.grant(wanted, from, now);
     }
 
-    private void answer(Management question) {
+    private void respond(Management question) {
         if (question.target().covers(us) && question.action() != Management.RESPONSE) {
-            new DataSets(settings, us, ours(), Optional.ofNullable(receiver), state())
-                    .answer(question)
-                    .ifPresent(answer -> wire.send(answer.bytes(), PtpTransport.ALL));
+            new DataSets(settings, us, local(), Optional.ofNullable(receiver), state())
+                    .respond(question)
+                    .ifPresent(response -> wire.send(response.bytes(), PtpTransport.ALL));
         }
     }
 
-    /** Does what is due. To be called several times a second. */
+    /** Runs the timers. Call it several times a second. */
     public void live(long now) {
         decide(now);
         subscriptions.live(now, master().map(Announce::sender));
@@ -180,18 +179,18 @@ public final class PtpPort {
             receiver.live(now);
         }
         if (transmitter != null) {
-            transmitter.live(now, ours());
+            transmitter.live(now, local());
         }
     }
 
     /**
-     * Who tells the time (IEEE 1588-2019, 9.3.3): the best of those that announce themselves, or we. At first we wait for
-     * somebody better, so that of several clocks that start not all begin.
+     * The state decision (IEEE 1588-2019, 9.3.3): the best announced clock or this one becomes master. It listens
+     * first, so that clocks that start together do not all become master.
      */
     private void decide(long now) {
         Optional<Announce> best = foreigners.best(now);
         boolean mayTransmit = settings.transmits() && own.boundIn(Duration.ZERO).isPresent();
-        boolean isBest = best.map(ours()::isBetterThan)
+        boolean isBest = best.map(local()::isBetterThan)
                 .orElse(now - startedListening >= PtpSettings.ANNOUNCEMENTS_AWAITED.toNanos());
         if (mayTransmit && isBest) {
             transmit(now);
@@ -229,8 +228,8 @@ public final class PtpPort {
         }
     }
 
-    /** Says how wrong our time will be at most until the next announcements, should some get lost. */
-    private Announce ours() {
+    /** Announces an error bound that holds until the next announcements, even if some are lost. */
+    private Announce local() {
         Optional<Duration> bound =
                 settings.transmits() ? own.boundIn(PtpSettings.ANNOUNCEMENTS_AWAITED) : Optional.empty();
         quality = bound.map(known -> ClockQuality.within(known, quality)).orElse(ClockQuality.RECEIVER);

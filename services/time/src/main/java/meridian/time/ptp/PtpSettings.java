@@ -6,15 +6,15 @@ import java.util.List;
 import meridian.base.Network;
 
 /**
- * What a port is told about its part.
+ * Settings of a PTP port.
  *
- * @param domain the clocks that talk to each other; others on the same wire are passed over
- * @param transmits may it tell the time, where no better clock does?
- * @param priority1 the lower, the rather a clock is followed, whatever it says about itself
- * @param priority2 the same among clocks that say the same about themselves
- * @param utcOffset by how many seconds atomic time is ahead of UTC
- * @param masters clocks that are asked for their time one by one
- * @param allowed who may ask for ours so
+ * @param domain clocks of other domains are ignored
+ * @param transmits whether it may become master
+ * @param priority1 a lower value wins, regardless of quality
+ * @param priority2 the same among clocks of equal quality
+ * @param utcOffset TAI minus UTC in seconds
+ * @param masters for unicast negotiation
+ * @param allowed the clocks that may request unicast from us
  */
 public record PtpSettings(
         int domain,
@@ -24,13 +24,13 @@ public record PtpSettings(
         int utcOffset,
         List<InetAddress> masters,
         List<Network> allowed) {
-    /** As the default profile has them: two to the power of so many seconds. */
+    /** As in the default profile, in log2 seconds. */
     static final int LOG_ANNOUNCE_INTERVAL = 1;
 
     static final int LOG_SYNC_INTERVAL = 0;
     static final int LOG_DELAY_INTERVAL = 0;
 
-    /** After so many announcements that did not come, a clock is gone. */
+    /** The announce receipt timeout, in intervals. */
     static final int ANNOUNCEMENTS_MISSED = 3;
 
     static final Duration ANNOUNCE_INTERVAL = Duration.ofSeconds(1L << LOG_ANNOUNCE_INTERVAL);
@@ -42,12 +42,12 @@ public record PtpSettings(
         allowed = List.copyOf(allowed);
     }
 
-    /** For clocks that all speak to all. */
+    /** For multicast only. */
     public PtpSettings(int domain, boolean transmits, int priority1, int priority2, int utcOffset) {
         this(domain, transmits, priority1, priority2, utcOffset, List.of(), List.of());
     }
 
-    boolean mayAsk(InetAddress address) {
+    boolean mayRequest(InetAddress address) {
         return allowed.stream().anyMatch(network -> network.contains(address));
     }
 }

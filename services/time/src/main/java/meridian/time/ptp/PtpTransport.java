@@ -3,12 +3,12 @@ package meridian.time.ptp;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 
-/** Whatever carries packets to the other clocks. */
+/** Transport for PTP packets. */
 public interface PtpTransport {
-    /** Stands for all clocks on the network. */
+    /** The multicast group. */
     InetAddress ALL = group();
 
-    /** Sends a message whose leaving matters, and says when it left. */
+    /** Sends an event message, and returns its transmit timestamp. */
     Stamp sendStamped(byte[] packet, InetAddress to);
 
     void send(byte[] packet, InetAddress to);

@@ -7,16 +7,16 @@ import meridian.base.Randomness;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows one clock: takes its times as they come, and now and then sends a request right behind one, so that hardly any
- * time lies between the message to us and the one back.
+ * The receiver side of a port: takes the master's Syncs, and occasionally sends a Delay_Req right after one, so that
+ * hardly any time passes between the two.
  */
 final class Receiver {
     private static final long NANOS_PER_SECOND = Duration.ofSeconds(1).toNanos();
 
-    /** Without a measurement for so long, something is amiss. */
+    /** Timeout for a measurement. */
     private static final long TIMEOUT = 4 * NANOS_PER_SECOND;
 
-    /** Requests may be as far apart as this, as a power of two of seconds: further than the default profile allows. */
+    /** The maximum Delay_Req interval, in log2 seconds: more than the default profile allows. */
     private static final int DELAY_INTERVAL_MOST = 5;
 
     private static final int DELAY_INTERVAL_LEAST = -7;
@@ -31,7 +31,7 @@ final class Receiver {
     private final MeasurementListener findings;
     private final Randomness randomness;
     private Announce master;
-    private @Nullable Heard sync;
+    private @Nullable ReceivedSync sync;
     private Message.@Nullable FollowUp early;
     private @Nullable Request request;
     private int sequence;
@@ -42,7 +42,7 @@ final class Receiver {
     private long offset;
     private long delay;
 
-    /** @param alone where the clock is asked, if it is asked alone */
+    /** @param alone the master's address, for unicast */
     Receiver(
             PtpSettings settings,
             PortIdentity us,
@@ -75,7 +75,7 @@ final class Receiver {
         return hasMeasured;
     }
 
-    /** How far our clock was ahead of the one followed, when that was measured last, in nanoseconds. */
+    /** Our clock's last measured offset from the master, in nanoseconds. */
     long offset() {
         return offset;
     }
@@ -84,16 +84,16 @@ final class Receiver {
         return delay;
     }
 
-    /** The same clock, with news about itself. */
-    void hear(Announce news) {
+    /** An updated Announce of the same master. */
+    void receive(Announce news) {
         master = news;
     }
 
-    void hear(Message.Sync message, Stamp heard) {
+    void receive(Message.Sync message, Stamp received) {
         if (!message.header().source().equals(master.sender())) {
             return;
         }
-        sync = new Heard(message, heard);
+        sync = new ReceivedSync(message, received);
         if (!message.header().has(Header.TWO_STEPS)) {
             timed(message.origin() + message.header().correctionNanos());
         } else if (early != null && isAbout(early.header(), message)) {
@@ -101,8 +101,8 @@ final class Receiver {
         }
     }
 
-    /** What follows may overtake what it follows, since they come by two ports. */
-    void hear(Message.FollowUp message) {
+    /** A Follow_Up may overtake its Sync, since they use different ports. */
+    void receive(Message.FollowUp message) {
         if (!message.header().source().equals(master.sender())) {
             return;
         }
@@ -113,7 +113,7 @@ final class Receiver {
         }
     }
 
-    /** What is sent to all is counted apart from what is sent to us alone. */
+    /** Multicast and unicast have separate sequence numbers. */
     private static boolean isAbout(Header followUp, Message.Sync message) {
         return followUp.sequence() == message.header().sequence()
                 && followUp.has(Header.TO_ONE) == message.header().has(Header.TO_ONE);
@@ -121,27 +121,27 @@ final class Receiver {
 
     private void followed(Message.FollowUp message) {
         early = null;
-        Heard heard = sync;
-        if (heard != null) {
+        ReceivedSync received = sync;
+        if (received != null) {
             timed(message.origin()
                     + message.header().correctionNanos()
-                    + heard.message().header().correctionNanos());
+                    + received.message().header().correctionNanos());
         }
     }
 
     private void timed(long origin) {
-        Heard heard = sync;
-        if (heard == null) {
+        ReceivedSync received = sync;
+        if (received == null) {
             return;
         }
-        Heard timed = new Heard(heard.message(), heard.stamp(), Optional.of(origin));
+        ReceivedSync timed = new ReceivedSync(received.message(), received.stamp(), Optional.of(origin));
         sync = timed;
         if (timed.stamp().tick() - requestDue >= 0) {
-            ask(timed);
+            request(timed);
         }
     }
 
-    private void ask(Heard after) {
+    private void request(ReceivedSync after) {
         sequence = (sequence + 1) % SEQUENCES;
         double pause = 2 * randomness.nextDouble() * Math.scalb(1.0, delayInterval);
         requestDue = after.stamp().tick() + (long) (pause * NANOS_PER_SECOND);
@@ -151,31 +151,31 @@ final class Receiver {
         request = new Request(sequence, left, after);
     }
 
-    void hear(Message.DelayResponse message, long now) {
-        Request asked = request;
-        if (asked == null || !answers(message, asked)) {
+    void receive(Message.DelayResponse message, long now) {
+        Request requested = request;
+        if (requested == null || !responses(message, requested)) {
             return;
         }
         delayInterval = Math.clamp(message.header().interval(delayInterval), DELAY_INTERVAL_LEAST, DELAY_INTERVAL_MOST);
         request = null;
-        measured(asked, message.received() - message.header().correctionNanos());
+        measured(requested, message.received() - message.header().correctionNanos());
         missedDue = now + TIMEOUT + (long) Math.scalb(2.0 * NANOS_PER_SECOND, delayInterval);
     }
 
-    private boolean answers(Message.DelayResponse message, Request asked) {
+    private boolean responses(Message.DelayResponse message, Request requested) {
         return message.requester().equals(us)
                 && message.header().source().equals(master.sender())
-                && message.header().sequence() == asked.sequence();
+                && message.header().sequence() == requested.sequence();
     }
 
-    private void measured(Request asked, long received) {
+    private void measured(Request requested, long received) {
         long ahead = master.aheadOfUtc(settings.utcOffset()).toNanos();
-        Heard heard = asked.after();
+        ReceivedSync observed = requested.after();
         DelayMeasurement passage = new DelayMeasurement(
-                heard.origin().orElseThrow() - ahead, heard.stamp(), asked.left(), received - ahead, master);
+                observed.origin().orElseThrow() - ahead, observed.stamp(), requested.left(), received - ahead, master);
         hasMeasured = true;
         delay = Math.max(0, passage.delay() / 2);
-        offset = own.at(passage.heard().tick()) - passage.sent() - delay;
+        offset = own.at(passage.observed().tick()) - passage.sent() - delay;
         findings.measured(passage);
     }
 
@@ -184,17 +184,17 @@ final class Receiver {
             missedDue = now + TIMEOUT;
             findings.missed(
                     sync == null
-                            ? "the clock that is announced sends no time"
-                            : "the clock that is announced does not answer requests");
+                            ? "the announced master sends no Sync messages"
+                            : "the announced master does not respond to delay requests");
         }
     }
 
     /** @param origin when it left, once that is known */
-    private record Heard(Message.Sync message, Stamp stamp, Optional<Long> origin) {
-        Heard(Message.Sync message, Stamp stamp) {
+    private record ReceivedSync(Message.Sync message, Stamp stamp, Optional<Long> origin) {
+        ReceivedSync(Message.Sync message, Stamp stamp) {
             this(message, stamp, Optional.empty());
         }
     }
 
-    private record Request(int sequence, Stamp left, Heard after) {}
+    private record Request(int sequence, Stamp left, ReceivedSync after) {}
 }

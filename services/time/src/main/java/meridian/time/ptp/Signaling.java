@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What clocks agree on that talk to each other alone (IEEE 1588-2019, 16.1).
+ * Signaling message for unicast negotiation (IEEE 1588-2019, 16.1).
  *
- * @param target whose business it is
+ * @param target the addressed port
  */
 record Signaling(Header header, PortIdentity target, List<Clause> clauses) implements Message {
-    /** Twice as many as there are things to want: what goes beyond is passed over, so that an answer always fits. */
+    /** Twice the number of message types; further TLVs are ignored, so that a response always fits. */
     static final int CLAUSES_MAX = 6;
 
     private static final int HEAD_BYTES = 4;
@@ -31,7 +31,7 @@ record Signaling(Header header, PortIdentity target, List<Clause> clauses) imple
         return new Signaling(header, target, clauses);
     }
 
-    /** From its kind to its end; nothing where nothing whole follows. */
+    /** The next TLV; empty if no complete one follows. */
     private static Optional<ByteBuffer> next(ByteBuffer packet) {
         if (packet.remaining() < HEAD_BYTES) {
             return Optional.empty();
@@ -52,11 +52,11 @@ record Signaling(Header header, PortIdentity target, List<Clause> clauses) imple
     }
 
     /**
-     * One thing that is wanted or given.
+     * One negotiation TLV.
      *
      * @param type of the messages
-     * @param interval between two of them, as a power of two of seconds
-     * @param seconds for how long; 0 says no to a request
+     * @param interval between them, in log2 seconds
+     * @param seconds the duration; 0 denies a request
      */
     record Clause(Kind kind, int type, int interval, int seconds) {
         private static final int TYPE_SHIFT = 4;
@@ -100,7 +100,7 @@ record Signaling(Header header, PortIdentity target, List<Clause> clauses) imple
         }
     }
 
-    /** What is said about messages. */
+    /** The TLV type. */
     enum Kind {
         REQUEST(4, 6),
         GRANT(5, 8),

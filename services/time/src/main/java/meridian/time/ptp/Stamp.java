@@ -1,9 +1,9 @@
 package meridian.time.ptp;
 
 /**
- * When a message left or came, on our monotonic clock. It never says that something came before it did, or left after it
- * did, by more than the error.
+ * A packet timestamp on our monotonic clock. A receive time is never too early, nor a transmit time too late, by more
+ * than the error.
  *
- * @param ofKernel did the kernel say so?
+ * @param ofKernel whether it is a kernel timestamp
  */
 public record Stamp(long tick, long error, boolean ofKernel) {}

@@ -3,7 +3,7 @@ package meridian.time.ptp;
 import java.net.InetAddress;
 import java.time.Duration;
 
-/** Whom the time is told: everybody, for ever, or one clock that asked for it, for a while. */
+/** A destination of our messages: the multicast group, permanently, or one unicast clock, for the granted duration. */
 final class Subscriber {
     private static final int SEQUENCES = 0x10000;
 
@@ -12,13 +12,13 @@ final class Subscriber {
     private final Feed announcements = new Feed();
     private final Feed times = new Feed();
 
-    /** How good the time is, as far as it was told. */
-    private ClockQuality told;
+    /** The clock quality last announced to it. */
+    private ClockQuality reported;
 
-    private Subscriber(InetAddress address, boolean isOne, ClockQuality told) {
+    private Subscriber(InetAddress address, boolean isOne, ClockQuality reported) {
         this.address = address;
         this.isOne = isOne;
-        this.told = told;
+        this.reported = reported;
     }
 
     static Subscriber everybody(ClockQuality quality, long now) {
@@ -44,7 +44,7 @@ final class Subscriber {
     /** Announces our clock to it until then. */
     void announce(ClockQuality quality, int interval, long until, long now) {
         if (announcements.isOver(now)) {
-            told = quality;
+            reported = quality;
         }
         announcements.flow(interval, until, now);
     }
@@ -57,13 +57,13 @@ final class Subscriber {
         return times;
     }
 
-    /** Does it take the time for better than it is? Who hears no announcements takes it for nothing. */
+    /** Whether it believes a better quality than the actual one. Without announcements it assumes none. */
     boolean isMisled(ClockQuality quality, long now) {
-        return !announcements.isOver(now) && quality.accuracy() > told.accuracy();
+        return !announcements.isOver(now) && quality.accuracy() > reported.accuracy();
     }
 
-    void tell(ClockQuality quality) {
-        told = quality;
+    void report(ClockQuality quality) {
+        reported = quality;
     }
 
     boolean isOver(long now) {
@@ -98,11 +98,11 @@ final class Subscriber {
             return !isOver(now) && now - due >= 0;
         }
 
-        void hurry(long now) {
+        void expedite(long now) {
             due = now;
         }
 
-        /** The number of the message that is sent now. */
+        /** The sequence number of the message that is sent now. */
         int next(long now) {
             due = now + nanos;
             sequence = (sequence + 1) % SEQUENCES;

@@ -11,8 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What is wanted of clocks that are asked one by one: announcements of all of them, and times of the one that is followed.
- * Each is asked for again well before it ends.
+ * Unicast subscriptions: Announce from all configured masters, and Sync from the selected one. Each is renewed well
+ * before it expires.
  */
 final class Subscriptions {
     private static final int SECONDS = 60;
@@ -43,8 +43,8 @@ final class Subscriptions {
         settings.masters().forEach(address -> masters.put(address, new Master()));
     }
 
-    /** From where a clock announces itself is where it is asked. */
-    void hear(Announce announce, InetAddress from, long now) {
+    /** Requests go to the address that a clock announces from. */
+    void receive(Announce announce, InetAddress from, long now) {
         Master master = masters.get(from);
         if (master != null) {
             master.clock = announce.sender();
@@ -52,7 +52,7 @@ final class Subscriptions {
         }
     }
 
-    /** Where a clock is asked that is asked alone. */
+    /** The address of a unicast master. */
     Optional<InetAddress> address(PortIdentity clock) {
         return masters.entrySet().stream()
                 .filter(master -> clock.equals(master.getValue().clock))
@@ -68,7 +68,7 @@ final class Subscriptions {
         }
     }
 
-    /** It is asked for again, after a moment, if it was to be had from there. */
+    /** It is requested again after a delay, if that master had granted it. */
     boolean cancelled(Signaling.Clause end, InetAddress from, long now) {
         Master master = masters.get(from);
         if (master == null) {
@@ -83,14 +83,14 @@ final class Subscriptions {
         masters.forEach((address, master) -> {
             boolean isFollowed =
                     followed.filter(clock -> clock.equals(master.clock)).isPresent();
-            List<Signaling.Clause> wishes = master.wishes(isFollowed ? OF_THE_FOLLOWED : OF_ALL, now);
-            if (!wishes.isEmpty()) {
-                say(address, master, wishes);
+            List<Signaling.Clause> subscriptions = master.subscriptions(isFollowed ? OF_THE_FOLLOWED : OF_ALL, now);
+            if (!subscriptions.isEmpty()) {
+                send(address, master, subscriptions);
             }
         });
     }
 
-    private void say(InetAddress to, Master master, List<Signaling.Clause> clauses) {
+    private void send(InetAddress to, Master master, List<Signaling.Clause> clauses) {
         sequence = (sequence + 1) % SEQUENCES;
         Header header = Header.request(Header.SIGNALING, domain, us, sequence).toOne();
         PortIdentity target = master.clock == null ? ANYBODY : master.clock;
@@ -101,23 +101,23 @@ final class Subscriptions {
         private final Map<Integer, Long> due = new HashMap<>();
         private @Nullable PortIdentity clock;
         private long announced;
-        private long asked;
+        private long requested;
 
-        /** What is not wanted any more ends by itself, and is asked for at once should it be wanted again. */
-        List<Signaling.Clause> wishes(Map<Integer, Integer> wanted, long now) {
+        /** An unneeded subscription expires by itself, and is requested at once if needed again. */
+        List<Signaling.Clause> subscriptions(Map<Integer, Integer> wanted, long now) {
             due.keySet().retainAll(wanted.keySet());
-            List<Signaling.Clause> wishes = new ArrayList<>();
+            List<Signaling.Clause> subscriptions = new ArrayList<>();
             wanted.forEach((type, interval) -> {
-                if (now - due.getOrDefault(type, now) >= 0 || (isSilent(now) && now - asked >= RETRY)) {
+                if (now - due.getOrDefault(type, now) >= 0 || (isSilent(now) && now - requested >= RETRY)) {
                     due.put(type, now + RETRY);
-                    wishes.add(Signaling.Clause.request(type, interval, SECONDS));
+                    subscriptions.add(Signaling.Clause.request(type, interval, SECONDS));
                 }
             });
-            asked = wishes.isEmpty() ? asked : now;
-            return wishes;
+            requested = subscriptions.isEmpty() ? requested : now;
+            return subscriptions;
         }
 
-        /** Then it may have forgotten what it granted. */
+        /** It may then have lost its grants. */
         private boolean isSilent(long now) {
             return now - announced > PtpSettings.ANNOUNCEMENTS_AWAITED.toNanos();
         }

@@ -8,7 +8,7 @@ final class Times {
 
     private static final long NANOS_PER_SECOND = 1_000_000_000L;
 
-    /** Beyond this, which is in the year 2261, nanoseconds do not fit into a number of ours. */
+    /** Beyond this, in the year 2261, nanoseconds overflow a long. */
     private static final long SECONDS_MAX = 9_200_000_000L;
 
     private Times() {}

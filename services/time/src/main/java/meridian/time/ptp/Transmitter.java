@@ -8,11 +8,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Tells the time to whoever listens, in two steps: the second message says when the first one left. That, and when a
- * request came, is told as the earlier and the later of what it may have been, so that nobody takes us for too precise.
+ * The master side of a port, as a two-step clock. It reports the earliest possible transmit time and the latest
+ * possible receive time, so that receivers never overestimate our precision.
  */
 final class Transmitter {
-    /** So many are told the time one by one. */
+    /** The maximum number of unicast subscribers. */
     static final int SUBSCRIBERS_MAX = 256;
 
     private static final int GRANT_SECONDS_MAX = 300;
@@ -32,7 +32,7 @@ final class Transmitter {
     private final Map<InetAddress, Subscriber> others = new HashMap<>();
     private ClockQuality quality;
 
-    /** Before this no times are told, so that nobody takes them for better than they are: announcements may get lost. */
+    /** No Syncs are sent before this, so that no receiver overestimates their quality: announcements may get lost. */
     private long timesFrom;
 
     Transmitter(PtpSettings settings, PortIdentity us, ClockQuality quality, OwnTime own, PtpTransport wire, long now) {
@@ -49,11 +49,11 @@ final class Transmitter {
         return Stream.concat(Stream.of(everybody), others.values().stream());
     }
 
-    void live(long now, Announce ours) {
-        quality = ours.quality();
+    void live(long now, Announce local) {
+        quality = local.quality();
         others.values().removeIf(subscriber -> subscriber.isOver(now));
         if (all().anyMatch(subscriber -> subscriber.isMisled(quality, now))) {
-            all().forEach(subscriber -> subscriber.announcements().hurry(now));
+            all().forEach(subscriber -> subscriber.announcements().expedite(now));
             timesFrom = now + PtpSettings.ANNOUNCEMENTS_AWAITED.toNanos();
         }
         all().forEach(subscriber -> live(subscriber, now));
@@ -61,7 +61,7 @@ final class Transmitter {
 
     private void live(Subscriber subscriber, long now) {
         if (subscriber.announcements().isDue(now)) {
-            subscriber.tell(quality);
+            subscriber.report(quality);
             send(
                     announce(
                             settings,
@@ -80,9 +80,9 @@ final class Transmitter {
         wire.send(announce.with(subscriber.addressed(announce.header())).bytes(), subscriber.address());
     }
 
-    /** Takes up somebody who wants to be told the time alone, if there is room and he does not want it too often. */
+    /** Grants a unicast request, if there is capacity and its rate is acceptable. */
     Signaling.Clause grant(Signaling.Clause wanted, InetAddress from, long now) {
-        // With fewer announcements it would hear too late that our time got worse.
+        // With fewer announcements it would learn too late that our quality has dropped.
         int most = wanted.type() == Header.ANNOUNCE ? PtpSettings.LOG_ANNOUNCE_INTERVAL : INTERVAL_MOST;
         boolean isPossible = wanted.interval() >= INTERVAL_LEAST
                 && wanted.interval() <= most
@@ -90,7 +90,7 @@ final class Transmitter {
         Signaling.Clause grant = wanted.granted(isPossible ? GRANT_SECONDS_MAX : 0);
         long until = now + Duration.ofSeconds(grant.seconds()).toNanos();
         switch (grant.type()) {
-            // What delays are is told whoever may ask, as long as we tell the time.
+            // Delay responses go to every allowed clock while we are master.
             case Header.DELAY_RESPONSE -> {}
             case Header.ANNOUNCE -> subscribe(grant, from).announce(quality, grant.interval(), until, now);
             case Header.SYNC -> subscribe(grant, from).times().flow(grant.interval(), until, now);
@@ -118,7 +118,7 @@ final class Transmitter {
         }
     }
 
-    /** What we would announce of ourselves. */
+    /** Our own Announce. */
     static Announce announce(PtpSettings settings, PortIdentity us, ClockQuality quality, int leap, int sequence) {
         int flags = Header.ATOMIC_TIME
                 | Header.UTC_OFFSET_VALID
@@ -146,24 +146,24 @@ final class Transmitter {
         wire.send(new Message.FollowUp(subscriber.addressed(follows), origin).bytes(), subscriber.address());
     }
 
-    /** @param from who asked, if the answer is for him alone */
-    void hear(Message.DelayRequest request, Optional<InetAddress> from, Stamp heard) {
-        if (heard.tick() - timesFrom < 0) {
+    /** @param from the requester, for a unicast response */
+    void receive(Message.DelayRequest request, Optional<InetAddress> from, Stamp observed) {
+        if (observed.tick() - timesFrom < 0) {
             return;
         }
-        Header asked = request.header();
+        Header requested = request.header();
         Header header = new Header(
                 Header.DELAY_RESPONSE,
                 settings.domain(),
                 0,
-                asked.correction(),
+                requested.correction(),
                 us,
-                asked.sequence(),
+                requested.sequence(),
                 PtpSettings.LOG_DELAY_INTERVAL);
-        long received = atomic(heard.tick() + heard.error());
-        Message answer =
-                new Message.DelayResponse(from.isPresent() ? header.toOne() : header, received, asked.source());
-        wire.send(answer.bytes(), from.orElse(PtpTransport.ALL));
+        long received = atomic(observed.tick() + observed.error());
+        Message response =
+                new Message.DelayResponse(from.isPresent() ? header.toOne() : header, received, requested.source());
+        wire.send(response.bytes(), from.orElse(PtpTransport.ALL));
     }
 
     private Header timed(int type, int flags, int sequence, int interval) {

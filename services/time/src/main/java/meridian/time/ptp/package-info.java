@@ -1,6 +1,6 @@
 /**
- * The Precision Time Protocol (IEEE 1588-2019, default profile, end-to-end delays, over UDP and IPv4) without its sockets:
- * what the packets say, which of several clocks is the best, and what one port of an ordinary clock does about it.
+ * The Precision Time Protocol (IEEE 1588-2019, default profile, end-to-end delays, over UDP and IPv4) without I/O:
+ * messages, the best master clock algorithm, and the port of an ordinary clock.
  */
 @NullMarked
 package meridian.time.ptp;

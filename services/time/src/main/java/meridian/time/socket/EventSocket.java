@@ -8,15 +8,15 @@ import java.time.Duration;
 import java.util.Optional;
 import meridian.time.ptp.Stamp;
 
-/** For PTP's messages whose leaving and coming matter, to and from all clocks on a network. */
+/** Socket for timestamped PTP event messages. */
 public interface EventSocket extends Closeable {
-    /** Sends a packet, and says when it left, or a moment before that. */
+    /** Sends a packet, and returns its transmit time or a slightly earlier one. */
     Stamp send(byte[] packet, InetAddress to) throws IOException;
 
     /** Waits for a packet, without taking it. */
     void await(Duration timeout) throws IOException;
 
-    /** The next packet, which stays as it is until the next call, and when it came, or a moment after that. */
+    /** The next packet, valid until the next call, and its receive time or a slightly later one. */
     Optional<Arrival> receive() throws IOException;
 
     record Arrival(ByteBuffer packet, InetAddress from, Stamp stamp) {}

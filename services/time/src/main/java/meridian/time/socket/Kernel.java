@@ -17,8 +17,8 @@ import java.net.PortUnreachableException;
 import java.util.Optional;
 
 /**
- * The calls of Linux' C library that stamped packets need. Java's own sockets cannot ask for stamps. All numbers are those
- * of 64-bit x86 and ARM, which agree in them.
+ * Linux libc calls for packet timestamping, which Java's sockets lack. The constants are those shared by 64-bit x86 and
+ * ARM.
  */
 @SuppressWarnings("restricted")
 public final class Kernel {
@@ -48,7 +48,7 @@ public final class Kernel {
     private static final int ECONNREFUSED = 111;
     private static final long TEXT_MAX = 256;
 
-    /** Where things lie in struct timex. */
+    /** Offsets in struct timex. */
     private static final long TIMEX_FREQUENCY = 16;
 
     private static final long TIMEX_STATUS = 40;
@@ -99,7 +99,7 @@ public final class Kernel {
         return linker.downcallHandle(linker.defaultLookup().findOrThrow(name), type, ERRNO);
     }
 
-    /** Nothing where there is no such kernel, or where Java may not call it. */
+    /** Empty on other kernels, or if native access is not allowed. */
     public static Optional<Kernel> load() {
         boolean linux = System.getProperty("os.name", "").equals("Linux");
         String machine = System.getProperty("os.arch", "");
@@ -148,19 +148,19 @@ public final class Kernel {
                 (long) sendto.invokeExact(errno, descriptor, packet, packet.byteSize(), 0, address, size));
     }
 
-    /** Sends a message with all that stands in it: whom to, and what is wanted of the kernel. */
+    /** Sends a message with its address and control data. */
     void sendMessage(int descriptor, MemorySegment message) throws IOException {
         call("sendmsg", errno -> (long) sendmsg.invokeExact(errno, descriptor, message, 0));
     }
 
-    /** How many bytes came; nothing when there is no message. */
+    /** The number of bytes received; empty if there is no message. */
     Optional<Integer> receive(int descriptor, MemorySegment message, int flags) throws IOException {
         long came =
                 tried("recvmsg", errno -> (long) recvmsg.invokeExact(errno, descriptor, message, flags | MSG_DONTWAIT));
         return came < 0 ? Optional.empty() : Optional.of((int) came);
     }
 
-    /** Waits until there is a message of any kind, or the time is over. */
+    /** Waits for a message of any kind, or the timeout. */
     void poll(int descriptor, int millis) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment wanted = arena.allocate(POLLFD);
@@ -170,7 +170,7 @@ public final class Kernel {
         }
     }
 
-    /** How the machine's clock is steered at the moment. It is only looked at: the call has nothing to change. */
+    /** Reads the kernel's clock discipline without changing it. */
     public Discipline discipline() throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment timex = arena.allocate(TIMEX_BYTES, Long.BYTES);
@@ -183,9 +183,9 @@ public final class Kernel {
     }
 
     /**
-     * @param isNobodys does nobody say that he keeps the clock right?
-     * @param frequency by how much it is made to run faster
-     * @param tick the same, coarsely
+     * @param isNobodys whether no program claims to synchronise the clock
+     * @param frequency the frequency adjustment
+     * @param tick the coarse adjustment
      */
     public record Discipline(boolean isNobodys, long frequency, long tick) {}
 
@@ -201,7 +201,7 @@ public final class Kernel {
         return result;
     }
 
-    /** Negative when the call would have had to wait, or was interrupted. */
+    /** Negative if the call would have blocked, or was interrupted. */
     private long tried(String name, Call call) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             MemorySegment state = arena.allocate(Linker.Option.captureStateLayout());

@@ -15,9 +15,9 @@ import java.util.OptionalLong;
 import meridian.time.PtpNetwork;
 import meridian.time.ptp.Stamp;
 
-/** Has the kernel stamp PTP's messages. */
+/** PTP event socket with kernel timestamps. */
 public final class KernelEventSocket implements EventSocket {
-    /** The kernel tells of a packet within microseconds when it has left, and never when it was dropped. */
+    /** The kernel reports a transmit timestamp within microseconds, and never for a dropped packet. */
     private static final int SENT_STAMP_MILLIS_MAX = 5;
 
     private static final int NAME_ADDRESS = 4;
@@ -31,7 +31,7 @@ public final class KernelEventSocket implements EventSocket {
     private final KernelMessage receiving;
     private final MemorySegment destination;
 
-    /** From when there was nothing to receive: all that comes came later. */
+    /** The last time that the queue was empty: every packet arrived after it. */
     private StampClock.Reading readWhenEmpty;
 
     private KernelEventSocket(Kernel kernel, int descriptor, PtpNetwork network, StampClock clocks) {
@@ -67,7 +67,7 @@ public final class KernelEventSocket implements EventSocket {
         kernel.set(descriptor, Kernel.IPPROTO_IP, Kernel.IP_ADD_MEMBERSHIP, membership);
     }
 
-    /** The kernel's struct ip_mreqn: the group, an address of ours, which may be any, and the card's number. */
+    /** The kernel's struct ip_mreqn: the group, a local or wildcard address, and the interface index. */
     private MemorySegment membership(PtpNetwork network) {
         MemorySegment membership = arena.allocate(JAVA_INT, 3);
         membership.asSlice(0, NAME_ADDRESS_BYTES).copyFrom(destination.asSlice(NAME_ADDRESS, NAME_ADDRESS_BYTES));
@@ -99,10 +99,10 @@ public final class KernelEventSocket implements EventSocket {
         return tick >= before.tick() - error && tick <= after.tick() + error;
     }
 
-    /** Of packets that left later than we waited for. */
+    /** Discards transmit timestamps that arrived after their timeout. */
     private void forgetSentStamps() throws IOException {
         while (sending.sentStamp().isPresent()) {
-            // Nobody asks for it any more.
+            // It is no longer needed.
         }
     }
 
@@ -120,10 +120,10 @@ public final class KernelEventSocket implements EventSocket {
             readWhenEmpty = before;
             return Optional.empty();
         }
-        return Optional.of(new Arrival(packet.get(), receiving.sender(), heard(receiving.stamp())));
+        return Optional.of(new Arrival(packet.get(), receiving.sender(), received(receiving.stamp())));
     }
 
-    private Stamp heard(OptionalLong stamp) {
+    private Stamp received(OptionalLong stamp) {
         StampClock.Reading now = clocks.read();
         if (stamp.isPresent() && now.isOfOneClock(readWhenEmpty)) {
             long came = now.tickOf(stamp.getAsLong());

@@ -21,19 +21,19 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Room for a message of the kernel, used again and again: a packet, and what is said about it. */
+/** Reusable buffer for a kernel message: a packet and its control data. */
 final class KernelMessage {
-    /** Has a socket's packets stamped when they leave and when they come, without sending them back to us for that. */
+    /** Enables transmit and receive timestamps, without looping the packet back. */
     private static final int STAMPING = Kernel.STAMP_WHEN_SENT
             | Kernel.STAMP_WHEN_RECEIVED
             | Kernel.STAMPS_OF_SOFTWARE
             | Kernel.STAMP_WITHOUT_PACKET;
 
-    /** Has its packets stamped when they come, and when they leave only if that is wanted with the packet. */
+    /** Enables receive timestamps, and transmit timestamps on per-packet request. */
     private static final int STAMPING_ON_REQUEST =
             Kernel.STAMP_WHEN_RECEIVED | Kernel.STAMPS_OF_SOFTWARE | Kernel.STAMP_WITHOUT_PACKET;
 
-    /** Where things lie in the kernel's struct msghdr, which begins with where a name lies. */
+    /** Offsets in struct msghdr, which begins with the name pointer. */
     private static final long NAME_LENGTH = 8;
 
     private static final long VECTOR = 16;
@@ -43,13 +43,13 @@ final class KernelMessage {
     private static final long CONTROL_LENGTH = 40;
     private static final long MESSAGE_BYTES = 56;
 
-    /** Where things lie in its struct cmsghdr, which begins with its length and is followed by the data. */
+    /** Offsets in struct cmsghdr, which begins with its length and is followed by the data. */
     private static final long LEVEL = 8;
 
     private static final long TYPE = 12;
     private static final long DATA = 16;
 
-    /** A request is an integer, filled up to the next long. */
+    /** A request is an integer, padded to a long. */
     private static final long REQUEST_LENGTH = DATA + Integer.BYTES;
 
     private static final long REQUEST_BYTES = DATA + Long.BYTES;
@@ -57,10 +57,10 @@ final class KernelMessage {
     private static final long VECTOR_BYTES = 16;
     private static final long CONTROL_BYTES = 512;
 
-    /** What carries a stamp is three times a second and its nanoseconds, of which the first is the software's. */
+    /** The timestamp data is three timespecs, of which the first is the software timestamp. */
     private static final long STAMP_BYTES = 16;
 
-    /** Where things lie in its struct sockaddr_in and struct sockaddr_in6. */
+    /** Offsets in struct sockaddr_in and struct sockaddr_in6. */
     private static final long NAME_PORT = 2;
 
     private static final long NAME_ADDRESS = 4;
@@ -113,7 +113,7 @@ final class KernelMessage {
         return stampingSocket(kernel, family, STAMPING);
     }
 
-    /** The same, of a socket that stamps what it sends when that is wanted. */
+    /** The same, with transmit timestamps only on request. */
     static int stampingSocketOnRequest(Kernel kernel, int family) throws IOException {
         return stampingSocket(kernel, family, STAMPING_ON_REQUEST);
     }
@@ -129,18 +129,18 @@ final class KernelMessage {
         }
     }
 
-    /** Puts a packet into the room, to be sent from there. */
+    /** Copies a packet into the buffer for sending. */
     MemorySegment put(byte[] bytes) {
         MemorySegment.copy(bytes, 0, packet, JAVA_BYTE, 0, bytes.length);
         return packet.asSlice(0, bytes.length);
     }
 
-    /** The next packet, which stays as it is until the next call; nothing when there is none. */
+    /** The next packet, valid until the next call; empty if there is none. */
     Optional<ByteBuffer> receive() throws IOException {
         return receive(0).map(bytes -> packet.asSlice(0, bytes).asByteBuffer());
     }
 
-    /** Puts the next packet into the buffer, as far as there is room, and returns who sent it; nothing when there is none. */
+    /** Copies the next packet into the buffer, truncating it, and returns its sender; nothing if there is none. */
     @Nullable
     InetAddress receiveFrom(ByteBuffer buffer) throws IOException {
         Optional<Integer> bytes = receive(0);
@@ -151,7 +151,7 @@ final class KernelMessage {
         return sender();
     }
 
-    /** Who sent the packet that came last. */
+    /** The sender of the last packet. */
     InetAddress sender() throws UnknownHostException {
         boolean six = name.get(JAVA_SHORT, 0) == Kernel.AF_INET6;
         return InetAddress.getByAddress(
@@ -160,13 +160,13 @@ final class KernelMessage {
     }
 
     /**
-     * Sends a packet to whom the last one came from.
+     * Replies to the sender of the last packet.
      *
-     * @param stamped shall the kernel say when it left?
+     * @param stamped whether to request a transmit timestamp
      */
-    void reply(ByteBuffer answer, boolean stamped) throws IOException {
-        int length = answer.remaining();
-        packet.asSlice(0, length).copyFrom(MemorySegment.ofBuffer(answer));
+    void reply(ByteBuffer response, boolean stamped) throws IOException {
+        int length = response.remaining();
+        packet.asSlice(0, length).copyFrom(MemorySegment.ofBuffer(response));
         vector.set(JAVA_LONG, Long.BYTES, length);
         message.set(JAVA_LONG, CONTROL_LENGTH, stamped ? REQUEST_BYTES : 0);
         if (stamped) {
@@ -178,7 +178,7 @@ final class KernelMessage {
         kernel.sendMessage(descriptor, message);
     }
 
-    /** When the packet left that was sent last, on the machine's clock, once the kernel says so. */
+    /** The transmit timestamp of the last packet, on the machine's clock, once available. */
     OptionalLong sentStamp() throws IOException {
         return receive(Kernel.MSG_ERRQUEUE).isPresent() ? stamp() : OptionalLong.empty();
     }
@@ -191,7 +191,7 @@ final class KernelMessage {
         return kernel.receive(descriptor, message, flags);
     }
 
-    /** What the last message says about when it left or came, on the machine's clock. */
+    /** The timestamp of the last message, on the machine's clock. */
     OptionalLong stamp() {
         long end = Math.min(message.get(JAVA_LONG, CONTROL_LENGTH), control.byteSize());
         long at = 0;

@@ -10,9 +10,9 @@ import java.nio.channels.ClosedChannelException;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Has the kernel stamp the questions, and those answers whose asker wants to know when they left. */
+/** NTP server socket with kernel timestamps for requests, and for responses in interleaved mode. */
 final class KernelResponseSocket implements ResponseSocket {
-    /** So often it is seen whether the socket was closed. */
+    /** How often to check whether the socket was closed. */
     private static final int POLL_MILLIS = 50;
 
     private static final int ANY6_BYTES = 16;
@@ -49,7 +49,7 @@ final class KernelResponseSocket implements ResponseSocket {
         }
     }
 
-    /** Who listens on all addresses does so for both kinds of them. */
+    /** The wildcard address covers both IPv4 and IPv6. */
     private static InetSocketAddress anywhere(InetSocketAddress listen) throws IOException {
         return listen.getAddress().isAnyLocalAddress()
                 ? new InetSocketAddress(InetAddress.getByAddress(new byte[ANY6_BYTES]), listen.getPort())
@@ -105,14 +105,14 @@ final class KernelResponseSocket implements ResponseSocket {
                 : OptionalLong.empty();
     }
 
-    /** They are of answers that left later than somebody waited. As long as one is there, nobody can wait for a question. */
+    /** Discards late transmit timestamps. While one is queued, waiting for a request returns at once. */
     private void passOverLateStamps() throws IOException {
         while (stamps.sentStamp().isPresent()) {
-            // So many there are, as answers were sent.
+            // There are at most as many as responses were sent.
         }
     }
 
-    /** The thread that receives frees what it uses, within a moment. */
+    /** The receiving thread frees its resources shortly afterwards. */
     @Override
     public void close() {
         closing = true;

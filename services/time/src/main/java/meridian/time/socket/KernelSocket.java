@@ -11,10 +11,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import meridian.time.ntp.NtpRequest;
 
-/**
- * Has the kernel stamp the packets: when the question is given to the network card's driver, and when the answer comes from
- * it. What the process waits for a processor then does not count.
- */
+/** NTP client socket with kernel timestamps, taken at the network driver. They exclude scheduling delays. */
 final class KernelSocket implements TimeSocket {
     private final Kernel kernel;
     private final int descriptor;
@@ -71,7 +68,7 @@ final class KernelSocket implements TimeSocket {
         return Optional.empty();
     }
 
-    /** That the question left is a message, too, which wakes whoever waits for the answer. */
+    /** The transmit timestamp is a message too, which wakes the thread that waits for the response. */
     private void takeSentStamp() throws IOException {
         if (sentStamp.isEmpty()) {
             sentStamp = message.sentStamp();
@@ -79,12 +76,12 @@ final class KernelSocket implements TimeSocket {
     }
 
     /**
-     * The kernel's stamps, where it gave both and they can be true. They cannot when the machine's clock was set in
+     * The kernel's timestamps, if both are present and plausible. They are not if the machine's clock was stepped in
      * between, or is not the one that we read.
      */
-    private NtpRequest.Stamps stamps(long heard, OptionalLong heardStamp) {
-        NtpRequest.Stamps own = new NtpRequest.Stamps(sent, heard, 0, false);
-        if (sentStamp.isEmpty() || heardStamp.isEmpty()) {
+    private NtpRequest.Stamps stamps(long received, OptionalLong receivedStamp) {
+        NtpRequest.Stamps own = new NtpRequest.Stamps(sent, received, 0, false);
+        if (sentStamp.isEmpty() || receivedStamp.isEmpty()) {
             return own;
         }
         StampClock.Reading now = clocks.read();
@@ -93,9 +90,9 @@ final class KernelSocket implements TimeSocket {
             return own;
         }
         long left = readAtSend.tickOf(sentStamp.getAsLong());
-        long came = now.tickOf(heardStamp.getAsLong());
-        boolean inside = left >= sent - error && left <= came && came <= heard + error;
-        return inside ? new NtpRequest.Stamps(Math.max(left, sent), Math.min(came, heard), error, true) : own;
+        long came = now.tickOf(receivedStamp.getAsLong());
+        boolean inside = left >= sent - error && left <= came && came <= received + error;
+        return inside ? new NtpRequest.Stamps(Math.max(left, sent), Math.min(came, received), error, true) : own;
     }
 
     @Override

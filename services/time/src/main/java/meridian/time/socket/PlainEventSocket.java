@@ -13,7 +13,7 @@ import meridian.time.PtpNetwork;
 import meridian.time.ptp.Stamp;
 import org.jspecify.annotations.Nullable;
 
-/** Goes anywhere, and stamps packets itself: a little before they leave, a little after they come. */
+/** Portable socket with user-space timestamps: slightly before sending, and slightly after receiving. */
 public final class PlainEventSocket implements EventSocket {
     private final PtpNetwork network;
     private final DatagramSocket socket;

@@ -8,7 +8,7 @@ import java.nio.channels.DatagramChannel;
 import java.util.OptionalLong;
 import meridian.base.Ticker;
 
-/** Goes anywhere, and never knows when an answer left. */
+/** Portable socket without transmit timestamps. */
 final class PlainResponseSocket implements ResponseSocket {
     private final DatagramChannel channel;
     private final Ticker ticker;

@@ -11,7 +11,7 @@ import java.util.Optional;
 import meridian.base.Ticker;
 import meridian.time.ntp.NtpRequest;
 
-/** Goes anywhere, and stamps packets itself: a little before they leave, a little after they come. */
+/** Portable socket with user-space timestamps: slightly before sending, and slightly after receiving. */
 final class PlainSocket implements TimeSocket {
     private final DatagramSocket socket;
     private final Ticker ticker;

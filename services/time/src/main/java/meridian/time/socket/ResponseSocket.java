@@ -7,24 +7,21 @@ import java.nio.ByteBuffer;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
-/** Hears questions from anybody, one after the other, and sends answers. For one thread, though any may close it. */
+/** NTP server socket. For one thread, though any may close it. */
 public interface ResponseSocket extends Closeable {
-    /**
-     * Puts the next question into the buffer, and returns who asked; nothing when none came within a while. What does not
-     * fit is cut off.
-     */
+    /** Reads the next request into the buffer, truncating it, and returns its sender; nothing on timeout. */
     @Nullable
     InetAddress receive(ByteBuffer packet) throws IOException;
 
-    /** When the question that was received last came, on the monotonic clock, or a little later. */
+    /** The last request's receive time on the monotonic clock, or a slightly later one. */
     long came();
 
-    /** Answers who asked last. */
+    /** Responds to the last request. */
     void send(ByteBuffer packet) throws IOException;
 
     /**
-     * Answers who asked last, and tells when the answer left, on the monotonic clock, or a little before; nothing when
-     * nobody knows.
+     * Responds to the last request, and returns the monotonic transmit time or a slightly earlier one; empty if
+     * unknown.
      */
     OptionalLong sendStamped(ByteBuffer packet) throws IOException;
 }

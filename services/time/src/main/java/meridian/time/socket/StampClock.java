@@ -4,19 +4,19 @@ import meridian.base.Clock;
 import meridian.base.Ticker;
 
 /**
- * Reads the machine's clock and the monotonic one together: the kernel stamps packets by the first, and only the second
- * is fit to measure with.
+ * Reads the machine's clock and the monotonic one together: kernel timestamps use the first, and only the second is
+ * suitable for measuring.
  */
 public record StampClock(Clock clock, Ticker ticker) {
     private static final int TRIES = 3;
 
-    /** How coarsely a machine may read its clock: one that shows parts of this does not. */
+    /** The coarsest expected clock resolution; a reading with finer digits rules it out. */
     private static final long GRAIN_NANOS = 1_000;
 
-    /** The two clocks may differ by this much more than their readings say: whatever sets the machine's clock steers it. */
+    /** Allowed difference between the two clocks beyond their reading errors, due to steering. */
     private static final long APART_MAX = 10_000;
 
-    /** The reading, of a few, that was disturbed least. */
+    /** The least disturbed of a few readings. */
     public Reading read() {
         Reading best = once();
         for (int i = 1; i < TRIES; i++) {
@@ -40,17 +40,17 @@ public record StampClock(Clock clock, Ticker ticker) {
      * @param error by how much the two may have been read at different moments
      */
     public record Reading(long tick, long wall, long error) {
-        /** How far the two are apart: this changes only when the machine's clock is set, or when the machine slept. */
+        /** The offset between the two, which changes only with a clock step or a suspend. */
         public long distance() {
             return wall - tick;
         }
 
-        /** Was the machine's clock not set, and did the machine not sleep, since the other reading? */
+        /** Whether there was no clock step or suspend since the other reading. */
         public boolean isOfOneClock(Reading other) {
             return Math.abs(distance() - other.distance()) <= error + other.error + APART_MAX;
         }
 
-        /** When the monotonic clock stood where the machine's clock showed this. */
+        /** Converts a time of the machine's clock to the monotonic clock. */
         long tickOf(long stamp) {
             return stamp - distance();
         }

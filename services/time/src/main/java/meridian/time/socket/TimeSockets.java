@@ -8,7 +8,7 @@ import meridian.base.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens sockets whose packets the kernel stamps, where it does so, and plain ones elsewhere. */
+/** Socket factory: with kernel timestamping where available, plain otherwise. */
 public final class TimeSockets implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(TimeSockets.class);
 
@@ -26,14 +26,14 @@ public final class TimeSockets implements AutoCloseable {
                 : new PlainSocket(server, clocks.ticker());
     }
 
-    /** A socket that hears questions. */
-    public ResponseSocket answering(InetSocketAddress listen) throws IOException {
+    /** A server socket. */
+    public ResponseSocket responding(InetSocketAddress listen) throws IOException {
         if (stamping.isPresent()) {
             try {
                 return KernelResponseSocket.open(stamping.get().kernel(), listen, clocks);
             } catch (IOException e) {
-                // A plain one says better what is wrong, if it is not this kind of sockets.
-                log.debug("The kernel has no socket for {} that stamps", listen, e);
+                // A plain socket gives a better error if the cause is not timestamping.
+                log.debug("Failed to open a timestamping socket for {}", listen, e);
             }
         }
         return new PlainResponseSocket(listen, clocks.ticker());
@@ -50,8 +50,8 @@ public final class TimeSockets implements AutoCloseable {
     }
 
     /**
-     * The kernel begins to stamp what comes a moment after the first socket asks for it, and stops with the last one. This
-     * one is there so that it goes on between two questions.
+     * The kernel enables receive timestamps shortly after the first socket requests them, and disables them with the
+     * last. This socket keeps them enabled between requests.
      */
     private record Stamping(Kernel kernel, int descriptor) {
 
@@ -60,9 +60,7 @@ public final class TimeSockets implements AutoCloseable {
             try {
                 return Optional.of(new Stamping(kernel, KernelMessage.stampingSocket(kernel, Kernel.AF_INET)));
             } catch (IOException e) {
-                log.info(
-                        "The kernel does not say when packets leave and come, so the time is known less well: {}",
-                        e.getMessage());
+                log.info("Kernel timestamping is unavailable, so the time is less accurate: {}", e.getMessage());
                 return Optional.empty();
             }
         }

@@ -1,4 +1,4 @@
-/** Sockets whose packets are stamped when they leave and come, by the kernel where it does so. */
+/** Sockets with packet timestamps, from the kernel where available. */
 @NullMarked
 package meridian.time.socket;
 

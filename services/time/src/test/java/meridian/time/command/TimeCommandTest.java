@@ -21,13 +21,13 @@ class TimeCommandTest {
             """;
 
     @Test
-    void a_node_says_how_well_it_knows_the_time() throws Exception {
+    void a_node_shows_its_error_bound() throws Exception {
         assertThat(TimeCommand.summary(json(KNOWN)))
                 .isEqualTo("synchronised, within 123 µs: 1 of 2 servers that answer agree");
         assertThat(TimeCommand.summary(json(KNOWN.replace("0.000123", "null").replace("synchronised", "holdover"))))
                 .isEqualTo("holdover: 1 of 2 servers that answer agree");
         assertThat(TimeCommand.summary(json("{\"sources\": []}")))
-                .isEqualTo("asks no servers, and believes the machine's clock");
+                .isEqualTo("has no time servers, and uses the machine's clock");
     }
 
     @Test
@@ -54,7 +54,7 @@ class TimeCommandTest {
     }
 
     @Test
-    void without_servers_the_other_nodes_clocks_are_told() throws Exception {
+    void without_servers_the_other_nodes_clocks_are_shown() throws Exception {
         JsonNode time = json("""
                 {"state": "common", "reason": "2 of 3 nodes agree", "sources": [], "peers": [
                   {"node": "n2", "offsetSeconds": 0.0012, "boundSeconds": 0.0003, "agrees": true},
@@ -64,12 +64,12 @@ class TimeCommandTest {
         assertThat(TimeCommand.summary(time)).isEqualTo("common: 2 of 3 nodes agree");
         assertThat(TimeCommand.other(time.at("/peers/0"))).isEqualTo("  clock of n2: +1.20 ms, give or take 300 µs");
         assertThat(TimeCommand.other(time.at("/peers/1")))
-                .isEqualTo("  clock of n3: +3600 s, give or take 300 µs; most nodes' clocks say another time");
-        assertThat(TimeCommand.other(time.at("/peers/2"))).isEqualTo("  clock of n4: not heard of");
+                .isEqualTo("  clock of n3: +3600 s, give or take 300 µs; disagrees with the majority of nodes");
+        assertThat(TimeCommand.other(time.at("/peers/2"))).isEqualTo("  clock of n4: unreachable");
     }
 
     @Test
-    void what_is_done_over_ptp_stands_in_a_line() throws Exception {
+    void the_ptp_status_has_a_line() throws Exception {
         JsonNode follows = json("""
                 {"interface": "eth0", "state": "receiving", "master": "a-1", "grandmaster": "b", "steps": 2}
                 """);

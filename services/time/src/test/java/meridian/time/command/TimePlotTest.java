@@ -28,7 +28,7 @@ class TimePlotTest {
     }
 
     @Test
-    void nodes_stand_below_each_other_even_those_that_know_nothing() throws Exception {
+    void nodes_are_stacked_even_without_data() throws Exception {
         TimePlot plot = new TimePlot();
         plot.add("<n1>", List.of());
         plot.add("n2", points("[100, 0]"));

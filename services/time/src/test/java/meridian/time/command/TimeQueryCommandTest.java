@@ -35,7 +35,7 @@ class TimeQueryCommandTest {
             "no answer");
 
     @Test
-    void what_each_server_says_has_a_line() {
+    void each_server_has_a_line() {
         assertThat(TimeQueryCommand.rows(List.of(GOOD, BAD)).subList(1, 3))
                 .containsExactly(
                         List.of("10.0.0.1:123", "2", "10.0.0.9", "-1.50 s", "12.3 µs", "1.00 ms", "4", "kernel", ""),
@@ -43,17 +43,18 @@ class TimeQueryCommandTest {
     }
 
     @Test
-    void what_they_say_together_is_told_in_the_end() {
+    void the_combined_result_is_printed_last() {
         NtpQuery.Verdict verdict = new NtpQuery.Verdict(Duration.ofMillis(-1500), Duration.ofMillis(2), 1, 2);
         assertThat(TimeQueryCommand.conclusion(report(Optional.of(verdict), GOOD, BAD)))
                 .isEqualTo("This clock is off by -1.50 s, give or take 2.00 ms (1 of 2 servers)");
-        assertThat(TimeQueryCommand.conclusion(report(Optional.empty(), BAD))).isEqualTo("No server told the time.");
+        assertThat(TimeQueryCommand.conclusion(report(Optional.empty(), BAD)))
+                .isEqualTo("No server provided the time.");
         assertThat(TimeQueryCommand.conclusion(report(Optional.empty(), GOOD, GOOD)))
                 .isEqualTo("The servers contradict each other, and no majority agrees.");
     }
 
     @Test
-    void as_json_times_are_seconds_and_what_is_not_known_is_null() {
+    void json_has_times_in_seconds_and_null_for_unknown_values() {
         JsonNode json = TimeQueryCommand.json(report(Optional.empty(), GOOD, BAD));
         assertThat(json.at("/servers/0/offsetSeconds").asDouble()).isEqualTo(-1.5);
         assertThat(json.at("/servers/0/boundSeconds").asDouble()).isEqualTo(12_345e-9);

@@ -40,43 +40,44 @@ class NtpClientTest {
     void an_answer_tells_the_time(boolean withKernel) throws Exception {
         try (ScriptedServer server = ScriptedServer.telling(0)) {
             long before = Machine.ticker().nanos();
-            Reply reply = client(withKernel, TIMEOUT).ask(server.socketAddress());
+            Reply reply = client(withKernel, TIMEOUT).request(server.socketAddress());
             long after = Machine.ticker().nanos();
-            assertThat(reply).isInstanceOf(Reply.Answer.class);
-            Reply.Answer answer = (Reply.Answer) reply;
-            assertThat(answer.exchange().asked()).isBetween(before, after);
-            assertThat(answer.exchange().heard()).isBetween(answer.exchange().asked(), after);
+            assertThat(reply).isInstanceOf(Reply.Response.class);
+            Reply.Response response = (Reply.Response) reply;
+            assertThat(response.exchange().requested()).isBetween(before, after);
+            assertThat(response.exchange().observed())
+                    .isBetween(response.exchange().requested(), after);
             long wall = Machine.clock().unixNanos();
-            TimeInterval span = answer.exchange().span().at(Machine.ticker().nanos());
+            TimeInterval span = response.exchange().span().at(Machine.ticker().nanos());
             assertThat(span.widened(TIMEOUT.toNanos()).contains(wall)).isTrue();
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void the_kernel_stamps_where_it_is_asked_to(boolean withKernel) throws Exception {
+    void kernel_timestamps_are_used_if_enabled(boolean withKernel) throws Exception {
         NtpClient client = client(withKernel, TIMEOUT);
         try (ScriptedServer server = ScriptedServer.telling(0)) {
-            boolean stamped = Stream.generate(() -> client.ask(server.socketAddress()))
+            boolean stamped = Stream.generate(() -> client.request(server.socketAddress()))
                     .limit(UNTIL_STAMPED)
-                    .anyMatch(reply -> reply instanceof Reply.Answer answer && answer.kernelStamps());
+                    .anyMatch(reply -> reply instanceof Reply.Response response && response.kernelStamps());
             assertThat(stamped).isEqualTo(withKernel);
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void what_a_stranger_sends_is_passed_over(boolean withKernel) throws Exception {
+    void spoofed_packets_are_ignored(boolean withKernel) throws Exception {
         try (ScriptedServer server = new ScriptedServer(question -> Stream.of(
                 new byte[0],
                 new byte[NtpPacket.BYTES],
                 new byte[2 * TimeSocket.PACKET_MAX],
-                ScriptedServer.answer(otherThan(question), 3_600).bytes(),
-                ScriptedServer.answer(question, 0).bytes()))) {
-            Reply reply = client(withKernel, TIMEOUT).ask(server.socketAddress());
+                ScriptedServer.respond(otherThan(question), 3_600).bytes(),
+                ScriptedServer.respond(question, 0).bytes()))) {
+            Reply reply = client(withKernel, TIMEOUT).request(server.socketAddress());
             assertThat(reply)
-                    .asInstanceOf(type(Reply.Answer.class))
-                    .satisfies(answer -> assertThat(answer.exchange().sent())
+                    .asInstanceOf(type(Reply.Response.class))
+                    .satisfies(response -> assertThat(response.exchange().sent())
                             .isLessThan(Machine.clock().unixNanos()
                                     + Duration.ofMinutes(1).toNanos()));
         }
@@ -90,35 +91,35 @@ class NtpClientTest {
     @ValueSource(booleans = {true, false})
     void only_foreign_packets_are_no_answer(boolean withKernel) throws Exception {
         try (ScriptedServer server = new ScriptedServer(question -> Stream.of(new byte[NtpPacket.BYTES]))) {
-            Reply reply = client(withKernel, Duration.ofMillis(200)).ask(server.socketAddress());
-            assertThat(reply.complaint())
-                    .isEqualTo("what came was no answer to our question: it repeats another question");
+            Reply reply = client(withKernel, Duration.ofMillis(200)).request(server.socketAddress());
+            assertThat(reply.errorMessage())
+                    .isEqualTo("the packet was not a response to our request: it echoes another request");
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void silence_is_told(boolean withKernel) throws Exception {
+    void a_timeout_is_reported(boolean withKernel) throws Exception {
         try (ScriptedServer server = new ScriptedServer(question -> Stream.empty())) {
-            Reply reply = client(withKernel, Duration.ofMillis(50)).ask(server.socketAddress());
-            assertThat(reply.complaint()).isEqualTo("no answer");
+            Reply reply = client(withKernel, Duration.ofMillis(50)).request(server.socketAddress());
+            assertThat(reply.errorMessage()).isEqualTo("no answer");
             assertThat(server.questions).hasSize(1);
         }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_port_on_which_nobody_listens_is_told_at_once(boolean withKernel) throws Exception {
+    void a_closed_port_is_reported_at_once(boolean withKernel) throws Exception {
         Address nobody = ScriptedServer.nobody();
-        Reply reply = client(withKernel, TIMEOUT).ask(new InetSocketAddress(nobody.host(), nobody.port()));
-        assertThat(reply).isEqualTo(new Reply.Unreachable("nobody listens there"));
+        Reply reply = client(withKernel, TIMEOUT).request(new InetSocketAddress(nobody.host(), nobody.port()));
+        assertThat(reply).isEqualTo(new Reply.Unreachable("the port is unreachable"));
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void a_name_without_an_address_is_told(boolean withKernel) throws Exception {
-        Reply reply = client(withKernel, TIMEOUT).ask(InetSocketAddress.createUnresolved("nowhere.invalid", 123));
-        assertThat(reply.complaint()).isEqualTo("no address is known for nowhere.invalid");
+    void an_unresolvable_name_is_reported(boolean withKernel) throws Exception {
+        Reply reply = client(withKernel, TIMEOUT).request(InetSocketAddress.createUnresolved("nowhere.invalid", 123));
+        assertThat(reply.errorMessage()).isEqualTo("no address is known for nowhere.invalid");
     }
 
     private NtpClient client(boolean withKernel, Duration timeout) {

@@ -15,11 +15,11 @@ class NtpQueryTest {
     private final NtpQuery query = new NtpQuery(Machine.clock(), Machine.ticker(), Machine.randomness(), TIMEOUT);
 
     @Test
-    void one_server_tells_how_wrong_the_machine_is() throws Exception {
+    void one_server_gives_the_machines_offset() throws Exception {
         try (ScriptedServer server = ScriptedServer.telling(3_600)) {
-            NtpQuery.Report report = query.ask(List.of(server.address()), 2);
+            NtpQuery.Report report = query.request(List.of(server.address()), 2);
             NtpQuery.Result result = report.results().getFirst();
-            assertThat(result.answers()).isEqualTo(2);
+            assertThat(result.responses()).isEqualTo(2);
             assertThat(result.reference()).isEqualTo("MERI");
             assertThat(result.stratum()).isEqualTo(1);
             assertThat(result.failure()).isEmpty();
@@ -34,19 +34,19 @@ class NtpQueryTest {
         try (ScriptedServer one = ScriptedServer.telling(0);
                 ScriptedServer other = ScriptedServer.telling(0);
                 ScriptedServer liar = ScriptedServer.telling(60)) {
-            NtpQuery.Report report = query.ask(List.of(liar.address(), one.address(), other.address()), 1);
+            NtpQuery.Report report = query.request(List.of(liar.address(), one.address(), other.address()), 1);
             NtpQuery.Verdict verdict = report.verdict().orElseThrow();
             assertThat(verdict.agreeing()).isEqualTo(2);
-            assertThat(verdict.asked()).isEqualTo(3);
+            assertThat(verdict.requested()).isEqualTo(3);
             assertNear(verdict.offset(), Duration.ZERO);
         }
     }
 
     @Test
-    void a_server_that_is_not_there_is_asked_once() throws Exception {
+    void an_unreachable_server_is_queried_once() throws Exception {
         Address nobody = ScriptedServer.nobody();
-        NtpQuery.Report report = query.ask(List.of(nobody), 3);
-        assertThat(report.results().getFirst().answers()).isZero();
+        NtpQuery.Report report = query.request(List.of(nobody), 3);
+        assertThat(report.results().getFirst().responses()).isZero();
         assertThat(report.results().getFirst().failure()).isNotEmpty();
         assertThat(report.results().getFirst().offset()).isEmpty();
         assertThat(report.verdict()).isEmpty();

@@ -24,7 +24,7 @@ class NtpRequestTest {
     private final NtpRequest question = new NtpRequest(COOKIE);
 
     @Test
-    void it_says_nothing_about_us_but_a_random_number() {
+    void a_request_reveals_only_a_random_number() {
         NtpPacket packet = NtpPacket.read(ByteBuffer.wrap(question.packet()));
         assertThat(packet)
                 .isEqualTo(new NtpPacket(Leap.NONE, 4, NtpPacket.MODE_CLIENT, 0, 0, 0, 0, 0, 0, 0, 0, 0, COOKIE));
@@ -32,53 +32,55 @@ class NtpRequestTest {
 
     @Test
     void an_answer_is_two_times_of_ours_and_two_of_the_server() {
-        Reply reply = read(answer());
-        assertThat(reply).isInstanceOf(Reply.Answer.class);
-        Exchange exchange = ((Reply.Answer) reply).exchange();
-        assertThat(exchange.asked()).isEqualTo(10_000);
-        assertThat(exchange.heard()).isEqualTo(60_000);
+        Reply reply = read(response());
+        assertThat(reply).isInstanceOf(Reply.Response.class);
+        Exchange exchange = ((Reply.Response) reply).exchange();
+        assertThat(exchange.requested()).isEqualTo(10_000);
+        assertThat(exchange.observed()).isEqualTo(60_000);
         assertThat(exchange.received()).isBetween(NOON - 1, NOON);
         assertThat(exchange.sent() - exchange.received()).isBetween(HELD - 1, HELD + 1);
         assertThat(exchange.delay()).isBetween(50_000 - HELD - 1, 50_000 - HELD + 1);
         assertThat(exchange.upstream().stratum()).isEqualTo(2);
-        assertThat(((Reply.Answer) reply).kernelStamps()).isTrue();
+        assertThat(((Reply.Response) reply).kernelStamps()).isTrue();
     }
 
     @Test
-    void a_server_may_say_later_when_exactly_it_answered() {
-        Reply.Answer first = (Reply.Answer) read(answer());
+    void an_interleaved_response_refines_the_previous_sample() {
+        Reply.Response first = (Reply.Response) read(response());
         NtpRequest second = new NtpRequest(COOKIE + 1, PacketAuthenticator.NONE, NtpRequest.Earlier.of(SERVER, first));
-        NtpPacket asked = NtpPacket.read(ByteBuffer.wrap(second.packet()));
-        assertThat(asked.origin()).isEqualTo(NtpTime.ofUnix(NOON));
-        assertThat(asked.receive()).isNotEqualTo(asked.transmit());
+        NtpPacket requested = NtpPacket.read(ByteBuffer.wrap(second.packet()));
+        assertThat(requested.origin()).isEqualTo(NtpTime.ofUnix(NOON));
+        assertThat(requested.receive()).isNotEqualTo(requested.transmit());
 
-        Answer sequel = answer();
-        sequel.origin = asked.receive();
+        Response sequel = response();
+        sequel.origin = requested.receive();
         sequel.receive = NtpTime.ofUnix(NOON + 1_000_000_000);
         sequel.transmit = NtpTime.ofUnix(NOON + 3 * HELD);
-        Reply.Answer reply = (Reply.Answer) second.read(ByteBuffer.wrap(sequel.bytes()), STAMPS);
+        Reply.Response reply = (Reply.Response) second.read(ByteBuffer.wrap(sequel.bytes()), STAMPS);
         Exchange completed = reply.earlier().orElseThrow();
-        assertThat(completed.asked()).isEqualTo(first.exchange().asked());
+        assertThat(completed.requested()).isEqualTo(first.exchange().requested());
         assertThat(completed.sent() - completed.received()).isBetween(3 * HELD - 1, 3 * HELD + 1);
         assertThat(reply.exchange().sent()).isEqualTo(reply.exchange().received());
         assertThat(reply.mark()).isEqualTo(sequel.receive);
     }
 
     @Test
-    void a_server_that_does_not_know_more_answers_as_usual() {
-        NtpRequest second = new NtpRequest(COOKIE + 1, PacketAuthenticator.NONE, NtpRequest.Earlier.of(SERVER, read(answer())));
-        Answer usual = answer();
+    void a_server_without_interleaved_mode_responds_in_basic_mode() {
+        NtpRequest second =
+                new NtpRequest(COOKIE + 1, PacketAuthenticator.NONE, NtpRequest.Earlier.of(SERVER, read(response())));
+        Response usual = response();
         usual.origin = COOKIE + 1;
-        Reply.Answer reply = (Reply.Answer) second.read(ByteBuffer.wrap(usual.bytes()), STAMPS);
+        Reply.Response reply = (Reply.Response) second.read(ByteBuffer.wrap(usual.bytes()), STAMPS);
         assertThat(reply.earlier()).isEmpty();
         assertThat(reply.exchange().sent() - reply.exchange().received()).isBetween(HELD - 1, HELD + 1);
     }
 
     @Test
-    void what_is_said_later_must_be_possible() {
-        NtpRequest second = new NtpRequest(COOKIE + 1, PacketAuthenticator.NONE, NtpRequest.Earlier.of(SERVER, read(answer())));
+    void an_interleaved_timestamp_must_be_plausible() {
+        NtpRequest second =
+                new NtpRequest(COOKIE + 1, PacketAuthenticator.NONE, NtpRequest.Earlier.of(SERVER, read(response())));
         for (long wrong : new long[] {-1_000, 10_000_000_000L}) {
-            Answer sequel = answer();
+            Response sequel = response();
             sequel.origin = ~(COOKIE + 1);
             sequel.transmit = NtpTime.ofUnix(NOON + wrong);
             assertThat(second.read(ByteBuffer.wrap(sequel.bytes()), STAMPS)).isInstanceOf(Reply.Useless.class);
@@ -86,15 +88,15 @@ class NtpRequestTest {
     }
 
     @Test
-    void who_was_asked_only_once_cannot_say_more() {
-        Answer sequel = answer();
+    void a_first_response_cannot_be_interleaved() {
+        Response sequel = response();
         sequel.origin = ~COOKIE;
         assertThat(read(sequel)).isInstanceOf(Reply.Foreign.class);
     }
 
     @Test
-    void who_does_not_repeat_the_number_did_not_see_the_question() {
-        Answer other = answer();
+    void a_response_must_echo_the_cookie() {
+        Response other = response();
         other.origin = COOKIE + 1;
         assertThat(read(other)).isInstanceOf(Reply.Foreign.class);
     }
@@ -102,100 +104,101 @@ class NtpRequestTest {
     @Test
     void only_servers_answer() {
         for (int mode = 0; mode < 8; mode++) {
-            Answer answer = answer();
-            answer.mode = mode;
-            Class<? extends Reply> expected = mode == NtpPacket.MODE_SERVER ? Reply.Answer.class : Reply.Foreign.class;
-            assertThat(read(answer)).as("mode %d", mode).isInstanceOf(expected);
+            Response response = response();
+            response.mode = mode;
+            Class<? extends Reply> expected =
+                    mode == NtpPacket.MODE_SERVER ? Reply.Response.class : Reply.Foreign.class;
+            assertThat(read(response)).as("mode %d", mode).isInstanceOf(expected);
         }
     }
 
     @Test
     void only_versions_that_are_known_count() {
         for (int version = 0; version < 8; version++) {
-            Answer answer = answer();
-            answer.version = version;
+            Response response = response();
+            response.version = version;
             boolean known = version == 3 || version == 4;
-            assertThat(read(answer))
+            assertThat(read(response))
                     .as("version %d", version)
-                    .isInstanceOf(known ? Reply.Answer.class : Reply.Foreign.class);
+                    .isInstanceOf(known ? Reply.Response.class : Reply.Foreign.class);
         }
     }
 
     @Test
     void a_server_that_does_not_know_the_time_says_so() {
-        Answer lost = answer();
+        Response lost = response();
         lost.leap = Leap.UNSYNCHRONISED;
-        assertThat(read(lost).complaint()).isEqualTo("it does not know the time itself");
-        Answer far = answer();
+        assertThat(read(lost).errorMessage()).isEqualTo("it is not synchronised");
+        Response far = response();
         far.stratum = 16;
-        assertThat(read(far).complaint()).isEqualTo("it does not know the time itself");
-        Answer nowhere = answer();
+        assertThat(read(far).errorMessage()).isEqualTo("it is not synchronised");
+        Response nowhere = response();
         nowhere.stratum = 0;
         nowhere.reference = 0;
-        assertThat(read(nowhere).complaint()).isEqualTo("it does not know the time itself");
+        assertThat(read(nowhere).errorMessage()).isEqualTo("it is not synchronised");
     }
 
     @Test
     void a_kiss_of_death_is_understood() {
         assertThat(read(kiss("RATE"))).isEqualTo(new Reply.Kiss("RATE"));
         assertThat(new Reply.Kiss("RATE").slower()).isTrue();
-        assertThat(read(kiss("DENY")).complaint()).isEqualTo("it wants no questions from us (DENY)");
-        assertThat(read(kiss("RSTR")).complaint()).isEqualTo("it wants no questions from us (RSTR)");
-        assertThat(read(kiss("INIT")).complaint()).isEqualTo("it has no answer for us (INIT)");
+        assertThat(read(kiss("DENY")).errorMessage()).isEqualTo("it denies us access (DENY)");
+        assertThat(read(kiss("RSTR")).errorMessage()).isEqualTo("it denies us access (RSTR)");
+        assertThat(read(kiss("INIT")).errorMessage()).isEqualTo("it has no answer for us (INIT)");
         assertThat(read(kiss("\n\u001b[A")))
                 .as("what a stranger sends is not written out")
                 .isEqualTo(new Reply.Kiss("A"));
     }
 
     @Test
-    void times_that_cannot_be_are_not_used() {
-        Answer timeless = answer();
+    void impossible_timestamps_are_not_used() {
+        Response timeless = response();
         timeless.transmit = 0;
-        assertThat(read(timeless).complaint()).isEqualTo("it does not say when it was asked");
-        Answer early = answer();
+        assertThat(read(timeless).errorMessage()).isEqualTo("its receive timestamp is missing");
+        Response early = response();
         early.transmit = early.receive - (1L << 32);
-        assertThat(read(early).complaint()).isEqualTo("it answered before it was asked");
-        Answer slow = answer();
+        assertThat(read(early).errorMessage()).isEqualTo("its transmit timestamp is before its receive timestamp");
+        Response slow = response();
         slow.transmit = slow.receive + (1L << 32);
-        assertThat(read(slow).complaint()).isEqualTo("it says it held the question for longer than we waited");
+        assertThat(read(slow).errorMessage()).isEqualTo("its processing time exceeds the round trip");
     }
 
     @Test
     void a_server_that_may_be_wrong_by_very_much_is_not_used() {
-        Answer vague = answer();
+        Response vague = response();
         vague.dispersion = NtpTime.nanosToShort(15_999_000_000L);
-        assertThat(read(vague)).isInstanceOf(Reply.Answer.class);
+        assertThat(read(vague)).isInstanceOf(Reply.Response.class);
         vague.delay = NtpTime.nanosToShort(10_000_000);
-        assertThat(read(vague).complaint()).startsWith("it may be wrong by 16004 ms");
+        assertThat(read(vague).errorMessage()).startsWith("it may be wrong by 16004 ms");
     }
 
     @Test
-    void too_short_a_packet_is_none() {
-        byte[] whole = answer().bytes();
+    void a_truncated_packet_is_ignored() {
+        byte[] whole = response().bytes();
         for (int length = 0; length < whole.length; length++) {
             assertThat(question.read(ByteBuffer.wrap(whole, 0, length), STAMPS)).isInstanceOf(Reply.Foreign.class);
         }
         assertThat(question.read(ByteBuffer.wrap(Arrays.copyOf(whole, 200)), STAMPS))
                 .as("what is behind the header does not matter")
-                .isInstanceOf(Reply.Answer.class);
+                .isInstanceOf(Reply.Response.class);
     }
 
     @Test
     void no_packet_breaks_the_reading_and_none_without_the_number_is_an_answer() {
         SeededRandomness randomness = new SeededRandomness(5);
-        byte[] good = answer().bytes();
-        int answers = 0;
+        byte[] good = response().bytes();
+        int responses = 0;
         for (int i = 0; i < PACKETS; i++) {
             byte[] packet = randomness.chance(0.2) ? random(randomness) : damaged(good, randomness);
             Reply reply = question.read(ByteBuffer.wrap(packet), STAMPS);
-            if (reply instanceof Reply.Answer answer) {
-                answers++;
+            if (reply instanceof Reply.Response response) {
+                responses++;
                 assertThat(NtpPacket.read(ByteBuffer.wrap(packet)).origin()).isEqualTo(COOKIE);
-                assertThat(answer.exchange().span().width()).isNotNegative();
+                assertThat(response.exchange().span().width()).isNotNegative();
             }
-            assertThat(reply.complaint()).isNotNull();
+            assertThat(reply.errorMessage()).isNotNull();
         }
-        assertThat(answers).as("some damage does not matter").isBetween(1_000, PACKETS - 1_000);
+        assertThat(responses).as("some damage does not matter").isBetween(1_000, PACKETS - 1_000);
     }
 
     private static byte[] random(SeededRandomness randomness) {
@@ -214,12 +217,12 @@ class NtpRequestTest {
         return packet;
     }
 
-    private Reply read(Answer answer) {
-        return question.read(ByteBuffer.wrap(answer.bytes()), STAMPS);
+    private Reply read(Response response) {
+        return question.read(ByteBuffer.wrap(response.bytes()), STAMPS);
     }
 
-    private static Answer kiss(String code) {
-        Answer kiss = answer();
+    private static Response kiss(String code) {
+        Response kiss = response();
         kiss.stratum = 0;
         kiss.leap = Leap.UNSYNCHRONISED;
         kiss.reference =
@@ -227,12 +230,12 @@ class NtpRequestTest {
         return kiss;
     }
 
-    private static Answer answer() {
-        return new Answer();
+    private static Response response() {
+        return new Response();
     }
 
     /** A good answer, of which a test changes what it is about. */
-    private static final class Answer {
+    private static final class Response {
         private Leap leap = Leap.NONE;
         private int version = NtpPacket.VERSION;
         private int mode = NtpPacket.MODE_SERVER;

@@ -37,31 +37,32 @@ class NtpResponderTest {
     private final NtpResponder answerer = new NtpResponder(time, ticker, serving, KEYS);
 
     @Test
-    void who_knows_the_time_tells_it_with_all_that_may_be_wrong_about_it() {
+    void a_synchronised_server_sends_its_time_and_error_bound() {
         learn();
         ticker.advance(Duration.ofMinutes(10));
-        NtpPacket answer = answerTo(question()).orElseThrow();
+        NtpPacket response = answerTo(question()).orElseThrow();
         Now now = time.now();
         long bound = now.bound().orElseThrow().toNanos();
-        assertThat(answer.leap()).isEqualTo(Leap.NONE);
-        assertThat(answer.mode()).isEqualTo(NtpPacket.MODE_SERVER);
-        assertThat(answer.stratum()).isEqualTo(4);
-        assertThat(answer.origin()).isEqualTo(question().transmit());
-        assertThat(answer.reference()).as("the server's address").isEqualTo(0xc000_0201);
-        assertThat(NtpTime.toUnix(answer.transmit())).isBetween(now.time() - 1, now.time());
-        long told = NtpTime.shortToNanos(answer.rootDelay()) / 2 + NtpTime.shortToNanos(answer.rootDispersion());
-        assertThat(told).isBetween(bound, bound + 100_000);
-        assertThat(NtpTime.toUnix(answer.referenceTime()))
+        assertThat(response.leap()).isEqualTo(Leap.NONE);
+        assertThat(response.mode()).isEqualTo(NtpPacket.MODE_SERVER);
+        assertThat(response.stratum()).isEqualTo(4);
+        assertThat(response.origin()).isEqualTo(question().transmit());
+        assertThat(response.reference()).as("the server's address").isEqualTo(0xc000_0201);
+        assertThat(NtpTime.toUnix(response.transmit())).isBetween(now.time() - 1, now.time());
+        long reported =
+                NtpTime.shortToNanos(response.rootDelay()) / 2 + NtpTime.shortToNanos(response.rootDispersion());
+        assertThat(reported).isBetween(bound, bound + 100_000);
+        assertThat(NtpTime.toUnix(response.referenceTime()))
                 .isBetween(
                         now.time() - Duration.ofMinutes(11).toNanos(),
                         now.time() - Duration.ofMinutes(9).toNanos());
     }
 
     @Test
-    void who_does_not_know_the_time_says_so() {
-        NtpPacket answer = answerTo(question()).orElseThrow();
-        assertThat(answer.leap()).isEqualTo(Leap.UNSYNCHRONISED);
-        assertThat(answer.stratum()).isZero();
+    void an_unsynchronised_server_says_so() {
+        NtpPacket response = answerTo(question()).orElseThrow();
+        assertThat(response.leap()).isEqualTo(Leap.UNSYNCHRONISED);
+        assertThat(response.stratum()).isZero();
         learn();
         assertThat(answerTo(question()).orElseThrow().stratum()).isEqualTo(4);
         ticker.advance(Duration.ofDays(3));
@@ -73,13 +74,13 @@ class NtpResponderTest {
         learn();
         NtpRequest question = new NtpRequest(77);
         ByteBuffer packet = ByteBuffer.wrap(question.packet());
-        assertThat(answerer.answer(packet, CLIENT, ticker::nanos).grant()).isEqualTo(ClientRateLimit.Grant.ANSWER);
+        assertThat(answerer.respond(packet, CLIENT, ticker::nanos).grant()).isEqualTo(ClientRateLimit.Grant.ANSWER);
         Reply reply = question.read(packet, new NtpRequest.Stamps(0, 1_000_000, 0, false));
-        assertThat(reply).isInstanceOf(Reply.Answer.class);
+        assertThat(reply).isInstanceOf(Reply.Response.class);
     }
 
     @Test
-    void who_asks_again_is_told_when_exactly_the_answer_before_left() {
+    void an_interleaved_request_gets_the_previous_transmit_time() {
         learn();
         NtpPacket first = answerTo(questionAbout(5)).orElseThrow();
         assertThat(first.origin()).as("it knows of no such answer").isEqualTo(99);
@@ -97,21 +98,21 @@ class NtpResponderTest {
     }
 
     @Test
-    void who_may_ask_again_is_marked() {
+    void a_possibly_interleaved_request_is_marked() {
         learn();
         ByteBuffer plain = ByteBuffer.wrap(question().bytes());
-        assertThat(answerer.answer(plain, CLIENT, ticker::nanos).wantsSequel()).isFalse();
+        assertThat(answerer.respond(plain, CLIENT, ticker::nanos).wantsSequel()).isFalse();
         ByteBuffer packet = ByteBuffer.wrap(questionAbout(5).bytes());
-        NtpResponder.Outcome outcome = answerer.answer(packet, CLIENT, () -> ticker.nanos() - 1_000);
+        NtpResponder.Outcome outcome = answerer.respond(packet, CLIENT, () -> ticker.nanos() - 1_000);
         assertThat(outcome.wantsSequel()).isTrue();
         assertThat(outcome.mark()).isEqualTo(NtpTime.ofUnix(time.unixNanosAt(ticker.nanos() - 1_000)));
         assertThat(NtpPacket.read(packet).receive()).isEqualTo(outcome.mark());
     }
 
     @Test
-    void it_remembers_so_many_answers_and_no_more() {
+    void stored_transmit_times_are_bounded() {
         InterleavedTimestamps sequels = new InterleavedTimestamps();
-        for (long mark = 0; mark <= InterleavedTimestamps.ANSWERS_MAX; mark++) {
+        for (long mark = 0; mark <= InterleavedTimestamps.RESPONSES_MAX; mark++) {
             sequels.keep(mark, mark + 1);
         }
         assertThat(sequels.take(0)).isEmpty();
@@ -119,31 +120,32 @@ class NtpResponderTest {
         assertThat(sequels.take(1)).isEmpty();
     }
 
-    /** As one who asks in interleaved mode. */
+    /** An interleaved request. */
     private static NtpPacket questionAbout(long mark) {
         return new NtpPacket(Leap.NONE, NtpPacket.VERSION, NtpPacket.MODE_CLIENT, 0, 6, 0, 0, 0, 0, 0, mark, 98, 99);
     }
 
     @Test
-    void who_proves_a_question_gets_an_answer_that_is_proved() {
+    void an_authenticated_request_gets_an_authenticated_response() {
         learn();
         NtpRequest question = new NtpRequest(77, new PacketAuthenticator.ByKey(KEY));
         ByteBuffer packet = roomy(question.packet());
-        assertThat(answerer.answer(packet, CLIENT, ticker::nanos).grant()).isEqualTo(ClientRateLimit.Grant.ANSWER);
+        assertThat(answerer.respond(packet, CLIENT, ticker::nanos).grant()).isEqualTo(ClientRateLimit.Grant.ANSWER);
         assertThat(packet.remaining()).isEqualTo(question.packet().length);
         assertThat(question.read(packet, new NtpRequest.Stamps(0, 1_000_000, 0, false)))
-                .isInstanceOf(Reply.Answer.class);
+                .isInstanceOf(Reply.Response.class);
     }
 
     @Test
-    void a_wrong_proof_gets_no_answer() {
+    void an_invalid_mac_gets_no_response() {
         learn();
         byte[] wrong = new NtpRequest(77, new PacketAuthenticator.ByKey(KEY)).packet();
         wrong[wrong.length - 1]++;
-        assertThat(answerer.answer(roomy(wrong), CLIENT, ticker::nanos).grant()).isEqualTo(ClientRateLimit.Grant.SILENCE);
+        assertThat(answerer.respond(roomy(wrong), CLIENT, ticker::nanos).grant())
+                .isEqualTo(ClientRateLimit.Grant.SILENCE);
         SharedKey unknown = SharedKey.parse("8 SHA1 letters");
         byte[] stranger = new NtpRequest(77, new PacketAuthenticator.ByKey(unknown)).packet();
-        assertThat(answerer.answer(roomy(stranger), CLIENT, ticker::nanos).grant())
+        assertThat(answerer.respond(roomy(stranger), CLIENT, ticker::nanos).grant())
                 .isEqualTo(ClientRateLimit.Grant.SILENCE);
     }
 
@@ -152,7 +154,7 @@ class NtpResponderTest {
     }
 
     @Test
-    void only_questions_of_clients_are_answered() {
+    void only_client_requests_are_answered() {
         for (int mode = 0; mode < 8; mode++) {
             assertThat(answerTo(question(NtpPacket.VERSION, mode)).isPresent())
                     .as("mode %d", mode)
@@ -161,30 +163,30 @@ class NtpResponderTest {
     }
 
     @Test
-    void each_version_up_to_ours_is_answered_in_itself() {
+    void the_response_has_the_version_of_the_request() {
         for (int version = 0; version < 8; version++) {
             ticker.advance(Duration.ofSeconds(1));
-            Optional<NtpPacket> answer = answerTo(question(version, NtpPacket.MODE_CLIENT));
-            assertThat(answer.isPresent()).as("version %d", version).isEqualTo(version >= 1 && version <= 4);
+            Optional<NtpPacket> response = answerTo(question(version, NtpPacket.MODE_CLIENT));
+            assertThat(response.isPresent()).as("version %d", version).isEqualTo(version >= 1 && version <= 4);
             int expected = version;
-            answer.ifPresent(packet -> assertThat(packet.version()).isEqualTo(expected));
+            response.ifPresent(packet -> assertThat(packet.version()).isEqualTo(expected));
         }
     }
 
     @Test
-    void strangers_hear_nothing() {
+    void clients_that_are_not_allowed_get_no_response() {
         ByteBuffer packet = ByteBuffer.wrap(question().bytes());
-        assertThat(answerer.answer(packet, address("11.0.0.7"), ticker::nanos).grant())
+        assertThat(answerer.respond(packet, address("11.0.0.7"), ticker::nanos).grant())
                 .isEqualTo(ClientRateLimit.Grant.SILENCE);
     }
 
     @Test
-    void who_asks_too_often_is_told_once_a_second() {
+    void a_rate_limited_client_gets_one_kiss_per_second() {
         for (int i = 0; i < PER_SECOND; i++) {
             assertThat(answerTo(question()).orElseThrow().reference()).isZero();
         }
         NtpPacket refusal = answerTo(question()).orElseThrow();
-        assertThat(NtpRequest.letters(refusal.reference())).isEqualTo("RATE");
+        assertThat(NtpPacket.letters(refusal.reference())).isEqualTo("RATE");
         assertThat(refusal.stratum()).isZero();
         assertThat(refusal.origin()).isEqualTo(question().transmit());
         assertThat(answerTo(question())).isEmpty();
@@ -195,23 +197,23 @@ class NtpResponderTest {
     }
 
     @Test
-    void no_packet_breaks_it_and_no_answer_is_longer_than_its_question() {
+    void no_packet_breaks_it_and_no_response_is_longer_than_its_request() {
         learn();
         SeededRandomness randomness = new SeededRandomness(6);
         byte[] good = question().bytes();
-        int answers = 0;
+        int responses = 0;
         for (int i = 0; i < PACKETS; i++) {
             ByteBuffer packet = ByteBuffer.wrap(damaged(good, randomness));
             int length = packet.remaining();
             ticker.advance(Duration.ofMillis(1));
-            if (answerer.answer(packet, address(randomness), ticker::nanos).grant() != ClientRateLimit.Grant.SILENCE) {
-                answers++;
+            if (answerer.respond(packet, address(randomness), ticker::nanos).grant() != ClientRateLimit.Grant.SILENCE) {
+                responses++;
                 assertThat(packet.remaining())
                         .isGreaterThanOrEqualTo(NtpPacket.BYTES)
                         .isLessThanOrEqualTo(length);
             }
         }
-        assertThat(answers).isBetween(PACKETS / 100, PACKETS - PACKETS / 100);
+        assertThat(responses).isBetween(PACKETS / 100, PACKETS - PACKETS / 100);
     }
 
     private static byte[] damaged(byte[] good, SeededRandomness randomness) {
@@ -236,7 +238,7 @@ class NtpResponderTest {
         Exchange.Upstream upstream = new Exchange.Upstream(3, Leap.NONE, ROOT_DELAY, 1_000_000, -20, 1);
         Exchange exchange =
                 new Exchange(ticker.nanos() - 500_000, now - 250_000, now - 250_000, ticker.nanos(), 0, upstream);
-        time.heard(time.servers().getFirst(), address("192.0.2.1"), new Reply.Answer(exchange, false));
+        time.received(time.servers().getFirst(), address("192.0.2.1"), new Reply.Response(exchange, false));
     }
 
     private static NtpPacket question() {
@@ -249,7 +251,8 @@ class NtpResponderTest {
 
     private Optional<NtpPacket> answerTo(NtpPacket question) {
         ByteBuffer packet = ByteBuffer.wrap(question.bytes());
-        ClientRateLimit.Grant grant = answerer.answer(packet, CLIENT, ticker::nanos).grant();
+        ClientRateLimit.Grant grant =
+                answerer.respond(packet, CLIENT, ticker::nanos).grant();
         return grant == ClientRateLimit.Grant.SILENCE ? Optional.empty() : Optional.of(NtpPacket.read(packet));
     }
 }

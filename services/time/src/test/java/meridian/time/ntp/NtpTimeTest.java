@@ -14,7 +14,7 @@ class NtpTimeTest {
     private static final long YEAR_2100 = 4_102_444_800_000_000_000L;
 
     @Test
-    void there_and_back_it_loses_less_than_a_nanosecond() {
+    void a_round_trip_loses_less_than_a_nanosecond() {
         Property.forAll(
                 Gen.longs(0, YEAR_2100),
                 nanos -> assertThat(NtpTime.toUnix(NtpTime.ofUnix(nanos))).isBetween(nanos - 1, nanos));
@@ -23,7 +23,7 @@ class NtpTimeTest {
     @ParameterizedTest
     @ValueSource(
             strings = {"1970-01-01T00:00:00Z", "2036-02-07T06:28:15Z", "2036-02-07T06:28:16Z", "2103-12-31T00:00:00Z"})
-    void the_numbers_begin_anew_in_2036_and_are_understood_all_the_same(String when) {
+    void the_era_rollover_in_2036_is_handled(String when) {
         long nanos = TimeUnit.SECONDS.toNanos(Instant.parse(when).getEpochSecond());
         assertThat(NtpTime.toUnix(NtpTime.ofUnix(nanos))).isEqualTo(nanos);
     }
@@ -36,7 +36,7 @@ class NtpTimeTest {
     }
 
     @Test
-    void how_wrong_something_may_be_is_never_understated() {
+    void error_bounds_are_rounded_up() {
         Property.forAll(
                 Gen.longs(0, TimeUnit.SECONDS.toNanos(65_535)),
                 nanos -> assertThat(NtpTime.shortToNanos(NtpTime.nanosToShort(nanos)))
@@ -44,7 +44,7 @@ class NtpTimeTest {
     }
 
     @Test
-    void what_does_not_fit_is_as_much_as_fits() {
+    void large_values_saturate() {
         long most = NtpTime.shortToNanos(-1);
         assertThat(NtpTime.shortToNanos(NtpTime.nanosToShort(Long.MAX_VALUE))).isEqualTo(most);
         assertThat(most).isGreaterThan(TimeUnit.SECONDS.toNanos(65_535));

@@ -20,9 +20,9 @@ import org.junit.jupiter.api.Test;
 class PoolTest {
     private static final Address NAME = new Address("pool.example", TimeConfig.NTP_PORT);
     private static final Reply DENIED = new Reply.Kiss("DENY");
-    private static final Reply GONE = new Reply.Unreachable("nobody listens there");
+    private static final Reply GONE = new Reply.Unreachable("the port is unreachable");
     private static final Reply GOOD =
-            new Reply.Answer(new Exchange(0, 0, 0, 0, 0, new Exchange.Upstream(1, Leap.NONE, 0, 0, -20, 0)), false);
+            new Reply.Response(new Exchange(0, 0, 0, 0, 0, new Exchange.Upstream(1, Leap.NONE, 0, 0, -20, 0)), false);
 
     private List<String> known = List.of("10.0.0.1", "10.0.0.2", "10.0.0.3");
     private final Set<InetAddress> taken = new HashSet<>();
@@ -33,23 +33,24 @@ class PoolTest {
     }
 
     @Test
-    void no_two_ask_the_same_server() throws Exception {
-        assertThat(Stream.of(asked(), asked(), asked())).containsExactly("10.0.0.1", "10.0.0.2", "10.0.0.3");
-        assertThatThrownBy(this::asked)
+    void no_server_is_used_twice() throws Exception {
+        assertThat(Stream.of(requested(), requested(), requested()))
+                .containsExactly("10.0.0.1", "10.0.0.2", "10.0.0.3");
+        assertThatThrownBy(this::requested)
                 .isInstanceOf(IOException.class)
                 .hasMessage("pool.example has no other servers at the moment");
         known = List.of("10.0.0.2", "10.0.0.4", "10.0.0.5");
-        assertThat(asked()).isEqualTo("10.0.0.4");
-        assertThat(asked(new PoolContact(pool())))
+        assertThat(requested()).isEqualTo("10.0.0.4");
+        assertThat(requested(new PoolContact(pool())))
                 .as("nor the one that another pool has, too")
                 .isEqualTo("10.0.0.5");
     }
 
-    private String asked() throws IOException {
-        return asked(new PoolContact(pool));
+    private String requested() throws IOException {
+        return requested(new PoolContact(pool));
     }
 
-    private static String asked(PoolContact contact) throws IOException {
+    private static String requested(PoolContact contact) throws IOException {
         return contact.next().server().getAddress().getHostAddress();
     }
 
@@ -57,8 +58,8 @@ class PoolTest {
     void a_server_that_answers_is_asked_again() throws Exception {
         PoolContact contact = new PoolContact(pool);
         for (int i = 0; i < 3 * PoolContact.FAILURES_MAX; i++) {
-            assertThat(asked(contact)).isEqualTo("10.0.0.1");
-            assertThat(contact.heard(i % 2 == 0 ? GOOD : new Reply.Silence(), false))
+            assertThat(requested(contact)).isEqualTo("10.0.0.1");
+            assertThat(contact.received(i % 2 == 0 ? GOOD : new Reply.Silence(), false))
                     .isFalse();
         }
     }
@@ -69,45 +70,45 @@ class PoolTest {
             taken.clear();
             PoolContact contact = new PoolContact(pool());
             for (int i = 1; i < PoolContact.FAILURES_MAX; i++) {
-                assertThat(asked(contact)).isEqualTo("10.0.0.1");
-                assertThat(contact.heard(reply, true)).isFalse();
+                assertThat(requested(contact)).isEqualTo("10.0.0.1");
+                assertThat(contact.received(reply, true)).isFalse();
             }
-            assertThat(contact.heard(reply, true)).isTrue();
-            assertThat(asked(contact)).isEqualTo("10.0.0.2");
+            assertThat(contact.received(reply, true)).isTrue();
+            assertThat(requested(contact)).isEqualTo("10.0.0.2");
         }
     }
 
     @Test
-    void one_that_wants_no_questions_is_replaced_at_once() throws Exception {
+    void a_server_that_denies_access_is_replaced_at_once() throws Exception {
         PoolContact contact = new PoolContact(pool);
-        asked(contact);
-        assertThat(contact.heard(DENIED, false)).isTrue();
-        assertThat(asked(contact)).isEqualTo("10.0.0.2");
-        assertThat(contact.heard(GONE, false)).isTrue();
-        assertThat(asked(contact)).isEqualTo("10.0.0.3");
+        requested(contact);
+        assertThat(contact.received(DENIED, false)).isTrue();
+        assertThat(requested(contact)).isEqualTo("10.0.0.2");
+        assertThat(contact.received(GONE, false)).isTrue();
+        assertThat(requested(contact)).isEqualTo("10.0.0.3");
     }
 
     @Test
     void where_there_is_no_other_it_stays() throws Exception {
         known = List.of("10.0.0.1");
         PoolContact contact = new PoolContact(pool);
-        asked(contact);
-        assertThat(contact.heard(GONE, false)).isFalse();
-        assertThat(asked(contact)).isEqualTo("10.0.0.1");
+        requested(contact);
+        assertThat(contact.received(GONE, false)).isFalse();
+        assertThat(requested(contact)).isEqualTo("10.0.0.1");
         known = List.of("10.0.0.1", "10.0.0.9");
-        assertThat(contact.heard(GONE, false)).isTrue();
-        assertThat(asked(contact)).isEqualTo("10.0.0.9");
+        assertThat(contact.received(GONE, false)).isTrue();
+        assertThat(requested(contact)).isEqualTo("10.0.0.9");
     }
 
     @Test
-    void one_that_wants_no_questions_gets_none_even_if_there_is_no_other() throws Exception {
+    void a_server_that_denies_access_is_dropped_even_without_a_replacement() throws Exception {
         known = List.of("10.0.0.1");
         PoolContact contact = new PoolContact(pool);
-        asked(contact);
-        assertThat(contact.heard(DENIED, false)).isTrue();
+        requested(contact);
+        assertThat(contact.received(DENIED, false)).isTrue();
         assertThatThrownBy(contact::next).hasMessage("pool.example has no other servers at the moment");
         known = List.of("10.0.0.1", "10.0.0.9");
-        assertThat(asked(contact)).isEqualTo("10.0.0.9");
+        assertThat(requested(contact)).isEqualTo("10.0.0.9");
     }
 
     @Test
@@ -115,14 +116,14 @@ class PoolTest {
         PoolContact contact = new PoolContact(pool);
         for (int i = 0; i < 3 * Pool.REFUSED_MOST; i++) {
             known = List.of("10.0.1." + i);
-            asked(contact);
-            contact.heard(DENIED, false);
+            requested(contact);
+            contact.received(DENIED, false);
         }
         assertThat(taken).hasSize(Pool.REFUSED_MOST);
     }
 
     @Test
-    void a_name_that_nobody_knows_is_told() {
+    void an_unresolvable_name_is_reported() {
         Pool unknown = new Pool(
                 NAME,
                 host -> {

@@ -14,7 +14,7 @@ class SharedKeysTest {
     private static final String SECRET = "000102030405060708090a0b0c0d0e0f";
 
     @Test
-    void a_file_as_chrony_has_it_is_read() {
+    void a_chrony_key_file_is_parsed() {
         SharedKeys keys = SharedKeys.parse("""
                 # made by chronyc keygen
                 1 MD5 letters
@@ -41,7 +41,7 @@ class SharedKeysTest {
                 "7 AES128 HEX:" + SECRET + "x",
                 "7 AES128 HEX:" + SECRET + "\n7 AES128 HEX:" + SECRET
             })
-    void what_is_wrong_is_told_without_the_secret(String text) {
+    void errors_are_reported_without_the_secret(String text) {
         assertThatThrownBy(() -> SharedKeys.parse(text))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageStartingWith("line ")
@@ -50,7 +50,7 @@ class SharedKeysTest {
 
     @ParameterizedTest
     @CsvSource({"AES128, 16, 16", "MD5, 16, 16", "SHA1, 20, 20", "SHA256, 20, 32", "SHA384, 20, 48", "SHA512, 20, 64"})
-    void a_packet_is_proved_by_whoever_has_the_key(String algorithm, int proof, int whole) {
+    void a_packet_is_authenticated_with_the_key(String algorithm, int proof, int whole) {
         SharedKey key = SharedKey.parse("7 " + algorithm + " HEX:" + SECRET);
         SharedKey other = SharedKey.parse("7 " + algorithm + " HEX:" + SECRET.replace("0f", "0e"));
         byte[] header = new NtpRequest(5).packet();
@@ -67,7 +67,7 @@ class SharedKeysTest {
                 .array();
         PacketMac of3 = PacketMac.read(behindHeader(long3), 3).orElseThrow();
         assertThat(of3.isOf(header, key)).as("version 3 does not shorten").isTrue();
-        assertThat(of3.answer(header, key)).isEqualTo(long3);
+        assertThat(of3.respond(header, key)).isEqualTo(long3);
         assertThat(PacketMac.read(behindHeader(long3), NtpPacket.VERSION).isPresent())
                 .isEqualTo(whole == proof);
     }
@@ -77,20 +77,20 @@ class SharedKeysTest {
     }
 
     @Test
-    void two_hundred_and_fifty_six_bits_of_aes_take_a_secret_as_long() {
+    void aes256_needs_a_256_bit_secret() {
         assertThat(SharedKey.parse("7 AES256 HEX:" + SECRET + SECRET)).hasToString("key 7 (AES256)");
         assertThatThrownBy(() -> SharedKey.parse("7 AES256 HEX:" + SECRET)).hasMessageContaining("16 bytes");
     }
 
     @Test
-    void an_answer_without_the_right_proof_is_foreign() {
+    void a_response_without_a_valid_mac_is_foreign() {
         SharedKey key = SharedKey.parse("7 AES128 HEX:" + SECRET);
         NtpRequest question = new NtpRequest(5, new PacketAuthenticator.ByKey(key));
-        NtpPacket asked = NtpPacket.read(ByteBuffer.wrap(question.packet()));
-        byte[] answer = ScriptedServer.answer(asked, 0).bytes();
-        assertThat(read(question, PacketMac.seal(answer, key))).isInstanceOf(Reply.Answer.class);
-        assertThat(read(question, answer).complaint()).contains("it is not proved with key 7 (AES128)");
-        byte[] forged = PacketMac.seal(answer, key);
+        NtpPacket requested = NtpPacket.read(ByteBuffer.wrap(question.packet()));
+        byte[] response = ScriptedServer.respond(requested, 0).bytes();
+        assertThat(read(question, PacketMac.seal(response, key))).isInstanceOf(Reply.Response.class);
+        assertThat(read(question, response).errorMessage()).contains("it is not authenticated with key 7 (AES128)");
+        byte[] forged = PacketMac.seal(response, key);
         forged[1]++;
         assertThat(read(question, forged)).isInstanceOf(Reply.Foreign.class);
     }

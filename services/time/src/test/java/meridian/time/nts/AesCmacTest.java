@@ -21,7 +21,7 @@ class AesCmacTest {
         "603deb1015ca71be2b73aef0857d77811f352c073b6108d72d9810a30914dff4, 0, 028962f61b7bf89efc6b551f4667d983",
         "603deb1015ca71be2b73aef0857d77811f352c073b6108d72d9810a30914dff4, 16, 28a7023f452e8f82bd4bf28d8c37c35c"
     })
-    void it_is_what_others_make_of_the_same(String key, int bytes, String mac) {
+    void it_matches_the_test_vectors(String key, int bytes, String mac) {
         byte[] message = HEX.parseHex(MESSAGE.substring(0, 2 * bytes));
         assertThat(AesCmac.mac(HEX.parseHex(key), message)).isEqualTo(HEX.parseHex(mac));
     }

@@ -16,7 +16,7 @@ class AesSivTest {
     private static final byte[] SEALED = hex("85632d07c6e8f37f950acd320a2ecc9340c02b9690c4dc04daef7f6afe5c");
 
     @Test
-    void what_is_said_openly_is_proved_too() {
+    void associated_data_is_authenticated() {
         assertThat(SHORT.seal(SECRET, List.of(OPEN))).isEqualTo(SEALED);
         assertThat(SHORT.open(SEALED, List.of(OPEN)))
                 .hasValueSatisfying(secret -> assertThat(secret).isEqualTo(SECRET));
@@ -36,7 +36,7 @@ class AesSivTest {
     }
 
     @Test
-    void nothing_may_be_another_bit() {
+    void every_bit_flip_is_detected() {
         for (int bit = 0; bit < SEALED.length * Byte.SIZE; bit++) {
             byte[] other = SEALED.clone();
             other[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);

@@ -25,8 +25,8 @@ class NtsAuthenticatorTest {
     private static final byte[] NONCE = new byte[16];
     private static final NtpRequest.Stamps STAMPS = new NtpRequest.Stamps(10_000, 60_000, 7, true);
 
-    private final AesSiv ours = new AesSiv(filled(AesSiv.KEY_BYTES, 1));
-    private final AesSiv theirs = new AesSiv(filled(AesSiv.KEY_BYTES, 2));
+    private final AesSiv local = new AesSiv(filled(AesSiv.KEY_BYTES, 1));
+    private final AesSiv remote = new AesSiv(filled(AesSiv.KEY_BYTES, 2));
     private final byte[] unique = filled(NtsAuthenticator.UNIQUE_BYTES, 3);
     private final NtsGrant grant = grant(8);
 
@@ -35,7 +35,7 @@ class NtsAuthenticatorTest {
         for (int i = 0; i < cookies; i++) {
             some.add(filled(COOKIE_BYTES, 10 + i));
         }
-        return new NtsGrant(TimeConfig.Server.parse("127.0.0.1").address(), ours, theirs, some);
+        return new NtsGrant(TimeConfig.Server.parse("127.0.0.1").address(), local, remote, some);
     }
 
     private static byte[] filled(int length, int value) {
@@ -49,18 +49,18 @@ class NtsAuthenticatorTest {
     }
 
     @Test
-    void a_question_spends_a_cookie_and_is_proved_with_our_key() {
+    void a_request_uses_a_cookie_and_is_authenticated_with_our_key() {
         byte[] packet = question(grant).packet();
         assertThat(types(packet)).containsExactly(UNIQUE, COOKIE, AUTHENTICATOR);
         int authenticator = packet.length - 40;
         byte[] sealed = Arrays.copyOfRange(packet, packet.length - 16, packet.length);
-        assertThat(ours.open(sealed, List.of(Arrays.copyOf(packet, authenticator), NONCE)))
+        assertThat(local.open(sealed, List.of(Arrays.copyOf(packet, authenticator), NONCE)))
                 .isPresent();
         assertThat(grant.missing()).isEqualTo(1);
     }
 
     @Test
-    void it_has_room_for_as_many_cookies_as_are_missing() {
+    void a_request_has_placeholders_for_the_missing_cookies() {
         assertThat(types(question(grant(5)).packet()))
                 .filteredOn(type -> type == PLACEHOLDER)
                 .hasSize(3);
@@ -81,18 +81,18 @@ class NtsAuthenticatorTest {
     }
 
     @Test
-    void an_answer_with_its_proof_brings_new_cookies() {
-        Reply reply = read(question(grant), answer(unique, theirs, 2));
-        assertThat(reply).isInstanceOf(Reply.Answer.class);
+    void an_authenticated_response_brings_new_cookies() {
+        Reply reply = read(question(grant), respond(unique, remote, 2));
+        assertThat(reply).isInstanceOf(Reply.Response.class);
         assertThat(grant.missing()).isZero();
     }
 
     @Test
-    void no_bit_of_an_answer_can_be_another() {
+    void every_bit_flip_in_a_response_is_detected() {
         NtpRequest question = question(grant);
-        byte[] answer = answer(unique, theirs, 1);
-        for (int bit = 0; bit < answer.length * Byte.SIZE; bit++) {
-            byte[] other = answer.clone();
+        byte[] response = respond(unique, remote, 1);
+        for (int bit = 0; bit < response.length * Byte.SIZE; bit++) {
+            byte[] other = response.clone();
             other[bit / Byte.SIZE] ^= (byte) (1 << bit % Byte.SIZE);
             assertThat(read(question, other)).as("bit %d", bit).isInstanceOf(Reply.Foreign.class);
         }
@@ -100,13 +100,13 @@ class NtsAuthenticatorTest {
     }
 
     @Test
-    void an_answer_to_another_question_or_by_another_key_is_nobodys() {
+    void a_response_to_another_request_or_with_another_key_is_refused() {
         NtpRequest question = question(grant);
-        assertThat(read(question, answer(filled(NtsAuthenticator.UNIQUE_BYTES, 4), theirs, 1)))
+        assertThat(read(question, respond(filled(NtsAuthenticator.UNIQUE_BYTES, 4), remote, 1)))
                 .isInstanceOf(Reply.Foreign.class);
-        assertThat(read(question, answer(unique, ours, 1))).isInstanceOf(Reply.Foreign.class);
-        byte[] bare = Arrays.copyOf(answer(unique, theirs, 1), NtpPacket.BYTES);
-        assertThat(read(question, bare).complaint()).endsWith("it is not proved");
+        assertThat(read(question, respond(unique, local, 1))).isInstanceOf(Reply.Foreign.class);
+        byte[] bare = Arrays.copyOf(respond(unique, remote, 1), NtpPacket.BYTES);
+        assertThat(read(question, bare).errorMessage()).endsWith("it is not authenticated");
     }
 
     @Test
@@ -114,9 +114,9 @@ class NtsAuthenticatorTest {
     void a_million_packets_of_any_kind_do_not_break_it() {
         SeededRandomness randomness = new SeededRandomness(3);
         NtpRequest question = question(grant);
-        byte[] answer = answer(unique, theirs, 2);
+        byte[] response = respond(unique, remote, 2);
         for (int i = 0; i < MILLION; i++) {
-            byte[] packet = Arrays.copyOf(answer, NtpPacket.BYTES + randomness.nextInt(answer.length));
+            byte[] packet = Arrays.copyOf(response, NtpPacket.BYTES + randomness.nextInt(response.length));
             for (int j = randomness.nextInt(4); j >= 0; j--) {
                 int at = randomness.chance(0.5)
                         ? NtpPacket.BYTES + randomness.nextInt(packet.length - NtpPacket.BYTES + 1) - 1
@@ -125,7 +125,7 @@ class NtsAuthenticatorTest {
             }
             if (!(read(question, packet) instanceof Reply.Foreign)) {
                 int proved = NtpPacket.BYTES + Integer.BYTES + NtsAuthenticator.UNIQUE_BYTES;
-                assertThat(Arrays.copyOf(packet, proved)).isEqualTo(Arrays.copyOf(answer, proved));
+                assertThat(Arrays.copyOf(packet, proved)).isEqualTo(Arrays.copyOf(response, proved));
             }
             assertThat(grant.missing()).isBetween(0, 1);
         }
@@ -135,13 +135,13 @@ class NtsAuthenticatorTest {
         return question.read(ByteBuffer.wrap(packet), STAMPS);
     }
 
-    private static byte[] answer(byte[] unique, AesSiv key, int cookies) {
+    private static byte[] respond(byte[] unique, AesSiv key, int cookies) {
         ByteBuffer hidden = ByteBuffer.allocate(1_000);
         for (int i = 0; i < cookies; i++) {
             NtsAuthenticator.put(hidden, COOKIE, filled(COOKIE_BYTES, 50 + i));
         }
         ByteBuffer packet = ByteBuffer.allocate(2_000)
-                .put(ScriptedServer.answer(NtpPacket.read(ByteBuffer.wrap(new NtpRequest(77).packet())), 0)
+                .put(ScriptedServer.respond(NtpPacket.read(ByteBuffer.wrap(new NtpRequest(77).packet())), 0)
                         .bytes());
         NtsAuthenticator.put(packet, UNIQUE, unique);
         byte[] open = Arrays.copyOf(packet.array(), packet.position());

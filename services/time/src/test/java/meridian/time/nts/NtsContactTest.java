@@ -43,14 +43,14 @@ class NtsContactTest {
     }
 
     @Test
-    void no_two_questions_are_alike() throws IOException {
+    void no_two_requests_are_alike() throws IOException {
         byte[] header = new NtpRequest(1).packet();
         assertThat(contact.next().proof().prove(header))
                 .isNotEqualTo(contact.next().proof().prove(header));
     }
 
     @Test
-    void a_server_that_gives_no_keys_is_asked_more_and_more_rarely() {
+    void a_failing_key_exchange_backs_off() {
         refusal = "it is full";
         int seconds = 100_000;
         for (int i = 0; i < seconds; i++) {
@@ -61,17 +61,17 @@ class NtsContactTest {
     }
 
     @Test
-    void keys_that_prove_nothing_are_replaced_but_not_all_the_time() throws IOException {
+    void unusable_keys_are_replaced_with_backoff() throws IOException {
         contact.next();
-        contact.heard(new Reply.Kiss("RATE"), false);
+        contact.received(new Reply.Kiss("RATE"), false);
         now += Duration.ofMinutes(1).toNanos();
         for (int i = 0; i < 3; i++) {
-            contact.heard(new Reply.Silence(), false);
+            contact.received(new Reply.Silence(), false);
         }
         contact.next();
         assertThat(exchanges).isEqualTo(2);
         for (int i = 0; i < 3; i++) {
-            contact.heard(new Reply.Silence(), false);
+            contact.received(new Reply.Silence(), false);
         }
         assertThatThrownBy(contact::next).hasMessage("it does not answer with the keys that it gave us");
         assertThat(exchanges).isEqualTo(2);

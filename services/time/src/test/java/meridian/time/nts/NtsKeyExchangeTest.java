@@ -45,17 +45,17 @@ class NtsKeyExchangeTest {
     private static final Duration LITTLE_TIMEOUT = Duration.ofMillis(500);
 
     @Test
-    void both_sides_make_the_same_keys() throws Exception {
+    void both_sides_derive_the_same_keys() throws Exception {
         Server server = new Server("ntske/1", out -> out.write(GOOD));
         NtsGrant grant = exchange(server.authorities(), TIMEOUT).with(server.address());
         assertThat(grant.server()).isEqualTo(new Address("127.0.0.1", 123));
         assertThat(grant.take()).hasValueSatisfying(cookie -> assertThat(cookie).containsExactly(1, 2, 3, 4));
         ExtendedSSLSession session = server.session.get();
         byte[] sealed = key(session, 0).seal(new byte[] {7}, List.of());
-        assertThat(grant.ours().open(sealed, List.of())).isPresent();
-        assertThat(grant.theirs().open(sealed, List.of())).isEmpty();
+        assertThat(grant.local().open(sealed, List.of())).isPresent();
+        assertThat(grant.remote().open(sealed, List.of())).isEmpty();
         byte[] back = key(session, 1).seal(new byte[] {7}, List.of());
-        assertThat(grant.theirs().open(back, List.of())).isPresent();
+        assertThat(grant.remote().open(back, List.of())).isPresent();
     }
 
     private static AesSiv key(ExtendedSSLSession session, int direction) throws IOException {
@@ -65,22 +65,22 @@ class NtsKeyExchangeTest {
     }
 
     @Test
-    void a_server_that_nobody_vouches_for_is_refused() throws Exception {
+    void an_untrusted_server_is_refused() throws Exception {
         Server server = new Server("ntske/1", out -> out.write(GOOD));
         assertThatThrownBy(() -> exchange(Authorities.known(), TIMEOUT).with(server.address()))
                 .isInstanceOf(IOException.class);
     }
 
     @Test
-    void a_server_of_something_else_is_refused() throws Exception {
+    void a_server_of_another_protocol_is_refused() throws Exception {
         Server server = new Server("http/1.1", out -> out.write(GOOD));
         assertThatThrownBy(() -> exchange(server.authorities(), TIMEOUT).with(server.address()))
                 .isInstanceOf(IOException.class);
     }
 
     @Test
-    void an_answer_that_breaks_off_or_does_not_come_or_never_ends_is_given_up() throws Exception {
-        assertGivenUp(TIMEOUT, out -> out.write(GOOD, 0, GOOD.length - 4), "breaks off");
+    void a_truncated_missing_or_endless_response_fails() throws Exception {
+        assertGivenUp(TIMEOUT, out -> out.write(GOOD, 0, GOOD.length - 4), "is truncated");
         assertGivenUp(LITTLE_TIMEOUT, out -> sleep(), "");
         assertGivenUp(
                 LITTLE_TIMEOUT,

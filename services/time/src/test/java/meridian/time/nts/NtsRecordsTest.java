@@ -21,7 +21,7 @@ class NtsRecordsTest {
     private static final String END = "80000000";
 
     @Test
-    void ntp_proved_by_the_algorithm_that_all_have_is_asked_for() {
+    void the_request_is_for_ntp_with_the_mandatory_algorithm() {
         assertThat(HexFormat.of().formatHex(NtsRecords.request())).isEqualTo(NTP + SIV + END);
     }
 
@@ -39,14 +39,14 @@ class NtsRecordsTest {
     }
 
     @Test
-    void more_cookies_than_are_asked_for_are_left() throws IOException {
+    void surplus_cookies_are_ignored() throws IOException {
         assertThat(read(NTP + SIV + COOKIE.repeat(9) + END).cookies()).hasSize(8);
     }
 
     @Test
-    void what_is_not_known_and_not_needed_is_passed_over() throws IOException {
+    void unknown_non_critical_records_are_ignored() throws IOException {
         assertThat(read(NTP + SIV + "1234000155" + COOKIE + END).cookies()).hasSize(1);
-        assertRefused(NTP + SIV + "9234000155" + COOKIE + END, "needs something that is not known, record 4660");
+        assertRefused(NTP + SIV + "9234000155" + COOKIE + END, "has an unknown critical record 4660");
     }
 
     @Test
@@ -58,13 +58,13 @@ class NtsRecordsTest {
         assertRefused(NTP + SIV + END, "no cookies");
         assertRefused(NTP + SIV + "00050000" + END, "a cookie of 0 bytes");
         assertRefused(NTP + SIV + "00050101" + "00".repeat(257) + END, "a cookie of 257 bytes");
-        assertRefused(NTP + SIV + COOKIE + "80060001ff" + END, "sends us to where nobody can be");
-        assertRefused(NTP + SIV + COOKIE + "800700020000" + END, "sends us to where nobody can be, port 0");
-        assertRefused(NTP + SIV + COOKIE, "breaks off");
+        assertRefused(NTP + SIV + COOKIE + "80060001ff" + END, "redirects to an invalid port");
+        assertRefused(NTP + SIV + COOKIE + "800700020000" + END, "redirects to an invalid port 0");
+        assertRefused(NTP + SIV + COOKIE, "is truncated");
     }
 
     @Test
-    void it_is_known_when_all_of_it_is_there() {
+    void a_complete_response_is_detected() {
         byte[] whole = HexFormat.of().parseHex(NTP + SIV + COOKIE + END);
         for (int length = 0; length < whole.length; length++) {
             assertThat(NtsRecords.isWhole(ByteBuffer.wrap(whole, 0, length))).isFalse();
@@ -78,13 +78,13 @@ class NtsRecordsTest {
         SeededRandomness randomness = new SeededRandomness(4);
         byte[] model = HexFormat.of().parseHex(NTP + SIV + COOKIE + "800600016e" + "800700020400" + END);
         for (int i = 0; i < MILLION; i++) {
-            byte[] answer = Arrays.copyOf(model, randomness.nextInt(model.length + 8));
-            for (int j = randomness.nextInt(5); j > 0 && answer.length > 0; j--) {
-                answer[randomness.nextInt(answer.length)] = (byte) randomness.nextInt(256);
+            byte[] response = Arrays.copyOf(model, randomness.nextInt(model.length + 8));
+            for (int j = randomness.nextInt(5); j > 0 && response.length > 0; j--) {
+                response[randomness.nextInt(response.length)] = (byte) randomness.nextInt(256);
             }
-            NtsRecords.isWhole(ByteBuffer.wrap(answer));
+            NtsRecords.isWhole(ByteBuffer.wrap(response));
             try {
-                assertThat(NtsRecords.read(ByteBuffer.wrap(answer), FALLBACK).cookies())
+                assertThat(NtsRecords.read(ByteBuffer.wrap(response), FALLBACK).cookies())
                         .hasSizeBetween(1, 8);
             } catch (IOException e) {
                 assertThat(e).hasMessageMatching("[ -~]*");
@@ -92,8 +92,8 @@ class NtsRecordsTest {
         }
     }
 
-    private static void assertRefused(String answer, String why) {
-        assertThatThrownBy(() -> read(answer)).isInstanceOf(IOException.class).hasMessageContaining(why);
+    private static void assertRefused(String response, String why) {
+        assertThatThrownBy(() -> read(response)).isInstanceOf(IOException.class).hasMessageContaining(why);
     }
 
     private static NtsRecords.Offer read(String hex) throws IOException {

@@ -38,7 +38,7 @@ class AnnounceTest {
     }
 
     @Test
-    void of_two_ways_of_one_length_the_lower_number_is_taken() {
+    void of_two_equally_long_paths_the_lower_identity_wins() {
         Announce low = sentBy(3);
         assertThat(low.isBetterThan(sentBy(4))).isTrue();
         assertThat(sentBy(4).isBetterThan(low)).isFalse();
@@ -50,7 +50,7 @@ class AnnounceTest {
     }
 
     @Test
-    void a_clock_says_how_wrong_it_is_by_a_code() {
+    void accuracy_is_announced_as_a_code() {
         assertThat(new ClockQuality(6, 0x21, 0).bound()).contains(Duration.ofNanos(100));
         assertThat(new ClockQuality(6, 0x30, 0).bound()).contains(Duration.ofSeconds(10));
         assertThat(new ClockQuality(6, 0x31, 0).bound()).isEmpty();
@@ -59,7 +59,7 @@ class AnnounceTest {
     }
 
     @Test
-    void a_clock_gets_worse_at_once_and_better_only_by_far() {
+    void quality_drops_at_once_and_improves_with_hysteresis() {
         ClockQuality first = within(1_100, ClockQuality.RECEIVER);
         assertThat(first.bound()).contains(Duration.ofNanos(2_500));
         ClockQuality hardlyBetter = within(900, first);

@@ -16,23 +16,23 @@ class ForeignMastersTest {
 
     @Test
     void a_clock_counts_once_it_was_heard_twice() {
-        foreigners.hear(announce(1, 0, 0), 0);
+        foreigners.receive(announce(1, 0, 0), 0);
         assertThat(foreigners.best(0)).isEmpty();
-        foreigners.hear(announce(1, 0, 0), 2 * SECOND);
+        foreigners.receive(announce(1, 0, 0), 2 * SECOND);
         assertThat(foreigners.best(2 * SECOND)).contains(announce(1, 0, 0));
     }
 
     @Test
     void a_clock_that_is_heard_too_rarely_does_not_count() {
-        foreigners.hear(announce(1, 0, 0), 0);
-        foreigners.hear(announce(1, 0, 0), 9 * SECOND);
+        foreigners.receive(announce(1, 0, 0), 0);
+        foreigners.receive(announce(1, 0, 0), 9 * SECOND);
         assertThat(foreigners.best(9 * SECOND)).isEmpty();
     }
 
     @Test
     void a_clock_that_falls_silent_is_gone_after_three_intervals() {
-        foreigners.hear(announce(1, 0, 0), 0);
-        foreigners.hear(announce(1, 0, 0), 2 * SECOND);
+        foreigners.receive(announce(1, 0, 0), 0);
+        foreigners.receive(announce(1, 0, 0), 2 * SECOND);
         assertThat(foreigners.best(8 * SECOND)).isPresent();
         assertThat(foreigners.best(8 * SECOND + 1)).isEmpty();
     }
@@ -40,9 +40,9 @@ class ForeignMastersTest {
     @Test
     void of_several_the_best_is_taken() {
         for (int i = 0; i < 2; i++) {
-            foreigners.hear(announce(7, 0, 0), 0);
-            foreigners.hear(announce(5, 0, 0), 0);
-            foreigners.hear(announce(6, 0, 0), 0);
+            foreigners.receive(announce(7, 0, 0), 0);
+            foreigners.receive(announce(5, 0, 0), 0);
+            foreigners.receive(announce(6, 0, 0), 0);
         }
         assertThat(foreigners.best(0)).contains(announce(5, 0, 0));
     }
@@ -50,20 +50,20 @@ class ForeignMastersTest {
     @Test
     void what_goes_round_in_circles_or_is_said_by_the_way_is_not_heard() {
         for (int i = 0; i < 2; i++) {
-            foreigners.hear(announce(1, 255, 0), 0);
-            foreigners.hear(announce(2, 0, Header.ALTERNATE), 0);
+            foreigners.receive(announce(1, 255, 0), 0);
+            foreigners.receive(announce(2, 0, Header.ALTERNATE), 0);
         }
         assertThat(foreigners.best(0)).isEmpty();
     }
 
     @Test
-    void of_very_many_those_heard_of_last_are_known() {
+    void the_most_recently_heard_clocks_are_kept() {
         for (int i = 0; i < 2; i++) {
-            foreigners.hear(announce(1, 0, 0), 0);
-            foreigners.hear(announce(2, 0, 0), 1);
+            foreigners.receive(announce(1, 0, 0), 0);
+            foreigners.receive(announce(2, 0, 0), 1);
         }
         for (int i = 0; i < ForeignMasters.MOST - 1; i++) {
-            foreigners.hear(announce(100 + i, 0, 0), 2 + i);
+            foreigners.receive(announce(100 + i, 0, 0), 2 + i);
         }
         assertThat(foreigners.best(20)).contains(announce(2, 0, 0));
     }

@@ -51,13 +51,13 @@ class MessageTest {
 
     @ParameterizedTest
     @MethodSource("messages")
-    void what_is_written_is_read(Message message) {
+    void messages_survive_a_round_trip(Message message) {
         assertThat(Message.read(ByteBuffer.wrap(message.bytes()))).contains(message);
     }
 
     @ParameterizedTest
     @MethodSource("messages")
-    void of_a_part_nothing_is_read(Message message) {
+    void a_truncated_message_is_not_parsed(Message message) {
         byte[] bytes = message.bytes();
         for (int length = 0; length < bytes.length; length++) {
             assertThat(Message.read(ByteBuffer.wrap(bytes, 0, length))).isEmpty();
@@ -65,7 +65,7 @@ class MessageTest {
     }
 
     @Test
-    void a_message_lies_in_the_packet_as_the_standard_says() {
+    void the_wire_format_matches_the_standard() {
         byte[] bytes = new FollowUp(new Header(Header.FOLLOW_UP, 3, 0x0102, 1L << 16, US, 0x1234, -1), TIME).bytes();
         assertThat(HexFormat.of().formatHex(bytes))
                 .isEqualTo("0802002c03000102000000000001000000000000001122fffe33445500011234" + "02ff"
@@ -73,21 +73,21 @@ class MessageTest {
     }
 
     @Test
-    void what_stands_behind_a_message_is_padding() {
+    void trailing_bytes_are_padding() {
         byte[] sync = new Sync(header(Header.SYNC, 0), TIME).bytes();
         ByteBuffer padded = ByteBuffer.allocate(sync.length + 20).put(sync).clear();
         assertThat(Message.read(padded)).contains(new Sync(header(Header.SYNC, 0), TIME));
     }
 
     @Test
-    void the_first_edition_is_not_read() {
+    void ptp_version_1_is_not_parsed() {
         byte[] sync = new Sync(header(Header.SYNC, 0), TIME).bytes();
         sync[1] = 1;
         assertThat(Message.read(ByteBuffer.wrap(sync))).isEmpty();
     }
 
     @Test
-    void times_beyond_what_fits_are_the_latest_that_do() {
+    void overflowing_times_saturate() {
         ByteBuffer most = ByteBuffer.allocate(Times.BYTES)
                 .putLong(-1)
                 .putShort((short) -1)

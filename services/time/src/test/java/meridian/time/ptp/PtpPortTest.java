@@ -23,7 +23,7 @@ class PtpPortTest {
     private static final InetAddress FRIEND = address("10.0.0.9");
     private static final InetAddress OTHER = address("192.0.2.9");
     private static final int MILLION = 1_000_000;
-    private static final int ANSWER_MAX = 128;
+    private static final int RESPONSE_MAX = 128;
 
     /** Where an answer's data lie in its packet, or the code of an error. */
     private static final int DATA_AT = 54;
@@ -71,7 +71,7 @@ class PtpPortTest {
     }
 
     @Test
-    void it_listens_before_it_tells_the_time() {
+    void it_listens_before_it_becomes_master() {
         port.live(now);
         assertThat(port.state()).isEqualTo(PtpPort.State.LISTENING);
         assertThat(sent).isEmpty();
@@ -93,43 +93,43 @@ class PtpPortTest {
         transmit();
         bound = Optional.empty();
         sent.clear();
-        hear(new Message.DelayRequest(Header.request(Header.DELAY_REQUEST, 0, ASKER, 1)));
+        receive(new Message.DelayRequest(Header.request(Header.DELAY_REQUEST, 0, ASKER, 1)));
         live(10);
         assertThat(sent).isEmpty();
         assertThat(port.state()).isEqualTo(PtpPort.State.LISTENING);
     }
 
     @Test
-    void it_tells_no_times_until_all_know_that_they_are_worse() {
+    void it_sends_no_syncs_until_a_worse_quality_is_announced() {
         transmit();
         bound = Optional.of(Duration.ofSeconds(2));
         port.live(now);
         assertThat(((Announce) sent.getLast()).bound()).contains(Duration.ofSeconds(10));
         for (int i = 0; i < 5; i++) {
             live(1);
-            hear(new Message.DelayRequest(Header.request(Header.DELAY_REQUEST, 0, ASKER, 1)));
+            receive(new Message.DelayRequest(Header.request(Header.DELAY_REQUEST, 0, ASKER, 1)));
             assertThat(sent)
                     .noneMatch(message -> message instanceof Message.Sync || message instanceof Message.DelayResponse);
         }
         live(1);
-        hear(new Message.DelayRequest(Header.request(Header.DELAY_REQUEST, 0, ASKER, 1)));
+        receive(new Message.DelayRequest(Header.request(Header.DELAY_REQUEST, 0, ASKER, 1)));
         assertThat(sent).hasSize(4);
     }
 
     @Test
-    void it_answers_whoever_asks_how_far_away_it_is() {
+    void it_responds_to_delay_requests() {
         transmit();
         sent.clear();
-        hear(new Message.DelayRequest(new Header(Header.DELAY_REQUEST, 0, 0, 7, ASKER, 33, 0x7f)));
-        Message.DelayResponse answer = (Message.DelayResponse) sent.getFirst();
-        assertThat(answer.requester()).isEqualTo(ASKER);
-        assertThat(answer.header().sequence()).isEqualTo(33);
-        assertThat(answer.header().correction()).isEqualTo(7);
-        assertThat(answer.received()).isEqualTo(1_037 * SECOND + now + 3);
+        receive(new Message.DelayRequest(new Header(Header.DELAY_REQUEST, 0, 0, 7, ASKER, 33, 0x7f)));
+        Message.DelayResponse response = (Message.DelayResponse) sent.getFirst();
+        assertThat(response.requester()).isEqualTo(ASKER);
+        assertThat(response.header().sequence()).isEqualTo(33);
+        assertThat(response.header().correction()).isEqualTo(7);
+        assertThat(response.received()).isEqualTo(1_037 * SECOND + now + 3);
     }
 
     @Test
-    void it_yields_to_a_better_clock_and_measures_the_way_to_it() {
+    void it_yields_to_a_better_clock_and_measures_the_delay() {
         transmit();
         announceTwice(MASTER, 1);
         assertThat(port.state()).isEqualTo(PtpPort.State.CALIBRATING);
@@ -142,7 +142,7 @@ class PtpPortTest {
     }
 
     @Test
-    void how_far_a_clock_is_ahead_of_utc_is_taken_from_the_settings_unless_it_is_sure_itself() {
+    void the_configured_utc_offset_is_used_unless_the_masters_is_valid() {
         announceTwice(MASTER, 1, Header.ATOMIC_TIME, 0);
         measure();
         assertThat(measured.getLast().sent()).isEqualTo(463 * SECOND);
@@ -158,45 +158,45 @@ class PtpPortTest {
 
     private void measure() {
         sent.clear();
-        hear(new Message.Sync(new Header(Header.SYNC, 0, Header.TWO_STEPS, 0, MASTER, 5, 0), 0));
-        hear(new Message.FollowUp(new Header(Header.FOLLOW_UP, 0, 0, 0, MASTER, 5, 0), 500 * SECOND));
+        receive(new Message.Sync(new Header(Header.SYNC, 0, Header.TWO_STEPS, 0, MASTER, 5, 0), 0));
+        receive(new Message.FollowUp(new Header(Header.FOLLOW_UP, 0, 0, 0, MASTER, 5, 0), 500 * SECOND));
         int sequence = sent.getFirst().header().sequence();
         Header header = new Header(Header.DELAY_RESPONSE, 0, 0, 0, MASTER, sequence, 0);
-        hear(new Message.DelayResponse(header, 500 * SECOND + 2_000, US));
+        receive(new Message.DelayResponse(header, 500 * SECOND + 2_000, US));
     }
 
     @Test
-    void what_follows_may_come_first_and_one_step_needs_nothing_to_follow() {
+    void a_follow_up_may_come_first_and_one_step_needs_none() {
         announceTwice(MASTER, 1);
-        hear(new Message.FollowUp(new Header(Header.FOLLOW_UP, 0, 0, 0, MASTER, 5, 0), 500 * SECOND));
+        receive(new Message.FollowUp(new Header(Header.FOLLOW_UP, 0, 0, 0, MASTER, 5, 0), 500 * SECOND));
         assertThat(sent).isEmpty();
-        hear(new Message.Sync(new Header(Header.SYNC, 0, Header.TWO_STEPS, 0, MASTER, 5, 0), 0));
+        receive(new Message.Sync(new Header(Header.SYNC, 0, Header.TWO_STEPS, 0, MASTER, 5, 0), 0));
         assertThat(sent).hasSize(1);
         now += 3 * SECOND;
-        hear(new Message.Sync(new Header(Header.SYNC, 0, 0, 0, MASTER, 6, 0), 503 * SECOND));
+        receive(new Message.Sync(new Header(Header.SYNC, 0, 0, 0, MASTER, 6, 0), 503 * SECOND));
         assertThat(sent).hasSize(2);
     }
 
     @Test
-    void what_is_sent_to_all_does_not_follow_what_is_sent_to_one() {
+    void a_multicast_follow_up_does_not_match_a_unicast_sync() {
         announceTwice(MASTER, 1);
         Header alone = new Header(Header.SYNC, 0, Header.TWO_STEPS, 0, MASTER, 5, 0).toOne();
-        hear(new Message.Sync(alone, 0));
-        hear(new Message.FollowUp(new Header(Header.FOLLOW_UP, 0, 0, 0, MASTER, 5, 0), 400 * SECOND));
+        receive(new Message.Sync(alone, 0));
+        receive(new Message.FollowUp(new Header(Header.FOLLOW_UP, 0, 0, 0, MASTER, 5, 0), 400 * SECOND));
         assertThat(sent).isEmpty();
-        hear(new Message.FollowUp(new Header(Header.FOLLOW_UP, 0, 0, 0, MASTER, 5, 0).toOne(), 500 * SECOND));
+        receive(new Message.FollowUp(new Header(Header.FOLLOW_UP, 0, 0, 0, MASTER, 5, 0).toOne(), 500 * SECOND));
         assertThat(sent).hasSize(1);
     }
 
     @Test
     void it_hears_only_the_clock_that_it_follows() {
         announceTwice(MASTER, 1);
-        hear(new Message.Sync(new Header(Header.SYNC, 0, 0, 0, ASKER, 6, 0), 503 * SECOND));
-        hear(new Message.Sync(new Header(Header.SYNC, 1, 0, 0, MASTER, 6, 0), 503 * SECOND));
+        receive(new Message.Sync(new Header(Header.SYNC, 0, 0, 0, ASKER, 6, 0), 503 * SECOND));
+        receive(new Message.Sync(new Header(Header.SYNC, 1, 0, 0, MASTER, 6, 0), 503 * SECOND));
         assertThat(sent).isEmpty();
         measure();
         Header again = new Header(Header.DELAY_RESPONSE, 0, 0, 0, MASTER, 1, 0);
-        hear(new Message.DelayResponse(again, 500 * SECOND, US));
+        receive(new Message.DelayResponse(again, 500 * SECOND, US));
         assertThat(measured).hasSize(1);
     }
 
@@ -204,7 +204,7 @@ class PtpPortTest {
     void it_says_when_the_clock_that_it_follows_falls_silent() {
         announceTwice(MASTER, 1);
         live(5);
-        assertThat(missed).containsExactly("the clock that is announced sends no time");
+        assertThat(missed).containsExactly("the announced master sends no Sync messages");
         live(10);
         assertThat(missed).contains("no better clock announces itself any more");
         assertThat(port.state()).isEqualTo(PtpPort.State.TRANSMITTING);
@@ -218,18 +218,18 @@ class PtpPortTest {
     }
 
     @Test
-    void it_tells_what_it_is_and_lets_nobody_change_it() {
+    void management_is_read_only() {
         transmit();
         packets.clear();
-        ask(Management.GET, 0x2005);
-        ask(Management.GET, 0x2004);
-        ask(Management.GET, 0x7777);
-        ask(Management.SET, 0x2005);
-        ask(Management.RESPONSE, 0x2005);
+        request(Management.GET, 0x2005);
+        request(Management.GET, 0x2004);
+        request(Management.GET, 0x7777);
+        request(Management.SET, 0x2005);
+        request(Management.RESPONSE, 0x2005);
         assertThat(packets).hasSize(4);
         assertThat(packets)
-                .allSatisfy(answer -> assertThat(
-                                PortIdentity.read(ByteBuffer.wrap(answer, Header.BYTES, PortIdentity.BYTES)))
+                .allSatisfy(response -> assertThat(
+                                PortIdentity.read(ByteBuffer.wrap(response, Header.BYTES, PortIdentity.BYTES)))
                         .isEqualTo(ASKER));
         assertThat(packets.get(0)[DATA_AT]).as("priority 1").isEqualTo((byte) 100);
         assertThat(packets.get(1)[DATA_AT + PortIdentity.BYTES]).as("state").isEqualTo((byte) 6);
@@ -237,21 +237,21 @@ class PtpPortTest {
         assertThat(packets.get(3)[ERROR_AT]).as("not setable").isEqualTo((byte) 4);
     }
 
-    private void ask(int action, int id) {
-        hear(question(action, id));
+    private void request(int action, int id) {
+        receive(question(action, id));
     }
 
     private static Management question(int action, int id) {
         PortIdentity all = new PortIdentity(-1, 0xffff);
         Header header = Header.request(Header.MANAGEMENT, 0, ASKER, 1);
-        return new Management(header, all, 0, action, Management.Answer.DATA, id, Management.NO_DATA);
+        return new Management(header, all, 0, action, Management.Result.DATA, id, Management.NO_DATA);
     }
 
     @Test
-    void who_may_ask_is_told_the_time_alone() {
+    void an_allowed_clock_gets_unicast() {
         transmit();
         from = FRIEND;
-        ask(Signaling.Clause.request(Header.ANNOUNCE, 0, 100), Signaling.Clause.request(Header.SYNC, -1, 1_000));
+        request(Signaling.Clause.request(Header.ANNOUNCE, 0, 100), Signaling.Clause.request(Header.SYNC, -1, 1_000));
         Signaling grants = (Signaling) sent.getFirst();
         assertThat(sentTo).isEqualTo(FRIEND);
         assertThat(grants.target()).isEqualTo(ASKER);
@@ -266,29 +266,29 @@ class PtpPortTest {
         live(1);
         assertThat(toOne(Announce.class)).as("that was so for a while").isEmpty();
         assertThat(toOne(Message.FollowUp.class)).hasSize(1);
-        ask(new Signaling.Clause(Signaling.Kind.CANCEL, Header.SYNC, 0, 0));
+        request(new Signaling.Clause(Signaling.Kind.CANCEL, Header.SYNC, 0, 0));
         assertThat(((Signaling) sent.getLast()).clauses())
                 .containsExactly(new Signaling.Clause(Signaling.Kind.ACKNOWLEDGE, Header.SYNC, 0, 0));
         live(1);
         assertThat(toOne(Message.Sync.class)).isEmpty();
-        hear(new Message.DelayRequest(
+        receive(new Message.DelayRequest(
                 Header.request(Header.DELAY_REQUEST, 0, ASKER, 1).toOne()));
         assertThat(sent.getLast()).isInstanceOf(Message.DelayResponse.class);
         assertThat(sentTo).isEqualTo(FRIEND);
     }
 
     @Test
-    void who_may_not_ask_hears_nothing() {
+    void a_clock_that_is_not_allowed_gets_no_response() {
         transmit();
         sent.clear();
-        ask(Signaling.Clause.request(Header.ANNOUNCE, 0, 100));
-        hear(new Message.DelayRequest(
+        request(Signaling.Clause.request(Header.ANNOUNCE, 0, 100));
+        receive(new Message.DelayRequest(
                 Header.request(Header.DELAY_REQUEST, 0, ASKER, 1).toOne()));
         assertThat(sent).isEmpty();
     }
 
     @Test
-    void too_much_is_not_granted() {
+    void excessive_requests_are_denied() {
         transmit();
         from = FRIEND;
         for (Signaling.Clause wanted : List.of(
@@ -311,31 +311,31 @@ class PtpPortTest {
     void who_wants_only_the_times_keeps_nobody_from_hearing_of_worse_ones() {
         transmit();
         from = FRIEND;
-        ask(Signaling.Clause.request(Header.SYNC, 0, 100));
+        request(Signaling.Clause.request(Header.SYNC, 0, 100));
         bound = Optional.of(Duration.ofSeconds(2));
         live(8);
         assertThat(sent.getLast()).isInstanceOf(Message.FollowUp.class);
         sent.clear();
-        ask(Signaling.Clause.request(Header.ANNOUNCE, 0, 100));
+        request(Signaling.Clause.request(Header.ANNOUNCE, 0, 100));
         live(1);
         assertThat(toOne(Message.Sync.class)).hasSize(1);
     }
 
     @Test
-    void who_does_not_know_the_time_grants_nothing() {
+    void an_unsynchronised_port_grants_nothing() {
         from = FRIEND;
         assertThat(granted(Signaling.Clause.request(Header.ANNOUNCE, 1, 10))).isZero();
     }
 
     private int granted(Signaling.Clause wanted) {
-        ask(wanted);
+        request(wanted);
         return ((Signaling) sent.getLast()).clauses().getFirst().seconds();
     }
 
-    private void ask(Signaling.Clause... clauses) {
+    private void request(Signaling.Clause... clauses) {
         sent.clear();
         Header header = Header.request(Header.SIGNALING, 0, ASKER, 3).toOne();
-        hear(new Signaling(header, US, List.of(clauses)));
+        receive(new Signaling(header, US, List.of(clauses)));
     }
 
     private <T extends Message> List<T> toOne(Class<T> kind) {
@@ -347,7 +347,7 @@ class PtpPortTest {
     }
 
     @Test
-    void clocks_may_be_asked_one_by_one() {
+    void masters_can_be_followed_by_unicast() {
         port = port(false);
         port.live(now);
         Signaling first = (Signaling) sent.getFirst();
@@ -380,21 +380,23 @@ class PtpPortTest {
                 .hasSize(3);
     }
 
-    private void grant(List<Signaling.Clause> wishes) {
+    private void grant(List<Signaling.Clause> subscriptions) {
         Header header = Header.request(Header.SIGNALING, 0, MASTER, 3).toOne();
-        hear(new Signaling(
-                header, US, wishes.stream().map(wanted -> wanted.granted(300)).toList()));
+        receive(new Signaling(
+                header,
+                US,
+                subscriptions.stream().map(wanted -> wanted.granted(300)).toList()));
     }
 
     @Test
-    void what_ends_early_is_asked_for_again() {
+    void a_cancelled_grant_is_requested_again() {
         port = port(false);
         port.live(now);
         from = FRIEND;
         grant(((Signaling) sent.getFirst()).clauses());
         sent.clear();
         Header header = Header.request(Header.SIGNALING, 0, MASTER, 4).toOne();
-        hear(new Signaling(header, US, List.of(new Signaling.Clause(Signaling.Kind.CANCEL, Header.ANNOUNCE, 0, 0))));
+        receive(new Signaling(header, US, List.of(new Signaling.Clause(Signaling.Kind.CANCEL, Header.ANNOUNCE, 0, 0))));
         assertThat(((Signaling) sent.getFirst()).clauses().getFirst().kind()).isEqualTo(Signaling.Kind.ACKNOWLEDGE);
         live(2);
         assertThat(((Signaling) sent.getFirst()).clauses()).hasSize(1);
@@ -418,7 +420,7 @@ class PtpPortTest {
                 packets.clear();
                 measured.clear();
                 missed.clear();
-                port.hear(ByteBuffer.wrap(broken(randomness.pick(models))), from, new Stamp(now, 3, true));
+                port.onMessage(ByteBuffer.wrap(broken(randomness.pick(models))), from, new Stamp(now, 3, true));
                 assertThat(packets.size()).isLessThanOrEqualTo(1);
                 port.live(now);
                 assertThat(packets.size()).isLessThanOrEqualTo(7);
@@ -469,12 +471,13 @@ class PtpPortTest {
     private void announceTwice(PortIdentity clock, int priority, int flags, int utcOffset) {
         for (int i = 0; i < 2; i++) {
             Header header = new Header(Header.ANNOUNCE, 0, flags, 0, clock, i, 1);
-            hear(new Announce(header, utcOffset, priority, new ClockQuality(6, 0x21, 0), 128, clock.clock(), 0, 0x20));
+            receive(new Announce(
+                    header, utcOffset, priority, new ClockQuality(6, 0x21, 0), 128, clock.clock(), 0, 0x20));
         }
     }
 
-    private void hear(Message message) {
-        port.hear(ByteBuffer.wrap(message.bytes()), from, new Stamp(now, 3, true));
+    private void receive(Message message) {
+        port.onMessage(ByteBuffer.wrap(message.bytes()), from, new Stamp(now, 3, true));
     }
 
     /** What goes out is looked at, and never larger than the largest message there is. */
@@ -488,7 +491,7 @@ class PtpPortTest {
         @Override
         public void send(byte[] packet, InetAddress to) {
             sentTo = to;
-            assertThat(packet.length).isLessThanOrEqualTo(ANSWER_MAX);
+            assertThat(packet.length).isLessThanOrEqualTo(RESPONSE_MAX);
             packets.add(packet);
             Message.read(ByteBuffer.wrap(packet)).ifPresent(sent::add);
         }

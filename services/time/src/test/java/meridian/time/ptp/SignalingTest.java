@@ -16,7 +16,7 @@ class SignalingTest {
     private static final String TARGET_BYTES = "001122fffe3344550001";
 
     @Test
-    void what_is_wanted_lies_in_the_packet_as_the_standard_says() {
+    void the_wire_format_matches_the_standard() {
         assertThat(written(REQUEST)).isEqualTo("00040006" + "b0010000012c");
         assertThat(written(REQUEST.granted(60))).isEqualTo("00050008" + "b0010000003c0001");
         assertThat(written(new Signaling.Clause(Signaling.Kind.CANCEL, Header.SYNC, 0, 0)))
@@ -32,7 +32,7 @@ class SignalingTest {
     }
 
     @Test
-    void what_is_not_known_or_too_short_or_not_whole_is_passed_over() {
+    void unknown_short_or_truncated_tlvs_are_ignored() {
         assertThat(read("80000002" + "ffff" + "00040002" + "b001" + "00040006" + "b0010000012c" + "00040006" + "b001"))
                 .containsExactly(REQUEST);
     }
@@ -49,7 +49,7 @@ class SignalingTest {
     }
 
     @Test
-    void nobody_can_want_more_than_fits_into_an_answer() {
+    void requests_are_limited_so_that_the_response_fits() {
         byte[] many = new Signaling(HEADER, TARGET, Collections.nCopies(20, REQUEST)).bytes();
         Signaling read = (Signaling) Message.read(ByteBuffer.wrap(many)).orElseThrow();
         assertThat(read.clauses()).hasSize(Signaling.CLAUSES_MAX);

@@ -19,20 +19,20 @@ class SubscriptionsTest {
     private static final InetAddress OTHER = Network.parse("10.0.0.2").first();
     private static final InetAddress UNAUTHENTICATED = Network.parse("10.0.0.3").first();
 
-    private final List<InetAddress> asked = new ArrayList<>();
+    private final List<InetAddress> requested = new ArrayList<>();
     private final List<Signaling.Clause> wishes = new ArrayList<>();
     private final Subscriptions subscriptions = new Subscriptions(
             new PtpSettings(0, false, 128, 128, 37, List.of(ONE, OTHER), List.of()), US, new Recorder());
     private long now = 1_000 * SECOND;
 
     @Test
-    void all_are_asked_to_announce_themselves_and_the_one_that_is_followed_for_its_time() {
+    void announce_is_requested_from_all_and_sync_from_the_master() {
         live(0);
-        assertThat(asked).containsExactly(ONE, OTHER);
+        assertThat(requested).containsExactly(ONE, OTHER);
         assertThat(wishes).extracting(Signaling.Clause::type).containsExactly(Header.ANNOUNCE, Header.ANNOUNCE);
         announce(ONE);
         live(0);
-        assertThat(asked).containsExactly(ONE);
+        assertThat(requested).containsExactly(ONE);
         assertThat(wishes)
                 .extracting(Signaling.Clause::type)
                 .containsExactlyInAnyOrder(Header.SYNC, Header.DELAY_RESPONSE);
@@ -40,25 +40,27 @@ class SubscriptionsTest {
     }
 
     @Test
-    void who_does_not_answer_or_refuses_is_asked_again_after_a_moment() {
+    void an_unanswered_or_denied_request_is_retried() {
         live(0);
         live(1);
         assertThat(wishes).isEmpty();
         live(1);
-        assertThat(asked).containsExactly(ONE, OTHER);
+        assertThat(requested).containsExactly(ONE, OTHER);
         subscriptions.granted(wishes.getFirst().granted(0), ONE, now);
         live(1);
         assertThat(wishes).isEmpty();
         live(1);
-        assertThat(asked).contains(ONE);
+        assertThat(requested).contains(ONE);
     }
 
     @Test
-    void nobody_can_grant_more_than_was_asked_for() {
+    void a_grant_cannot_exceed_the_request() {
         live(0);
         Signaling.Clause request = wishes.getFirst();
         subscriptions.granted(
-                new Signaling.Clause(Signaling.Kind.GRANT, request.type(), request.interval(), Integer.MAX_VALUE), ONE, now);
+                new Signaling.Clause(Signaling.Kind.GRANT, request.type(), request.interval(), Integer.MAX_VALUE),
+                ONE,
+                now);
         announce(ONE);
         now += 30 * SECOND;
         announce(ONE);
@@ -67,23 +69,24 @@ class SubscriptionsTest {
     }
 
     @Test
-    void strangers_are_not_heard() {
+    void unconfigured_masters_are_ignored() {
         live(0);
         announce(UNAUTHENTICATED);
         assertThat(subscriptions.address(CLOCK)).isEmpty();
-        assertThat(subscriptions.cancelled(wishes.getFirst(), UNAUTHENTICATED, now)).isFalse();
+        assertThat(subscriptions.cancelled(wishes.getFirst(), UNAUTHENTICATED, now))
+                .isFalse();
         subscriptions.granted(wishes.getFirst().granted(60), UNAUTHENTICATED, now);
         live(2);
-        assertThat(asked).containsExactly(ONE, OTHER);
+        assertThat(requested).containsExactly(ONE, OTHER);
     }
 
     private void announce(InetAddress from) {
         Header header = new Header(Header.ANNOUNCE, 0, 0, 0, CLOCK, 1, 1);
-        subscriptions.hear(new Announce(header, 37, 128, ClockQuality.RECEIVER, 128, 9, 0, 0x50), from, now);
+        subscriptions.receive(new Announce(header, 37, 128, ClockQuality.RECEIVER, 128, 9, 0, 0x50), from, now);
     }
 
     private void live(int seconds) {
-        asked.clear();
+        requested.clear();
         wishes.clear();
         now += seconds * SECOND;
         subscriptions.live(now, Optional.of(CLOCK));
@@ -97,7 +100,7 @@ class SubscriptionsTest {
 
         @Override
         public void send(byte[] packet, InetAddress to) {
-            asked.add(to);
+            requested.add(to);
             Message.read(ByteBuffer.wrap(packet)).ifPresent(message -> wishes.addAll(((Signaling) message).clauses()));
         }
     }

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Timeout;
 
 @Timeout(60)
 class KernelResponseSocketTest {
-    /** As long as one is there the kernel wakes whoever waits for a question, again and again. */
+    /** While one is queued, the kernel keeps waking the thread that waits for a request. */
     @Test
     void stamps_that_came_late_are_gone_before_it_waits() throws Exception {
         Optional<Kernel> kernel = Kernel.load();
@@ -31,17 +31,17 @@ class KernelResponseSocketTest {
         try (Arena arena = Arena.ofConfined();
                 DatagramSocket asker = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             kernel.get().bind(descriptor, KernelMessage.name(listen, arena));
-            KernelResponseSocket socket =
-                    new KernelResponseSocket(kernel.get(), descriptor, new StampClock(Machine.clock(), Machine.ticker()));
-            KernelMessage answer = new KernelMessage(kernel.get(), descriptor, arena);
+            KernelResponseSocket socket = new KernelResponseSocket(
+                    kernel.get(), descriptor, new StampClock(Machine.clock(), Machine.ticker()));
+            KernelMessage response = new KernelMessage(kernel.get(), descriptor, arena);
             ByteBuffer packet = ByteBuffer.allocateDirect(1);
             asker.send(new DatagramPacket(new byte[1], 1, listen));
-            while (answer.receiveFrom(packet.clear()) == null) {
+            while (response.receiveFrom(packet.clear()) == null) {
                 Thread.onSpinWait();
             }
-            answer.reply(packet.flip(), true);
+            response.reply(packet.flip(), true);
             assertThat(socket.receive(packet.clear())).isNull();
-            assertThat(answer.sentStamp()).isEmpty();
+            assertThat(response.sentStamp()).isEmpty();
             socket.close();
             assertThatThrownBy(() -> socket.receive(packet.clear())).isInstanceOf(ClosedChannelException.class);
         }

@@ -22,7 +22,7 @@ import meridian.bench.Workload;
 import meridian.bench.report.Goal;
 import meridian.bench.report.Measure;
 
-/** What is measured of a cache. */
+/** The cache measurements. */
 record CacheSuite(RedisProtocol redis, Kind kind) implements Suite {
     private static final Goal AS_CHEAP = new Goal.RatioAtMost(1.1);
     private static final Goal AS_FAST = new Goal.RatioAtLeast(1);
@@ -34,7 +34,7 @@ record CacheSuite(RedisProtocol redis, Kind kind) implements Suite {
     private static final int TOGETHER = 16;
     private static final int FILLED_TOGETHER = 1000;
 
-    /** About half of what one core answers without pipelines. */
+    /** About half of what one core serves without pipelining. */
     private static final int RATE = 40_000;
 
     enum Kind {

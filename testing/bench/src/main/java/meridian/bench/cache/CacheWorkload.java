@@ -25,8 +25,8 @@ import meridian.bench.report.Measure;
 /**
  * Clients that read or write keys of the same length.
  *
- * @param pipeline so many commands are sent together, and answered before the next ones
- * @param rate requests a second, whose latency counts from when they are due; 0 for as many as are answered
+ * @param pipeline the commands per batch
+ * @param rate requests per second, whose latency counts from their scheduled time; 0 for a closed loop
  */
 record CacheWorkload(Measure measure, RedisProtocol protocol, int keys, boolean writes, int pipeline, int rate)
         implements Workload {
@@ -48,7 +48,7 @@ record CacheWorkload(Measure measure, RedisProtocol protocol, int keys, boolean 
         return command;
     }
 
-    /** All replies have this length, since all keys are there. */
+    /** All replies have this length, since all keys exist. */
     static int replyLength(boolean writes) {
         return writes ? "+OK\r\n".length() : "$100\r\n\r\n".length() + VALUE_BYTES;
     }
@@ -123,7 +123,7 @@ record CacheWorkload(Measure measure, RedisProtocol protocol, int keys, boolean 
         private void send(Client client, long begin) throws IOException {
             ByteBuffer request = ByteBuffer.allocate(workload.pipeline * (VALUE_BYTES + 64));
             for (int i = 0; i < workload.pipeline; i++) {
-                // Far from each other, but every key at some time.
+                // A large stride that eventually visits every key.
                 client.key = (client.key + 7919) % workload.keys;
                 request.put(command(workload.writes, client.key));
             }

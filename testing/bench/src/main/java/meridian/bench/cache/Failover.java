@@ -9,7 +9,7 @@ import meridian.bench.RunningSystem;
 import meridian.bench.report.Goal;
 import meridian.bench.report.Measure;
 
-/** Kills the owner of the cache, and waits until another node answers with a value that was written before. */
+/** Kills the cache's primary, and waits until another node returns a value that was written before. */
 record Failover(RedisProtocol redis) implements Drill {
     @Override
     public Measure measure() {

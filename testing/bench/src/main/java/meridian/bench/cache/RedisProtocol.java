@@ -17,9 +17,9 @@ import meridian.bench.Protocol;
 import meridian.bench.RunningSystem;
 
 /**
- * Talks to what speaks Redis' protocol.
+ * Control queries over the Redis protocol.
  *
- * @param offset how far behind a system's endpoints the cache's port is
+ * @param offset of the cache's port from a system's endpoints
  */
 record RedisProtocol(int offset, Ticker ticker) implements Protocol {
     private static final int SILENCE_MAX = 20_000;
@@ -28,7 +28,7 @@ record RedisProtocol(int offset, Ticker ticker) implements Protocol {
         return new Address(endpoint.host(), endpoint.port() + offset);
     }
 
-    /** Of the node that owns the keys. */
+    /** The primary's address. */
     Address cache(List<Address> endpoints) {
         return cache(leader(endpoints));
     }
@@ -42,8 +42,8 @@ record RedisProtocol(int offset, Ticker ticker) implements Protocol {
     /** Returns what went wrong, if the reply does not begin with this line. */
     static Optional<String> attempt(Address cache, byte[] command, String expected) {
         try (Socket socket = connect(cache)) {
-            String answer = ask(socket, command).readLine();
-            return expected.equals(answer) ? Optional.empty() : Optional.of("it answered with " + answer);
+            String response = request(socket, command).readLine();
+            return expected.equals(response) ? Optional.empty() : Optional.of("it answered with " + response);
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
@@ -55,7 +55,7 @@ record RedisProtocol(int offset, Ticker ticker) implements Protocol {
         return socket;
     }
 
-    private static BufferedReader ask(Socket socket, byte[] command) throws IOException {
+    private static BufferedReader request(Socket socket, byte[] command) throws IOException {
         socket.getOutputStream().write(command);
         return new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.US_ASCII));
     }
@@ -67,8 +67,8 @@ record RedisProtocol(int offset, Ticker ticker) implements Protocol {
             return first;
         }
         try (Socket socket = connect(cache(first))) {
-            // The numbers are the first slot, the last one, and the port of their owner.
-            String port = ask(socket, "CLUSTER SLOTS\r\n".getBytes(StandardCharsets.US_ASCII))
+            // The numbers are the first slot, the last one, and the port of their primary.
+            String port = request(socket, "CLUSTER SLOTS\r\n".getBytes(StandardCharsets.US_ASCII))
                     .lines()
                     .filter(line -> line.startsWith(":"))
                     .skip(2)

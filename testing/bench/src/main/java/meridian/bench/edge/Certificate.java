@@ -15,7 +15,7 @@ import meridian.bench.process.ChildProcess;
 import meridian.bench.process.Folders;
 
 /**
- * A certificate that its own key has signed, as the files that gateways read.
+ * A self-signed certificate, as the files that gateways read.
  *
  * @param both the certificate and the key in one file
  */
@@ -23,7 +23,7 @@ record Certificate(Path certificate, Path key, Path both) {
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
     private static final String ALIAS = "bench";
 
-    /** The store is gone with the folder, and what it keeps opens nothing. */
+    /** The key store is deleted with the folder, and its key protects nothing. */
     private static final String PASSWORD = "benchmark";
 
     static Certificate create(Path folder) {

@@ -14,7 +14,7 @@ final class Cores {
 
     private Cores() {}
 
-    /** Moves this process to its core. What it starts from now on follows. */
+    /** Pins this process to its core. Child processes inherit that. */
     static void leaveOneToTheGateway() {
         if (Runtime.getRuntime().availableProcessors() < 2) {
             throw new BenchFailure("A gateway is measured on a core of its own, and this machine has only one.");
@@ -23,7 +23,7 @@ final class Cores {
         ChildProcess.output(List.of("taskset", "--all-tasks", "--cpu-list", "--pid", REST, own), WAIT_MAX);
     }
 
-    /** The command, on the core of the gateway. The process is the same, with the same id. */
+    /** The command, pinned to the gateway's core. The process id stays the same. */
     static List<String> ofGateway(List<String> command) {
         List<String> pinned = new ArrayList<>(List.of("taskset", "--cpu-list", GATEWAY));
         pinned.addAll(command);

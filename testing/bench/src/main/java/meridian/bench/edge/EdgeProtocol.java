@@ -15,30 +15,30 @@ import meridian.bench.FirstWrite;
 import meridian.bench.Protocol;
 import meridian.bench.RunningSystem;
 
-/** HTTP. Nothing is written there, so a gateway is up when it brings an answer of its origin. */
+/** HTTP. There are no writes, so a gateway is up when it returns a response of its origin. */
 record EdgeProtocol(Ticker ticker) implements Protocol {
-    private static final Duration ANSWER_WAIT_MAX = Duration.ofSeconds(2);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(2);
 
     @Override
     public void awaitFirstWrite(RunningSystem running) {
-        Address asked = running.endpoints().getFirst();
-        HttpRequest request = HttpRequest.newBuilder(URI.create(ListenerKind.PLAIN.url(asked) + Origin.SMALL))
-                .timeout(ANSWER_WAIT_MAX)
+        Address requested = running.endpoints().getFirst();
+        HttpRequest request = HttpRequest.newBuilder(URI.create(ListenerKind.PLAIN.url(requested) + Origin.SMALL))
+                .timeout(RESPONSE_TIMEOUT)
                 .build();
         try (HttpClient client =
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
-            FirstWrite.await(running, asked, () -> attempt(client, request), ticker);
+            FirstWrite.await(running, requested, () -> attempt(client, request), ticker);
         }
     }
 
     private static Optional<String> attempt(HttpClient client, HttpRequest request) {
         try {
-            HttpResponse<String> answer = client.send(request, HttpResponse.BodyHandlers.ofString());
-            boolean whole = answer.statusCode() == 200 && answer.body().length() == 1 << 10;
+            HttpResponse<String> response = client.send(request, HttpResponse.BodyHandlers.ofString());
+            boolean whole = response.statusCode() == 200 && response.body().length() == 1 << 10;
             return whole
                     ? Optional.empty()
-                    : Optional.of("status " + answer.statusCode() + " with "
-                            + answer.body().length() + " bytes");
+                    : Optional.of("status " + response.statusCode() + " with "
+                            + response.body().length() + " bytes");
         } catch (IOException e) {
             return Optional.of(e.toString());
         } catch (InterruptedException e) {

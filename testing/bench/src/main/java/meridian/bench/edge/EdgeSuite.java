@@ -21,13 +21,13 @@ import meridian.bench.report.Goal;
 import meridian.bench.report.Measure;
 
 /**
- * What is measured of a gateway: the processor time of a request at a fixed rate, and how many a second it can pass on.
+ * The gateway measurements: CPU time per request at a fixed rate, and maximum throughput.
  *
  * @param rate small requests per second
- * @param doors where this gateway lets clients in; what needs another door is not measured
+ * @param doors this gateway's listeners; measures that need others are skipped
  */
 record EdgeSuite(double rate, List<ListenerKind> doors, H2load.Tool tool, Ticker ticker) implements Suite {
-    /** A large answer is a thousand small ones, and costs as much as some dozens of them. */
+    /** A large response is the size of a thousand small ones, and costs as much as some dozens. */
     private static final int SMALL_PER_LARGE = 25;
 
     private static final int IDLE = 5_000;
@@ -43,8 +43,8 @@ record EdgeSuite(double rate, List<ListenerKind> doors, H2load.Tool tool, Ticker
     }
 
     /**
-     * No greatest rate of large answers, which is that of the origin and the load on their core; and none of new
-     * connections, which h2load only makes at a given rate.
+     * No maximum rate of large responses, which the origin and the load generator would limit; and none of new
+     * connections, which h2load only opens at a given rate.
      */
     @Override
     public List<Workload> workloads() {

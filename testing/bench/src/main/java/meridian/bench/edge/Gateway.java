@@ -4,20 +4,20 @@ import java.nio.file.Path;
 import java.util.List;
 import meridian.base.Address;
 
-/** A program that passes requests on. One implementation per peer, and one for Meridian. */
+/** A reverse proxy under test. One implementation per peer, and one for Meridian. */
 interface Gateway {
-    /** As it is called in tables and files: one lower-case word. */
+    /** Its name in tables and files: one lower-case word. */
     String name();
 
-    /** The version that the program states about itself. Builds it where that is needed. */
+    /** The version that the program reports. Builds it if necessary. */
     String version();
 
     boolean onJvm();
 
     /**
-     * Writes its settings and returns how to start it in the foreground.
+     * Writes its settings and returns its foreground command.
      *
-     * @param listen its plain door, from which the others follow
+     * @param listen its plain listener, from which the other ports derive
      */
     List<String> command(Address listen, Origin origin, Certificate certificate, Path folder);
 }

@@ -33,8 +33,9 @@ record GatewaySystem(Gateway gateway, Nginx nginx, Certificate certificate) impl
     public RunningSystem start(Path folder) {
         Origin origin = Origin.start(nginx, Folders.create(folder.resolve("origin")));
         try {
-            Address listen = FreePorts.findPattern(
-                            Stream.of(ListenerKind.values()).map(ListenerKind::offset).toList())
+            Address listen = FreePorts.findPattern(Stream.of(ListenerKind.values())
+                            .map(ListenerKind::offset)
+                            .toList())
                     .getFirst();
             List<String> command = Cores.ofGateway(gateway.command(listen, origin, certificate, folder));
             Path log = folder.resolve("gateway.log");

@@ -21,7 +21,7 @@ import meridian.bench.process.Folders;
 import meridian.bench.report.Window;
 import org.HdrHistogram.Histogram;
 
-/** Requests made by nghttp2's load generator, which notes each of them down in a file. */
+/** Traffic from nghttp2's load generator, which logs each request to a file. */
 final class H2load implements Traffic {
     private static final long LATENCY_NANOS_MAX = Duration.ofMinutes(2).toNanos();
     private static final int SIGNIFICANT_DIGITS = 3;
@@ -36,7 +36,7 @@ final class H2load implements Traffic {
     /**
      * The installed program.
      *
-     * @param folder where it notes its requests down
+     * @param folder for its request logs
      */
     record Tool(Path binary, Path folder, Cleanup cleanup, Clock clock) {
         static Tool installed(Path folder, Cleanup cleanup, Clock clock) {
@@ -48,7 +48,7 @@ final class H2load implements Traffic {
             return Folders.write(folder.resolve(name), content);
         }
 
-        /** @param options what is asked, how and how often */
+        /** @param options the h2load options */
         H2load begin(String name, List<String> options) {
             Path notes = file(name + ".log", "");
             List<String> command = new ArrayList<>(List.of(binary.toString(), "--log-file=" + notes));
@@ -75,7 +75,7 @@ final class H2load implements Traffic {
         openedMicros = nowMicros();
     }
 
-    /** Requests are noted with the time of day at which they began, by the same clock. */
+    /** Requests are logged with their wall-clock start, by the same clock. */
     @Override
     public Window closeWindow() {
         long closedMicros = nowMicros();
@@ -87,7 +87,7 @@ final class H2load implements Traffic {
         return window;
     }
 
-    /** The requests that ended between two moments. Each is a line with its begin, its status and how long it took. */
+    /** The requests that ended between two moments. Each is a line with its start, status and duration. */
     static Window window(Path notes, long openedMicros, long closedMicros) {
         Histogram latencies = new Histogram(LATENCY_NANOS_MAX, SIGNIFICANT_DIGITS);
         Map<String, Long> errors = new TreeMap<>();
@@ -95,7 +95,7 @@ final class H2load implements Traffic {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 String[] fields = line.split("\t", -1);
                 if (fields.length < 3) {
-                    continue; // It was writing this one when it was stopped.
+                    continue; // It was stopped while writing this line.
                 }
                 long tookMicros = Long.parseLong(fields[2]);
                 long ended = Long.parseLong(fields[0]) + tookMicros;

@@ -28,8 +28,8 @@ record HaproxyGateway(Path binary) implements Gateway {
 
     @Override
     public String version() {
-        Stream<String> said = ChildProcess.output(List.of(binary.toString(), "-v"), VERSION_WAIT_MAX);
-        return Lines.behind(VERSION_PREFIX, said)
+        Stream<String> reported = ChildProcess.output(List.of(binary.toString(), "-v"), VERSION_WAIT_MAX);
+        return Lines.behind(VERSION_PREFIX, reported)
                 .map(rest -> rest.replaceAll(" .*", ""))
                 .orElse("unknown");
     }

@@ -11,15 +11,15 @@ import meridian.bench.Workload;
 import meridian.bench.report.Measure;
 
 /**
- * Requests of one kind through a gateway, made by h2load.
+ * Requests of one kind through a gateway, sent by h2load.
  *
- * @param rate requests per second of all clients together; zero for as many as they can
+ * @param rate requests per second of all clients together; zero for unlimited
  */
 record HttpWorkload(Measure measure, Kind kind, double rate, H2load.Tool tool) implements Workload {
-    /** Longer than anybody measures. */
+    /** Longer than any measurement. */
     private static final Duration LENGTH_MAX = Duration.ofMinutes(10);
 
-    /** The clients begin one after the other, or all of them would ask at the same moments ever after. */
+    /** The clients start staggered, or they would send in lockstep. */
     private static final String BETWEEN_CLIENTS = "7ms";
 
     private static final int REQUESTS_BEFORE_GOING = 10;
@@ -27,7 +27,7 @@ record HttpWorkload(Measure measure, Kind kind, double rate, H2load.Tool tool) i
     enum Kind {
         KEEP_ALIVE(ListenerKind.PLAIN, Origin.SMALL, 64),
         TLS(ListenerKind.SAFE, Origin.SMALL, 64),
-        /** Each client leaves after a few requests, and others come. */
+        /** Each client reconnects after a few requests. */
         RECONNECT(ListenerKind.PLAIN, Origin.SMALL, 0),
         HTTP2(ListenerKind.HTTP2, Origin.SMALL, 8),
         GRPC(ListenerKind.HTTP2, Origin.METHOD, 8),

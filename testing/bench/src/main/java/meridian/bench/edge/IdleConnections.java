@@ -15,13 +15,13 @@ import meridian.bench.process.ProcessMemory;
 import meridian.bench.report.Measure;
 
 /**
- * Connects thousands of clients that ask once and then stay without a word, and looks at what memory each one takes. It
- * comes first, because a process keeps the memory that it needed under load, and gives it to whoever comes next.
+ * Measures the memory per idle connection, with thousands of clients that send one request each. It runs first, because
+ * a process keeps and reuses the memory that it needed under load.
  *
- * @param before how many connect earlier, so that what the first requests take once for all is not counted
+ * @param before how many connect earlier, to exclude one-time allocations
  */
 record IdleConnections(Measure measure, int before, int connections) implements Drill {
-    private static final Duration ANSWER_WAIT_MAX = Duration.ofSeconds(10);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
     private static final String HEAD_END = "\r\n\r\n";
 
     @Override
@@ -38,7 +38,7 @@ record IdleConnections(Measure measure, int before, int connections) implements 
             connect(connections, leader, idle);
             long bytesAfter = ProcessMemory.bytes(running.processIds());
             for (Socket socket : idle) {
-                ask(socket); // One that was closed meanwhile took no memory.
+                request(socket); // One that was closed meanwhile took no memory.
             }
             return (bytesAfter - bytesBefore) / 1024.0 / connections;
         } catch (IOException e) {
@@ -55,20 +55,20 @@ record IdleConnections(Measure measure, int before, int connections) implements 
         for (int i = 0; i < count; i++) {
             Socket socket = new Socket(gateway.host(), gateway.port());
             idle.add(socket);
-            ask(socket);
+            request(socket);
         }
     }
 
-    /** Asks for a head, which has no body behind it. */
-    private static void ask(Socket socket) throws IOException {
-        socket.setSoTimeout((int) ANSWER_WAIT_MAX.toMillis());
+    /** Sends a HEAD request. */
+    private static void request(Socket socket) throws IOException {
+        socket.setSoTimeout((int) RESPONSE_TIMEOUT.toMillis());
         String request = "HEAD " + Origin.SMALL + " HTTP/1.1\r\nHost: origin" + HEAD_END;
         socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
-        InputStream answer = socket.getInputStream();
+        InputStream response = socket.getInputStream();
         byte[] bytes = new byte[4096];
         StringBuilder head = new StringBuilder();
         while (!head.toString().endsWith(HEAD_END)) {
-            int count = answer.read(bytes);
+            int count = response.read(bytes);
             if (count < 0) {
                 throw new IOException("the gateway closed one of them");
             }

@@ -2,13 +2,13 @@ package meridian.bench.edge;
 
 import meridian.base.Address;
 
-/** Where a gateway lets clients in. The port of each is that many above the port of the first. */
+/** A gateway's listeners, each with its port offset from the first. */
 enum ListenerKind {
     /** HTTP/1.1 without encryption. */
     PLAIN(0),
-    /** HTTP/1.1 or HTTP/2 over TLS, as the client wants. */
+    /** HTTP/1.1 or HTTP/2 over TLS, as the client chooses. */
     SAFE(1),
-    /** HTTP/2 without encryption; its own port because nginx of old speaks nothing else there. */
+    /** Cleartext HTTP/2; on its own port because older nginx supports nothing else there. */
     HTTP2(2);
 
     private final int offset;
@@ -25,7 +25,7 @@ enum ListenerKind {
         return new Address(gateway.host(), gateway.port() + offset);
     }
 
-    /** What clients put before a path. */
+    /** The base URL. */
     String url(Address gateway) {
         return (this == SAFE ? "https://" : "http://") + of(gateway);
     }

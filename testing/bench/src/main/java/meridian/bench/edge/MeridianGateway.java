@@ -34,7 +34,7 @@ record MeridianGateway(Path home, Path scratch) implements Gateway {
         return List.of(home.resolve("meridian").toString(), "edge", "run", "--config", settings.toString());
     }
 
-    /** Listeners open in this order, and once the plain one answers the load begins at all of them. */
+    /** Listeners open in this order, and the load starts on all once the plain one responds. */
     private static String settings(Address listen, Origin origin, Certificate certificate) {
         return """
                 listeners:

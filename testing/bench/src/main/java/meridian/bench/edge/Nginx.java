@@ -19,14 +19,14 @@ record Nginx(Path binary) {
     }
 
     String version() {
-        Stream<String> said = ChildProcess.output(List.of(binary.toString(), "-v"), VERSION_WAIT_MAX);
-        return Lines.behind(VERSION_PREFIX, said).orElse("unknown");
+        Stream<String> reported = ChildProcess.output(List.of(binary.toString(), "-v"), VERSION_WAIT_MAX);
+        return Lines.behind(VERSION_PREFIX, reported).orElse("unknown");
     }
 
     /**
-     * How to start it with one worker that never closes a connection by itself and writes no log of requests.
+     * The command for one worker that never closes a connection by itself and has no access log.
      *
-     * @param http what stands in the block of that name
+     * @param http the content of the http block
      */
     List<String> command(String http, Path folder) {
         Path settings = Folders.write(

@@ -28,7 +28,7 @@ record NginxGateway(Nginx nginx) implements Gateway {
         return nginx.command(settings(listen, origin, certificate), folder);
     }
 
-    /** Without the limit on its temporary files it would write large answers to the disk, which no other gateway does. */
+    /** Without the limit on its temporary files it would write large responses to disk, which no other gateway does. */
     private static String settings(Address listen, Origin origin, Certificate certificate) {
         return """
                 upstream origin { server %s; keepalive 256; keepalive_requests 1000000000; }

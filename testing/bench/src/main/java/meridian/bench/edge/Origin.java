@@ -18,7 +18,7 @@ record Origin(Address address, Address calls, ChildProcess process) implements A
     static final String SMALL = "/1k";
     static final String LARGE = "/1m";
 
-    /** A gRPC method: whatever message it is sent, it answers with a fixed one and the status OK. */
+    /** A gRPC method that responds to any message with a fixed one and the status OK. */
     static final String SERVICE = "/bench.Echo/";
 
     static final String METHOD = SERVICE + "Call";

@@ -8,9 +8,9 @@ import meridian.bench.process.ChildProcess;
 import meridian.bench.process.Folders;
 
 /**
- * Spring Cloud Gateway on Netty, from Maven Central. It has one door: the plain one.
+ * Spring Cloud Gateway on Netty, from Maven Central. It has only the plain listener.
  *
- * @param home the folder of the sources
+ * @param home the source folder
  */
 record SpringGateway(Path home) implements Gateway {
     static final String NAME = "spring";

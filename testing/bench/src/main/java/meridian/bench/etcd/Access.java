@@ -3,14 +3,14 @@ package meridian.bench.etcd;
 import io.grpc.ClientInterceptor;
 import meridian.bench.Connections;
 
-/** Who may use the keys while they are measured. */
+/** The access control mode during the measurement. */
 public enum Access {
-    /** Everybody, as after the installation. */
+    /** Off, as after the installation. */
     OPEN,
-    /** Only who shows a token. */
+    /** A token is required. */
     CONTROLLED;
 
-    /** What calls need on their way. All clients show the same token, so that one login is enough. */
+    /** The interceptors for calls. All clients send the same token, so one login is enough. */
     ClientInterceptor[] interceptors(Connections connections) {
         return switch (this) {
             case OPEN -> new ClientInterceptor[0];

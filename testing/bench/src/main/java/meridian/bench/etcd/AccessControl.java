@@ -15,20 +15,20 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Address;
-import meridian.bench.CallObserver;
 import meridian.bench.BenchFailure;
+import meridian.bench.CallObserver;
 import meridian.bench.Connections;
 
-/** Access control over the etcd API, with nobody in it but root. */
+/** Access control over the etcd API, with root as the only user. */
 final class AccessControl {
     private static final String ROOT = "root";
     private static final String PASSWORD = "bench";
-    private static final Duration ANSWER_WAIT_MAX = Duration.ofSeconds(30);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(30);
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
 
     private AccessControl() {}
 
-    /** From here on only those who are logged in may do anything. */
+    /** From here on every request needs a login. */
     static void turnOn(List<Address> endpoints) {
         try (Connections connections = new Connections(endpoints, 1)) {
             AuthBlockingStub users = stub(connections);
@@ -47,7 +47,7 @@ final class AccessControl {
         }
     }
 
-    /** Logs in as root; what it returns shows the token at each call. */
+    /** Logs in as root; the returned interceptor sends the token with each call. */
     static ClientInterceptor login(Connections connections) {
         try {
             Metadata headers = new Metadata();
@@ -67,6 +67,6 @@ final class AccessControl {
 
     private static AuthBlockingStub stub(Connections connections) {
         return AuthGrpc.newBlockingStub(connections.of(0))
-                .withDeadlineAfter(ANSWER_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS);
+                .withDeadlineAfter(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 }

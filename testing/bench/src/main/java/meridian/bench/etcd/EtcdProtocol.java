@@ -13,8 +13,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Address;
 import meridian.base.Ticker;
-import meridian.bench.CallObserver;
 import meridian.bench.BenchFailure;
+import meridian.bench.CallObserver;
 import meridian.bench.Connections;
 import meridian.bench.FirstWrite;
 import meridian.bench.Protocol;
@@ -23,18 +23,18 @@ import meridian.bench.RunningSystem;
 /**
  * The etcd API.
  *
- * @param access who may ask once the store is filled; the first write comes before
+ * @param access the mode once the store is filled; the first write comes before
  */
 public record EtcdProtocol(Access access, Ticker ticker) implements Protocol {
     private static final Duration FIRST_WRITE_ATTEMPT_MAX = Duration.ofSeconds(2);
     private static final Duration STATUS_WAIT_MAX = Duration.ofSeconds(10);
 
-    /** Asks one node only, as a client would that knows one address. */
+    /** Uses one node only, like a client that knows one address. */
     @Override
     public void awaitFirstWrite(RunningSystem running) {
-        Address asked = running.endpoints().getFirst();
-        try (Connections connections = new Connections(List.of(asked), 1)) {
-            FirstWrite.await(running, asked, () -> attempt(connections), ticker);
+        Address requested = running.endpoints().getFirst();
+        try (Connections connections = new Connections(List.of(requested), 1)) {
+            FirstWrite.await(running, requested, () -> attempt(connections), ticker);
         }
     }
 

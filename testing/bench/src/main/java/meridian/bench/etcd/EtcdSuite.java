@@ -19,7 +19,7 @@ import meridian.bench.report.Goal;
 import meridian.bench.report.Measure;
 import meridian.bench.report.Window;
 
-/** What is measured of the keys of systems that speak the etcd API. */
+/** The key-value measurements of systems with the etcd API. */
 public record EtcdSuite(Protocol protocol, KeySpace space, Access access, Progress progress, Ticker ticker)
         implements ColdStartSuite {
     private static final int FILL_IN_FLIGHT = 48;
@@ -61,7 +61,7 @@ public record EtcdSuite(Protocol protocol, KeySpace space, Access access, Progre
     @Override
     public Window measureFill(List<Address> endpoints) {
         Load.Outcome outcome = new Load(endpoints, space, FILL_IN_FLIGHT, progress, ticker).write();
-        progress.say("filled with %,d keys at %,.0f keys/s", outcome.keys(), outcome.keysPerSecond());
+        progress.print("filled with %,d keys at %,.0f keys/s", outcome.keys(), outcome.keysPerSecond());
         if (access == Access.CONTROLLED) {
             AccessControl.turnOn(endpoints);
         }

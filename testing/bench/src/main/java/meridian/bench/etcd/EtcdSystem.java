@@ -17,7 +17,7 @@ import meridian.bench.process.Binaries;
 import meridian.bench.process.ChildProcess;
 import meridian.bench.process.FreePorts;
 
-/** Three members of the installed etcd, with its default settings but for the limit of space. */
+/** Three members of the installed etcd, with default settings except for the space quota. */
 public final class EtcdSystem implements SystemUnderTest {
     public static final String NAME = "etcd";
 
@@ -55,8 +55,8 @@ public final class EtcdSystem implements SystemUnderTest {
 
     @Override
     public String version() {
-        Stream<String> said = ChildProcess.output(List.of(binary.toString(), "--version"), VERSION_WAIT_MAX);
-        return Lines.behind(VERSION_PREFIX, said).orElse("unknown");
+        Stream<String> reported = ChildProcess.output(List.of(binary.toString(), "--version"), VERSION_WAIT_MAX);
+        return Lines.behind(VERSION_PREFIX, reported).orElse("unknown");
     }
 
     @Override

@@ -18,7 +18,7 @@ public final class KeyOptions {
             description = "size of each value (default: ${DEFAULT-VALUE})")
     private int valueBytes;
 
-    /** A quick try has no time to fill a store. */
+    /** A quick run has no time to fill a store. */
     public KeySpace space(boolean quick) {
         return new KeySpace(quick ? Math.min(keys, QUICK_KEYS_MAX) : keys, valueBytes);
     }

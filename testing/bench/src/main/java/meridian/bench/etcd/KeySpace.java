@@ -8,8 +8,8 @@ import meridian.bench.BenchFailure;
 import meridian.bench.Sequence;
 
 /**
- * Numbered keys of one length, and values that follow from a number: what was written can be checked without
- * remembering it, and no store can compress it away.
+ * Numbered keys of one length, with incompressible values derived from their numbers, so that they can be verified
+ * without being remembered.
  */
 public record KeySpace(long keys, int valueBytes) {
     private static final byte[] PREFIX = "bench/".getBytes(StandardCharsets.US_ASCII);

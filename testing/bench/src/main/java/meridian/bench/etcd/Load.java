@@ -16,8 +16,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import meridian.base.Address;
 import meridian.base.Ticker;
-import meridian.bench.CallObserver;
 import meridian.bench.BenchFailure;
+import meridian.bench.CallObserver;
 import meridian.bench.ClosedLoop;
 import meridian.bench.Completion;
 import meridian.bench.Connections;
@@ -49,7 +49,7 @@ public final class Load {
         this.ticker = ticker;
     }
 
-    /** What a run did; {@code errors} were met on the way and overcome. */
+    /** The result of a run; {@code errors} were retried successfully. */
     public record Outcome(long keys, Window requests) {
         public Duration length() {
             return requests.length();
@@ -72,7 +72,8 @@ public final class Load {
                 "written",
                 batches,
                 space.keys(),
-                (stub, number, completion) -> stub.txn(transaction(number * batch, batch), new CallObserver<>(completion)));
+                (stub, number, completion) ->
+                        stub.txn(transaction(number * batch, batch), new CallObserver<>(completion)));
     }
 
     /** Reads this many keys, spread over the space, and compares their values with what was written. */
@@ -117,7 +118,7 @@ public final class Load {
                 Window window = loop.closeWindow();
                 done += window.operations();
                 windows.add(window);
-                progress.say("%,d of %,d keys %s", done * keys / requests, keys, verb);
+                progress.print("%,d of %,d keys %s", done * keys / requests, keys, verb);
             }
             Window all = Window.merge(windows, ticker.since(begun));
             if (done < requests) {
@@ -141,8 +142,8 @@ public final class Load {
     }
 
     /**
-     * Takes one number after the other. It repeats a request whose end is unknown, which is safe here: a batch sets the
-     * same keys to the same values however often it is applied, and nobody else writes them.
+     * Takes batch numbers in turn. It retries a request with unknown outcome, which is safe here: a batch is
+     * idempotent, and there are no other writers.
      */
     private static final class Worker implements Operation {
         private static final long NONE = -1;

@@ -24,7 +24,7 @@ public final class LoadCommand implements Callable<Integer> {
     @Option(
             names = "--in-flight",
             defaultValue = "64",
-            description = "how many batches of 100 keys wait at a time (default: ${DEFAULT-VALUE})")
+            description = "how many batches of 100 keys are in flight (default: ${DEFAULT-VALUE})")
     private int inFlight;
 
     @Option(

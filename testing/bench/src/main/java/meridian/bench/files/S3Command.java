@@ -16,9 +16,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code bench files}. */
-@Command(name = "files", description = "Runs Ceph's radosgw and Meridian in turn, each with three copies.")
+@Command(name = "files", description = "Runs Ceph's radosgw and Meridian in turn, each with three replicas.")
 public final class S3Command implements Callable<Integer> {
-    /** From a node's port for etcd's clients to that for S3's. */
+    /** The offset of a node's S3 port from its etcd client port. */
     private static final int PORT_STEP = 8;
 
     @Mixin

@@ -57,15 +57,15 @@ record S3Suite(int portStep) implements Suite, Protocol {
         return body;
     }
 
-    /** Returns what went wrong. */
-    private static Optional<String> ask(
+    /** Returns the error, if any. */
+    private static Optional<String> request(
             S3Client s3, String method, String key, Map<String, String> query, byte[] body) {
         try {
-            S3Client.Answer answer = s3.send(method, BUCKET.with(key), query, Map.of(), body);
-            try (InputStream in = answer.body()) {
-                return in.transferTo(OutputStream.nullOutputStream()) >= answer.length() && answer.status() == 200
+            S3Client.Response response = s3.send(method, BUCKET.with(key), query, Map.of(), body);
+            try (InputStream in = response.body()) {
+                return in.transferTo(OutputStream.nullOutputStream()) >= response.length() && response.status() == 200
                         ? Optional.empty()
-                        : Optional.of("status " + answer.status());
+                        : Optional.of("status " + response.status());
             }
         } catch (IOException | UncheckedIOException e) {
             return Optional.of(e.toString());
@@ -84,16 +84,19 @@ record S3Suite(int portStep) implements Suite, Protocol {
                         "put-" + name,
                         1.5,
                         clients,
-                        s3 -> ask(s3, "PUT", "new/" + Machine.randomness().nextLong(), Map.of(), body)));
+                        s3 -> request(s3, "PUT", "new/" + Machine.randomness().nextLong(), Map.of(), body)));
                 all.add(load(
-                        "get-" + name, 1.5, clients, s3 -> ask(s3, "GET", "get/" + size, Map.of(), S3Client.NO_BODY)));
+                        "get-" + name,
+                        1.5,
+                        clients,
+                        s3 -> request(s3, "GET", "get/" + size, Map.of(), S3Client.NO_BODY)));
             }
         }
         all.add(load(
                 "list-1000",
                 1,
                 1,
-                s3 -> ask(s3, "GET", "", Map.of("list-type", "2", "prefix", "list/"), S3Client.NO_BODY)));
+                s3 -> request(s3, "GET", "", Map.of("list-type", "2", "prefix", "list/"), S3Client.NO_BODY)));
         return all;
     }
 
@@ -125,7 +128,7 @@ record S3Suite(int portStep) implements Suite, Protocol {
     @Override
     public void awaitFirstWrite(RunningSystem running) {
         long begin = Machine.ticker().nanos();
-        while (ask(client(running.endpoints()), "PUT", "", Map.of(), S3Client.NO_BODY)
+        while (request(client(running.endpoints()), "PUT", "", Map.of(), S3Client.NO_BODY)
                 .filter(problem -> !problem.equals("status 409"))
                 .isPresent()) {
             running.requireAlive();

@@ -12,7 +12,7 @@ import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
-/** A consumer that reads all of a topic, from the beginning again whenever it is through. The time is that of a poll. */
+/** A consumer that reads a whole topic repeatedly. The latency is that of a poll. */
 record ConsumeWorkload(Measure measure, Kafka kafka, String topic) implements Workload {
     private static final Duration POLL = Duration.ofMillis(100);
 

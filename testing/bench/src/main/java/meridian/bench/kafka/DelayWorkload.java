@@ -19,9 +19,9 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 
 /**
- * Messages at a fixed rate, each with the time at which it is due. What is measured is how late a consumer has them.
+ * Messages at a fixed rate, each with its due time. Measures how late a consumer gets them.
  *
- * @param delays whether the system holds messages back. Where it cannot, they are due when they are sent
+ * @param delays whether the system supports delayed messages; otherwise they are due when sent
  */
 record DelayWorkload(Measure measure, Kafka kafka, boolean delays) implements Workload {
     private static final String QUEUE = "jobs";
@@ -35,7 +35,7 @@ record DelayWorkload(Measure measure, Kafka kafka, boolean delays) implements Wo
 
     @Override
     public Traffic begin(List<Address> endpoints, Ticker ticker) {
-        List.of("", ".dead", ".delayed").forEach(ending -> kafka.make(endpoints, QUEUE + ending, 1, Map.of()));
+        List.of("", ".dead", ".delayed").forEach(ending -> kafka.create(endpoints, QUEUE + ending, 1, Map.of()));
         return new LocalTraffic("bench-delays", ticker) {
             @Override
             protected void go() {

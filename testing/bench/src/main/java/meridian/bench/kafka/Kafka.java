@@ -9,8 +9,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.base.Ticker;
-import meridian.bench.CallObserver;
 import meridian.bench.BenchFailure;
+import meridian.bench.CallObserver;
 import meridian.bench.FirstWrite;
 import meridian.bench.Protocol;
 import meridian.bench.RunningSystem;
@@ -23,9 +23,9 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Talks to Kafka by its own clients.
+ * Control queries through Kafka's own clients.
  *
- * @param offset how far behind a system's endpoints Kafka's port is
+ * @param offset of Kafka's port from a system's endpoints
  */
 record Kafka(int offset, Ticker ticker) implements Protocol {
     private static final Duration WAIT_MAX = Duration.ofSeconds(5);
@@ -43,8 +43,8 @@ record Kafka(int offset, Ticker ticker) implements Protocol {
         return new KafkaProducer<>(settings(endpoints), new ByteArraySerializer(), new ByteArraySerializer());
     }
 
-    /** Makes the topic, unless it is there. */
-    void make(List<Address> endpoints, String topic, int partitions, Map<String, String> configs) {
+    /** Creates the topic, unless it exists. */
+    void create(List<Address> endpoints, String topic, int partitions, Map<String, String> configs) {
         try (Admin admin = Admin.create(settings(endpoints))) {
             get(admin.createTopics(
                             List.of(new NewTopic(topic, Optional.of(partitions), Optional.empty()).configs(configs)))
@@ -52,9 +52,9 @@ record Kafka(int offset, Ticker ticker) implements Protocol {
         }
     }
 
-    private static void get(KafkaFuture<?> answer) {
+    private static void get(KafkaFuture<?> response) {
         try {
-            answer.get();
+            response.get();
         } catch (ExecutionException e) {
             if (!(e.getCause() instanceof TopicExistsException)) {
                 throw new BenchFailure("Kafka refused: " + e.getCause(), e);
@@ -75,7 +75,7 @@ record Kafka(int offset, Ticker ticker) implements Protocol {
         settings.put("max.block.ms", Long.toString(WAIT_MAX.toMillis()));
         try (KafkaProducer<byte[], byte[]> producer =
                 new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer())) {
-            make(endpoints, FIRST, 1, Map.of());
+            create(endpoints, FIRST, 1, Map.of());
             producer.send(new ProducerRecord<>(FIRST, new byte[1])).get();
             return Optional.empty();
         } catch (ExecutionException | RuntimeException e) {

@@ -15,9 +15,9 @@ import meridian.bench.report.Goal;
 import meridian.bench.report.Measure;
 
 /**
- * What is measured of a Kafka.
+ * The Kafka measurements.
  *
- * @param delays whether it can hold messages back
+ * @param delays whether the system supports delayed messages
  */
 record LogSuite(Kafka kafka, boolean delays) implements Suite {
     private static final Goal AS_FAST = new Goal.RatioAtLeast(0.95);
@@ -66,10 +66,10 @@ record LogSuite(Kafka kafka, boolean delays) implements Suite {
         return Optional.empty();
     }
 
-    /** The topics are made by those who write to them. */
+    /** The producers create their topics. */
     @Override
     public void fill(List<Address> endpoints) {
-        kafka.make(endpoints, "produce-no-fsync", PARTITIONS, IN_MEMORY);
+        kafka.create(endpoints, "produce-no-fsync", PARTITIONS, IN_MEMORY);
     }
 
     @Override

@@ -13,7 +13,7 @@ import org.apache.kafka.raft.DynamicVoters;
 
 /** Does what {@code kafka-storage.sh format} and {@code kafka-server-start.sh} do. */
 public final class PlainKafka {
-    /** Besides Kafka's own: the founders of the quorum, and the name of the cluster. */
+    /** Besides Kafka's own settings: the initial quorum members, and the cluster id. */
     static final String FOUNDERS = "bench.founders";
 
     static final String CLUSTER = "bench.cluster";

@@ -27,7 +27,7 @@ record ProduceWorkload(
 
     @Override
     public Clients connect(List<Address> endpoints) {
-        kafka.make(endpoints, topic, partitions, configs);
+        kafka.create(endpoints, topic, partitions, configs);
         KafkaProducer<byte[], byte[]> producer = kafka.producer(endpoints);
         List<Operation> operations = new ArrayList<>();
         for (int i = 0; i < clients; i++) {

@@ -15,8 +15,8 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.locks.InterProcessMutex;
 
 /**
- * A session and a thread for each client. Curator's mutex blocks and belongs to the thread that took it, so each client
- * does all that it does on its own one.
+ * A session and a thread for each client. Curator's mutex blocks and belongs to the acquiring thread, so each client
+ * runs on its own.
  */
 final class CuratorClients implements LockClients {
     private static final Duration SESSION_WAIT_MAX = Duration.ofSeconds(10);

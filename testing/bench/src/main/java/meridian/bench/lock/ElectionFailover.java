@@ -9,15 +9,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import meridian.base.Address;
 import meridian.base.Ticker;
-import meridian.bench.CallObserver;
 import meridian.bench.BenchFailure;
+import meridian.bench.CallObserver;
 import meridian.bench.Drill;
 import meridian.bench.RunningSystem;
 import meridian.bench.report.Measure;
 
 /**
- * Kills the node that leads the cluster while one candidate leads an election and another waits, both connected to nodes
- * that stay. The one that leads resigns from then on; the drill ends when the other is told that it leads.
+ * Kills the cluster's leader while one candidate leads an election and another waits, both connected to surviving
+ * nodes. The leading candidate then resigns; the drill ends when the other is elected.
  */
 record ElectionFailover(Measure measure, JetcdLibrary elections, Ticker ticker) implements Drill {
     private static final String ELECTION = "bench-failover";
@@ -25,8 +25,8 @@ record ElectionFailover(Measure measure, JetcdLibrary elections, Ticker ticker) 
     private static final Duration RECOVERY_WAIT_MAX = Duration.ofSeconds(60);
 
     /**
-     * How often is asked again, without waiting for the last answer. A request that went to the dead leader is lost and
-     * its error comes seconds later; we want to know when the cluster can, not how patient one request is.
+     * The retry interval, without waiting for the last response. A request to the dead leader fails only seconds later;
+     * we measure the cluster's recovery, not a request's timeout.
      */
     private static final Duration PAUSE = Duration.ofMillis(20);
 
@@ -43,7 +43,7 @@ record ElectionFailover(Measure measure, JetcdLibrary elections, Ticker ticker) 
             Hold lead = held(leading);
             long begun = ticker.nanos();
             kill(running.processIds().get(running.endpoints().indexOf(leader)));
-            return untilTold(lead, candidates.of(1), waiting, begun).toNanos() / 1e9;
+            return untilNotified(lead, candidates.of(1), waiting, begun).toNanos() / 1e9;
         }
     }
 
@@ -69,7 +69,7 @@ record ElectionFailover(Measure measure, JetcdLibrary elections, Ticker ticker) 
         }
     }
 
-    /** Without a chance to say goodbye to anybody. */
+    /** Without a graceful shutdown. */
     private static void kill(long process) {
         boolean killed =
                 ProcessHandle.of(process).map(ProcessHandle::destroyForcibly).orElse(false);
@@ -78,18 +78,18 @@ record ElectionFailover(Measure measure, JetcdLibrary elections, Ticker ticker) 
         }
     }
 
-    private Duration untilTold(Hold lead, LockClient candidate, CompletableFuture<Hold> waiting, long begun) {
-        CompletableFuture<Long> told = waiting.thenApply(_ -> ticker.nanos());
+    private Duration untilNotified(Hold lead, LockClient candidate, CompletableFuture<Hold> waiting, long begun) {
+        CompletableFuture<Long> reported = waiting.thenApply(_ -> ticker.nanos());
         String lastProblem = "none";
         while (ticker.since(begun).compareTo(RECOVERY_WAIT_MAX) < 0) {
             lead.release();
             try {
-                return Duration.ofNanos(told.get(PAUSE.toMillis(), TimeUnit.MILLISECONDS) - begun);
+                return Duration.ofNanos(reported.get(PAUSE.toMillis(), TimeUnit.MILLISECONDS) - begun);
             } catch (TimeoutException e) {
-                // It still waits: ask again.
+                // It is still waiting: retry.
             } catch (ExecutionException e) {
                 lastProblem = CallObserver.reason(e);
-                told = candidate.acquire(ELECTION).thenApply(_ -> ticker.nanos());
+                reported = candidate.acquire(ELECTION).thenApply(_ -> ticker.nanos());
                 LockSupport.parkNanos(PAUSE.toNanos());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();

@@ -12,9 +12,9 @@ import meridian.bench.Workload;
 import meridian.bench.report.Goal;
 import meridian.bench.report.Measure;
 
-/** What is measured of systems that speak the etcd API and so have elections besides locks. */
+/** The measurements of systems with the etcd API, which have elections besides locks. */
 record ElectionSuite(LockSuite locks, JetcdLibrary elections) implements Suite {
-    /** Enough that somebody is always in line when the one who leads resigns. */
+    /** Enough that a candidate is always waiting when the leader resigns. */
     private static final int CANDIDATES = 8;
 
     @Override

@@ -15,8 +15,8 @@ import meridian.bench.Operation;
 import meridian.bench.report.Measure;
 
 /**
- * Clients that all want the same: whoever holds it lets go at once and stands in line again. An operation is one holding,
- * and what counts is how long the hand-over to it took.
+ * Clients that contend for one lock: the holder releases it at once and queues again. An operation is one acquisition,
+ * and its latency is the hand-over time.
  */
 record HandOverWorkload(Measure measure, LockLibrary library, int clients, Ticker ticker) implements ClientWorkload {
     @Override
@@ -46,7 +46,7 @@ record HandOverWorkload(Measure measure, LockLibrary library, int clients, Ticke
     }
 
     private static CompletableFuture<OptionalLong> letGo(Hold hold, HandOvers handOvers) {
-        OptionalLong took = handOvers.told();
+        OptionalLong took = handOvers.reported();
         handOvers.lettingGo();
         return hold.release().thenApply(_ -> took);
     }

@@ -2,9 +2,9 @@ package meridian.bench.lock;
 
 import java.util.concurrent.CompletableFuture;
 
-/** What a client holds until it lets go. */
+/** A held lock or leadership. */
 @FunctionalInterface
 public interface Hold {
-    /** Lets go. The future ends when the system has confirmed it. */
+    /** Releases it. The future completes when the system has confirmed that. */
     CompletableFuture<?> release();
 }

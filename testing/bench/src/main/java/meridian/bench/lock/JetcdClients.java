@@ -14,15 +14,15 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Address;
-import meridian.bench.CallObserver;
 import meridian.bench.BenchFailure;
+import meridian.bench.CallObserver;
 
 /** A jetcd client with a lease for each of our clients; they share nothing but a few threads. */
 final class JetcdClients implements LockClients {
-    /** Longer than any run, so that nobody has to renew. */
+    /** Longer than any run, so that no renewal is needed. */
     private static final Duration LEASE = Duration.ofHours(2);
 
-    private static final Duration ANSWER_WAIT_MAX = Duration.ofSeconds(10);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(10);
     private static final int THREADS = 2;
 
     private final ExecutorService threads = Executors.newFixedThreadPool(
@@ -74,7 +74,7 @@ final class JetcdClients implements LockClients {
         return clients.get(client);
     }
 
-    /** How many hold or wait for what has this name. */
+    /** The number of holders and waiters for this name. */
     long inLine(String name) {
         GetOption count = GetOption.builder().isPrefix(true).withCountOnly(true).build();
         return await(connected.getFirst().getKVClient().get(bytes(name + "/"), count))
@@ -87,9 +87,9 @@ final class JetcdClients implements LockClients {
         threads.shutdownNow();
     }
 
-    private static <T> T await(CompletableFuture<T> answer) {
+    private static <T> T await(CompletableFuture<T> response) {
         try {
-            return answer.orTimeout(ANSWER_WAIT_MAX.toMillis(), TimeUnit.MILLISECONDS)
+            return response.orTimeout(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } catch (CompletionException e) {
             throw new BenchFailure("A client of jetcd got no answer: " + CallObserver.reason(e), e);

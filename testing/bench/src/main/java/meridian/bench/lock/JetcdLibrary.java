@@ -5,7 +5,7 @@ import meridian.base.Address;
 
 /** jetcd, for etcd and for what speaks its API. */
 record JetcdLibrary(Kind kind) implements LockLibrary {
-    /** Which of the two services stands behind a {@link LockClient}. */
+    /** The service behind a {@link LockClient}. */
     enum Kind {
         LOCK,
         ELECTION

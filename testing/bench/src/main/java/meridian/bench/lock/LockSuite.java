@@ -15,7 +15,7 @@ import meridian.bench.Workload;
 import meridian.bench.report.Goal;
 import meridian.bench.report.Measure;
 
-/** What is measured of a system's locks, over the client library that its users have. */
+/** The lock measurements of a system, through its usual client library. */
 record LockSuite(Protocol protocol, LockLibrary locks, Ticker ticker) implements Suite {
     private static final int MANY = 64;
 
@@ -35,7 +35,7 @@ record LockSuite(Protocol protocol, LockLibrary locks, Ticker ticker) implements
         return Optional.empty();
     }
 
-    /** Locks need nothing to be there. */
+    /** Locks need no data. */
     @Override
     public void fill(List<Address> endpoints) {}
 

@@ -11,7 +11,7 @@ import meridian.bench.ConnectedClients;
 import meridian.bench.Operation;
 import meridian.bench.report.Measure;
 
-/** Clients that take a lock each and let go of it at once, again and again: one of each is an operation. */
+/** Clients that each repeatedly acquire and release their own lock; one pair is an operation. */
 record LockWorkload(Measure measure, LockLibrary library, int clients) implements ClientWorkload {
     @Override
     public Clients connect(List<Address> endpoints) {
@@ -20,7 +20,7 @@ record LockWorkload(Measure measure, LockLibrary library, int clients) implement
         for (int i = 0; i < clients; i++) {
             LockClient client = connected.of(i);
             String name = measure.name() + "-" + i;
-            operations.add(completion -> CallObserver.tell(completion, lockAndUnlock(client, name)));
+            operations.add(completion -> CallObserver.report(completion, lockAndUnlock(client, name)));
         }
         return new ConnectedClients(connected::close, operations);
     }

@@ -42,7 +42,14 @@ public final class LocksCommand implements Callable<Integer> {
         List<Peer> peers = List.of(
                 new Peer(EtcdSystem.NAME, EtcdSystem::installed, suite),
                 new Peer(ZooKeeperSystem.NAME, () -> ZooKeeperSystem.builtWith(home), curator));
-        new Benchmark("locks", peers, options, work -> MeridianSystem.cluster(home, work), home, Machine.clock(), ticker)
+        new Benchmark(
+                        "locks",
+                        peers,
+                        options,
+                        work -> MeridianSystem.cluster(home, work),
+                        home,
+                        Machine.clock(),
+                        ticker)
                 .run(
                         suite,
                         new Progress(spec.commandLine().getErr()),

@@ -30,7 +30,7 @@ final class ZooKeeperSystem implements SystemUnderTest {
     private static final Duration VERSION_WAIT_MAX = Duration.ofSeconds(20);
     private static final String VERSION_PREFIX = "Apache ZooKeeper, version ";
 
-    /** Standard output is a file here. Without settings Logback writes down every step. */
+    /** Standard output is a file here. Without settings Logback logs every step. */
     private static final String LOG_SETTINGS = """
             <configuration>
               <appender name="out" class="ch.qos.logback.core.ConsoleAppender">

@@ -10,12 +10,12 @@ import meridian.bench.BenchFailure;
 public final class Binaries {
     private Binaries() {}
 
-    /** Where the shell of the user looks. */
+    /** The user's PATH. */
     public static String searchPath() {
         return Optional.ofNullable(System.getenv("PATH")).orElse("/usr/bin");
     }
 
-    /** What a package of Debian brings, wherever it puts it. */
+    /** A program from a Debian package, wherever it is installed. */
     public static Path installed(String name, String debianPackage) {
         return find(name, searchPath() + ":/usr/sbin")
                 .orElseThrow(() -> new BenchFailure(name + " is not installed: run `sudo apt-get install "

@@ -28,8 +28,8 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /**
-     * @param keep which variables of our environment the process gets to see
-     * @param extra variables that it gets besides
+     * @param keep which of our environment variables the process inherits
+     * @param extra additional variables
      */
     public static ChildProcess start(
             List<String> command, Predicate<String> keep, Map<String, String> extra, Path log) {
@@ -44,7 +44,7 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** What a command that ends by itself says, line by line. */
+    /** Runs a command to completion, and returns its output lines. */
     public static Stream<String> output(List<String> command, Duration max) {
         try {
             Path output = Files.createTempFile("bench-output", ".txt");
@@ -63,7 +63,7 @@ public final class ChildProcess implements AutoCloseable {
         return process.pid();
     }
 
-    /** Waits for a process that ends by itself; it must do so in time and without an error. */
+    /** Waits for the process to exit successfully and in time. */
     public void awaitSuccess(Duration max) {
         try {
             if (!process.waitFor(max.toMillis(), TimeUnit.MILLISECONDS)) {
@@ -76,7 +76,7 @@ public final class ChildProcess implements AutoCloseable {
         requireNoFailure();
     }
 
-    /** It still runs, or ended well. */
+    /** It is still running, or exited successfully. */
     public void requireNoFailure() {
         if (!process.isAlive() && process.exitValue() != 0) {
             throw new BenchFailure(command + " ended with code " + process.exitValue() + ". " + lastWords());
@@ -90,7 +90,7 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** Lets it run for this long; it must not end earlier. */
+    /** Lets it run for this long; it must not exit earlier. */
     public void requireAliveFor(Duration duration) {
         try {
             if (process.waitFor(duration.toNanos(), TimeUnit.NANOSECONDS)) {
@@ -103,13 +103,13 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** Asks all of them to end before it waits for any, as the members of a cluster hold each other up otherwise. */
+    /** Signals all before it waits for any, as the members of a cluster delay each other otherwise. */
     public static void stopAll(List<ChildProcess> processes) {
         processes.forEach(child -> child.process.destroy());
         processes.forEach(ChildProcess::close);
     }
 
-    /** Asks the process to end, and ends it by force when it takes too long. */
+    /** Stops the process, forcibly after a timeout. */
     @Override
     public void close() {
         process.destroy();

@@ -9,15 +9,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import meridian.bench.BenchFailure;
 
-/**
- * What has to be stopped and removed however the benchmark ends: by its end, by a failure or by Ctrl-C. The newest
- * comes first.
- */
+/** Cleanup actions that run in reverse order however the benchmark ends: normally, by a failure or by Ctrl-C. */
 public final class Cleanup implements AutoCloseable {
     private final Deque<Step> steps = new ArrayDeque<>();
     private boolean closed;
 
-    /** A cleanup that also runs when the process is told to end. */
+    /** A cleanup that also runs as a shutdown hook. */
     public static Cleanup atExit() {
         Cleanup cleanup = new Cleanup();
         Runtime.getRuntime()
@@ -26,8 +23,8 @@ public final class Cleanup implements AutoCloseable {
     }
 
     /**
-     * Remembers how to undo what was just done. When the cleanup is over already, it is undone at once, and nothing more
-     * can be begun.
+     * Registers an undo action. If the cleanup has already run, the action runs at once, and nothing more can be
+     * started.
      */
     public Step later(Runnable undo) {
         Step step = new Step(undo);
@@ -72,7 +69,7 @@ public final class Cleanup implements AutoCloseable {
         steps.remove(step);
     }
 
-    /** One thing to undo. It is undone once; whoever comes second waits until it is. */
+    /** One undo action. It runs once; a second caller waits for it. */
     public final class Step implements AutoCloseable {
         private final FutureTask<Void> undoing;
 

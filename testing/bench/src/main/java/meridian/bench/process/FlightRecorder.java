@@ -28,7 +28,7 @@ public final class FlightRecorder implements Profiler {
         command(processId, "JFR.start", RECORDING, "settings=profile");
         return () -> {
             command(processId, "JFR.stop", RECORDING, "filename=" + file);
-            progress.say("profile of the leader: %s (read it with: jfr view hot-methods %s)", file, file);
+            progress.print("profile of the leader: %s (read it with: jfr view hot-methods %s)", file, file);
         };
     }
 

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import meridian.bench.BenchFailure;
 
-/** Makes the folders of a benchmark and removes them again. */
+/** Creates and removes the folders of a benchmark. */
 public final class Folders {
-    /** {@code .out} is what went to the standard output of a node of Meridian: why it did not start, if it did not. */
+    /** {@code .out} is a Meridian node's standard output, which shows why it did not start. */
     private static final List<String> LOG_SUFFIXES = List.of(".out", ".log");
 
     private Folders() {}
@@ -41,7 +41,7 @@ public final class Folders {
         }
     }
 
-    /** What the entries of a folder are called. */
+    /** The names of a folder's entries. */
     public static List<String> names(Path folder) {
         try (Stream<Path> entries = Files.list(folder)) {
             return entries.map(entry -> entry.getFileName().toString()).toList();
@@ -50,7 +50,7 @@ public final class Folders {
         }
     }
 
-    /** The folder with everything in it. */
+    /** Deletes the folder recursively. */
     public static void delete(Path folder) {
         try (Stream<Path> deepestFirst = Files.walk(folder).sorted(Comparator.reverseOrder())) {
             for (Path path : (Iterable<Path>) deepestFirst::iterator) {
@@ -61,7 +61,7 @@ public final class Folders {
         }
     }
 
-    /** The logs below a folder, each under a name that tells where it was. */
+    /** Copies the logs under a folder, each named after its path. */
     public static void copyLogs(Path folder, Path target) {
         create(target);
         try (Stream<Path> all = Files.walk(folder)) {

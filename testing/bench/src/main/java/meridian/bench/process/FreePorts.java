@@ -9,11 +9,11 @@ import java.util.List;
 import meridian.base.Address;
 import meridian.bench.BenchFailure;
 
-/** Finds addresses on loopback that nobody listens on right now. */
+/** Finds unused loopback ports. */
 public final class FreePorts {
     private static final int ATTEMPTS_MAX = 100;
 
-    /** Below the ports of outgoing connections: a client that waits for a starting server might else take the server's own. */
+    /** Below the ephemeral range: a client that waits for a starting server might otherwise take the server's port. */
     private static final int PATTERNS_FROM = 30_100;
 
     private static final int PATTERNS_RANGE = 2_500;

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 import meridian.bench.BenchFailure;
 
 /**
- * The memory that processes need, to the kilobyte. For most that is their resident size. The heap of a JVM is resident as
- * soon as it was full of garbage once, so there it is what the garbage collector finds alive, and all memory besides.
+ * The memory that processes need, to the kilobyte. For most that is their resident size. A JVM's heap stays resident
+ * once garbage has filled it, so there it is the live heap plus all non-heap memory.
  */
 public final class ProcessMemory {
     private static final Duration COMMAND_WAIT_MAX = Duration.ofSeconds(30);
@@ -37,21 +37,21 @@ public final class ProcessMemory {
                 return outside(
                         new Heap(0, 0), Files.readAllLines(folder.resolve("smaps"), StandardCharsets.ISO_8859_1));
             }
-            long alive = alive(ask(processId, "GC.class_histogram"));
-            Heap heap = heap(ask(processId, "GC.heap_info"));
+            long alive = alive(request(processId, "GC.class_histogram"));
+            Heap heap = heap(request(processId, "GC.heap_info"));
             return alive + outside(heap, Files.readAllLines(folder.resolve("smaps"), StandardCharsets.ISO_8859_1));
         } catch (IOException e) {
             throw new BenchFailure("Cannot read the memory of process " + processId + ": " + e.getMessage(), e);
         }
     }
 
-    private static List<String> ask(long processId, String question) {
+    private static List<String> request(long processId, String question) {
         Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
         return ChildProcess.output(List.of(jcmd.toString(), Long.toString(processId), question), COMMAND_WAIT_MAX)
                 .toList();
     }
 
-    /** Where a Java heap lies, whose memory may be resident or not. */
+    /** The address range of a Java heap, resident or not. */
     record Heap(long from, long to) {
         private boolean holds(long address) {
             return address >= from && address < to;

@@ -35,7 +35,7 @@ public record ProcessUsage(long cpuMicros, long residentBytes) {
         return sum;
     }
 
-    /** The processor time spent since an earlier reading, and the memory of now. */
+    /** The CPU time since an earlier reading, and the current memory. */
     public ProcessUsage since(ProcessUsage earlier) {
         return new ProcessUsage(cpuMicros - earlier.cpuMicros, residentBytes);
     }

@@ -1,6 +1,6 @@
 package meridian.bench.process;
 
-/** Looks into a node while a window is measured. */
+/** Profiles a node while a window is measured. */
 public interface Profiler {
     /** A recording of nothing. */
     Recording NOTHING = () -> {};

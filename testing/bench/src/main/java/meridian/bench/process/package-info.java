@@ -1,4 +1,4 @@
-/** The processes that are measured: starts them, looks into them, and cleans up after them. */
+/** Starts, inspects and cleans up the measured processes. */
 @NullMarked
 package meridian.bench.process;
 

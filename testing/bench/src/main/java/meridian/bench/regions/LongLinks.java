@@ -15,7 +15,7 @@ import java.util.stream.IntStream;
 import meridian.base.Address;
 import meridian.bench.BenchFailure;
 
-/** Proxies in front of etcd's ports for peers, that make the way as long as it is between their regions. */
+/** Proxies in front of etcd's peer ports that add the latency between their regions. */
 final class LongLinks implements AutoCloseable {
     static final List<String> REGIONS = List.of("eu", "us", "ap");
     static final String ROUND_TRIPS = "eu-us=80,us-ap=150,eu-ap=220";

@@ -99,7 +99,8 @@ record PaxosSuite(RegionsSuite regions, boolean oneRegion) implements Suite, Dri
                                 KVGrpc.KVStub stub = KVGrpc.newStub(RegionsSuite.inSpace(connections, client));
                                 Sequence random =
                                         new Sequence(Machine.randomness().nextLong());
-                                return completion -> stub.put(put(key.apply(client, random)), new CallObserver<>(completion));
+                                return completion ->
+                                        stub.put(put(key.apply(client, random)), new CallObserver<>(completion));
                             })
                             .toList());
         }
@@ -120,7 +121,7 @@ record PaxosSuite(RegionsSuite regions, boolean oneRegion) implements Suite, Dri
         return new Measure("any-region-lost", Measure.Quantity.SECONDS, new Goal.ValueAtMost(1));
     }
 
-    /** Each node in turn stands still. The longest that a write through the next one took. */
+    /** Pauses each node in turn. Returns the longest write latency through the next one. */
     @Override
     public double run(RunningSystem running, Address leader) {
         long longest = 0;

@@ -25,7 +25,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code bench regions}: what distance costs, and the loss of the leader's region. */
+/** {@code bench regions}: the cost of latency, and of losing the leader's region. */
 @Command(
         name = "regions",
         description = "Runs etcd and Meridian in turn, in three regions that are 80, 150 and 220 ms apart.")

@@ -42,9 +42,9 @@ import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.SpacesGrpc;
 
 /**
- * One client in each region, and a leader in the first. All calls name a space and an age, which etcd ignores.
+ * One client in each region, and a leader in the first. All calls name a space and a staleness, which etcd ignores.
  *
- * @param kind of the space; empty for etcd, whose leader is sent home by hand
+ * @param kind of the space; empty for etcd, whose leader is moved there explicitly
  */
 record RegionsSuite(String kind, Ticker ticker) implements Suite, Drill {
     private static final String SPACE = "bench";
@@ -188,7 +188,7 @@ record RegionsSuite(String kind, Ticker ticker) implements Suite, Drill {
         return new Measure("home-lost", Measure.Quantity.SECONDS, new Goal.ValueAtMost(5));
     }
 
-    /** The node stands still: a region that is lost refuses no connections. */
+    /** The node is paused: a lost region refuses no connections. */
     @Override
     public double run(RunningSystem running, Address leader) {
         long home = running.processIds().getFirst();

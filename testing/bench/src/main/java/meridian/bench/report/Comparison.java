@@ -6,10 +6,10 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Stream;
 
 /**
- * One system next to others, measure by measure. Only numbers of the same round are divided by each other: what the
- * machine did meanwhile touched both.
+ * One system compared with others, measure by measure. Ratios use only numbers of the same round, which the machine's
+ * state affected alike.
  *
- * @param peers what the subject is compared with, one by one; most goals are about the first
+ * @param peers the systems to compare with; most goals refer to the first
  */
 public record Comparison(String subject, List<String> peers, List<Measure> measures, List<Sample> samples) {
     public Comparison {
@@ -36,10 +36,10 @@ public record Comparison(String subject, List<String> peers, List<Measure> measu
 
     /** The subject's value divided by the peer's, for every round that has both. */
     List<Double> ratios(Measure measure, String peer) {
-        List<Sample> ours = samples(measure, subject);
-        List<Sample> theirs = samples(measure, peer);
-        return ours.stream()
-                .flatMap(our -> theirs.stream()
+        List<Sample> local = samples(measure, subject);
+        List<Sample> remote = samples(measure, peer);
+        return local.stream()
+                .flatMap(our -> remote.stream()
                         .filter(their -> their.round() == our.round() && their.value() > 0)
                         .map(their -> our.value() / their.value()))
                 .toList();
@@ -53,13 +53,13 @@ public record Comparison(String subject, List<String> peers, List<Measure> measu
         return Spread.of(samples(measure, system).stream().map(Sample::value).toList());
     }
 
-    /** The median over the rounds of one of the figures. */
-    Optional<Double> figure(Measure measure, String system, ToDoubleFunction<LoadResults> figure) {
-        List<Double> figures = samples(measure, system).stream()
+    /** The median of a metric over the rounds. */
+    Optional<Double> metric(Measure measure, String system, ToDoubleFunction<LoadResults> metric) {
+        List<Double> metrics = samples(measure, system).stream()
                 .flatMap(sample -> sample.load().stream())
-                .map(figure::applyAsDouble)
+                .map(metric::applyAsDouble)
                 .toList();
-        return Spread.of(figures).map(Spread::median);
+        return Spread.of(metrics).map(Spread::median);
     }
 
     /** The goal that a measure has next to this peer. */
@@ -69,7 +69,7 @@ public record Comparison(String subject, List<String> peers, List<Measure> measu
                 : measure.otherGoals().getOrDefault(peer, new Goal.None());
     }
 
-    /** Whether the medians reach the goal; nothing without a goal, or when one of the systems was not measured. */
+    /** Whether the medians reach the goal; empty without a goal, or if one of the systems was not measured. */
     Optional<Boolean> reached(Measure measure, String peer) {
         Optional<Spread> value = values(measure, subject);
         return ratio(measure, peer)

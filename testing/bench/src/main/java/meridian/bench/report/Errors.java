@@ -5,7 +5,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 
-/** Counts errors by their text. A bounded number of texts is told apart. */
+/** Counts errors by their text, for a bounded number of distinct texts. */
 public final class Errors {
     private static final int TEXTS_MAX = 16;
     private static final String OTHERS = "other errors";

@@ -3,9 +3,9 @@ package meridian.bench.report;
 import java.util.Locale;
 import java.util.Optional;
 
-/** What a measure should reach. */
+/** The target of a measure. */
 public sealed interface Goal {
-    /** Nothing where there is no goal. */
+    /** Empty without a goal. */
     Optional<Boolean> reachedBy(double ratio, double value);
 
     String text();
@@ -36,7 +36,7 @@ public sealed interface Goal {
         }
     }
 
-    /** The numbers are told, and nothing is asked of them. */
+    /** The numbers are reported without a target. */
     record None() implements Goal {
         @Override
         public Optional<Boolean> reachedBy(double ratio, double value) {

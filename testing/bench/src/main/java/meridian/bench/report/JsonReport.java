@@ -80,11 +80,11 @@ public final class JsonReport {
             ObjectNode round = rounds.addObject();
             round.put("round", sample.round());
             round.put("value", rounded(sample.value()));
-            sample.load().ifPresent(load -> figures(round, load));
+            sample.load().ifPresent(load -> metrics(round, load));
         }
     }
 
-    private static void figures(ObjectNode round, LoadResults load) {
+    private static void metrics(ObjectNode round, LoadResults load) {
         round.put("operations", load.operations());
         round.put("operationsPerSecond", rounded(load.operationsPerSecond()));
         round.put("p50Millis", rounded(load.p50Millis()));

@@ -5,12 +5,12 @@ import java.util.Map;
 import meridian.bench.process.ProcessUsage;
 
 /**
- * What one measured window showed.
+ * The results of one window.
  *
- * @param serverMicrosPerOperation processor time of all nodes, JIT compiler and garbage collector included
- * @param generatorMicrosPerOperation processor time of the load generator, which shares the machine
+ * @param serverMicrosPerOperation CPU time of all nodes, including JIT compiler and garbage collector
+ * @param generatorMicrosPerOperation CPU time of the load generator, which shares the machine
  * @param residentMegabytes memory of all nodes at the end of the window
- * @param errors how often each error text came
+ * @param errors the count of each error text
  */
 public record LoadResults(
         long operations,
@@ -44,7 +44,7 @@ public record LoadResults(
     }
 
     String text() {
-        String figures = String.format(
+        String metrics = String.format(
                 Locale.ROOT,
                 "%,.0f/s, p50 %.2f ms, p99 %.2f ms, %.0f µs CPU per operation, %,.0f MB",
                 operationsPerSecond,
@@ -52,7 +52,7 @@ public record LoadResults(
                 p99Millis,
                 serverMicrosPerOperation,
                 residentMegabytes);
-        return errors.isEmpty() ? figures : figures + ", ERRORS " + errors;
+        return errors.isEmpty() ? metrics : metrics + ", ERRORS " + errors;
     }
 
     long errorCount() {

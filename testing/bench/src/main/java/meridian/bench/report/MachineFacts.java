@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import meridian.base.Ticker;
 import meridian.bench.BenchFailure;
 
-/** What a reader has to know about the machine to make sense of the numbers. */
+/** The machine's description for the report. */
 public final class MachineFacts {
     private static final int FSYNCS = 200;
     private static final int FSYNC_BYTES = 4096;
@@ -40,10 +40,7 @@ public final class MachineFacts {
         return facts;
     }
 
-    /**
-     * How a process was started: with the options that Java reads from a file, and without the class path, which says
-     * nothing and fills a page.
-     */
+    /** A process's command line: with Java's argument files expanded, and without the long class path. */
     public static String commandLine(long processId) {
         String line = read(Path.of("/proc", Long.toString(processId), "cmdline"));
         return Arrays.stream(line.split("\0", -1))
@@ -57,7 +54,7 @@ public final class MachineFacts {
         return read(file).lines().filter(line -> !line.startsWith("#"));
     }
 
-    /** A disk whose fsync is free, such as memory, shows neither system as it is. */
+    /** A disk with free fsyncs, such as memory, would misrepresent both systems. */
     private static String disk(Path folder, Ticker ticker) {
         try {
             Path file = Files.createTempFile(folder, "fsync", ".bin");

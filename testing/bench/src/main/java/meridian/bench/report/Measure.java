@@ -3,10 +3,10 @@ package meridian.bench.report;
 import java.util.Map;
 
 /**
- * One line of the comparison: what is compared, in which unit, and what the project wants to reach.
+ * One line of the comparison: the metric, its unit, and the project's goal.
  *
- * @param goal what is wanted next to the first peer
- * @param otherGoals what is wanted next to others, by their names
+ * @param goal relative to the first peer
+ * @param otherGoals relative to other peers, by name
  */
 public record Measure(String name, Quantity quantity, Goal goal, Map<String, Goal> otherGoals) {
     public Measure {
@@ -17,7 +17,7 @@ public record Measure(String name, Quantity quantity, Goal goal, Map<String, Goa
         this(name, quantity, goal, Map.of());
     }
 
-    /** The number of a measurement that is compared. */
+    /** The metric that is compared. */
     public enum Quantity {
         OPERATIONS_PER_SECOND("operations per second"),
         MEDIAN_MILLIS("median latency in ms"),

@@ -7,11 +7,11 @@ import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
 
 /**
- * A comparison with everything that a reader needs to judge it, as text for a terminal and as Markdown.
+ * A comparison with its full context, as terminal text and as Markdown.
  *
- * @param quick whether this was only a try, whose numbers mean nothing
- * @param arrivals when requests are sent, which tells what the latencies mean
- * @param systems for each system its version and how its nodes were started
+ * @param quick whether this was only a smoke run, whose numbers mean nothing
+ * @param arrivals the arrival process, which determines what the latencies mean
+ * @param systems each system's version and command line
  */
 public record Report(
         String benchmark,
@@ -32,7 +32,7 @@ public record Report(
         if (quick) {
             text.append(NO_MEASUREMENT).append("\n\n");
         }
-        text.append(figures().text());
+        text.append(metrics().text());
         if (compares()) {
             text.append('\n').append(ratios().text());
         }
@@ -47,7 +47,7 @@ public record Report(
         if (compares()) {
             page.append(ratios().markdown()).append('\n');
         }
-        page.append("Medians over the rounds:\n\n").append(figures().markdown()).append(errors());
+        page.append("Medians over the rounds:\n\n").append(metrics().markdown()).append(errors());
         page.append('\n').append(howToRead());
         page.append("\n## Machine and settings\n\n").append(facts(machine)).append(facts(settings));
         systems.forEach((name, facts) ->
@@ -94,7 +94,7 @@ public record Report(
         return reached ? "yes" : "no";
     }
 
-    private Table figures() {
+    private Table metrics() {
         Table table = new Table(
                 "measure",
                 "system",
@@ -118,30 +118,30 @@ public record Report(
                                 measure.quantity() == Measure.Quantity.OPERATIONS_PER_SECOND
                                         ? whole(value.median())
                                         : threeDigits(value.median()),
-                                figure(measure, system, Report::whole, LoadResults::operationsPerSecond),
-                                figure(measure, system, Report::threeDigits, LoadResults::p50Millis),
-                                figure(measure, system, Report::threeDigits, LoadResults::p99Millis),
-                                figure(measure, system, Report::threeDigits, LoadResults::p999Millis),
-                                figure(measure, system, Report::threeDigits, LoadResults::maxMillis),
-                                figure(measure, system, Report::threeDigits, LoadResults::serverMicrosPerOperation),
-                                figure(measure, system, Report::threeDigits, LoadResults::generatorMicrosPerOperation),
-                                figure(measure, system, Report::whole, LoadResults::residentMegabytes),
+                                metric(measure, system, Report::whole, LoadResults::operationsPerSecond),
+                                metric(measure, system, Report::threeDigits, LoadResults::p50Millis),
+                                metric(measure, system, Report::threeDigits, LoadResults::p99Millis),
+                                metric(measure, system, Report::threeDigits, LoadResults::p999Millis),
+                                metric(measure, system, Report::threeDigits, LoadResults::maxMillis),
+                                metric(measure, system, Report::threeDigits, LoadResults::serverMicrosPerOperation),
+                                metric(measure, system, Report::threeDigits, LoadResults::generatorMicrosPerOperation),
+                                metric(measure, system, Report::whole, LoadResults::residentMegabytes),
                                 Long.toString(comparison.errors(measure, system))));
             }
         }
         return table;
     }
 
-    private String figure(
-            Measure measure, String system, Function<Double, String> text, ToDoubleFunction<LoadResults> figure) {
-        return comparison.figure(measure, system, figure).map(text).orElse("–");
+    private String metric(
+            Measure measure, String system, Function<Double, String> text, ToDoubleFunction<LoadResults> metric) {
+        return comparison.metric(measure, system, metric).map(text).orElse("–");
     }
 
     private static String whole(double value) {
         return number("%,.0f", value);
     }
 
-    /** What takes a few microseconds shows no less of it than what takes seconds. */
+    /** Three significant digits, for microseconds and seconds alike. */
     private static String threeDigits(double value) {
         int digits = value >= 100 ? 0 : value >= 10 ? 1 : value >= 1 ? 2 : value >= 0.1 ? 3 : 4;
         return number("%,." + digits + "f", value);
@@ -151,7 +151,7 @@ public record Report(
         return String.format(Locale.ROOT, format, value);
     }
 
-    /** Every error that was met, so that nobody takes a fast refusal for a fast answer. */
+    /** All errors, so that a fast refusal is not mistaken for a fast response. */
     private String errors() {
         String lines = comparison.samples().stream()
                 .flatMap(sample -> sample.load().stream()

@@ -3,7 +3,7 @@ package meridian.bench.report;
 import java.util.List;
 import java.util.Optional;
 
-/** The middle and the ends of a few numbers. */
+/** Median, minimum and maximum of a few numbers. */
 public record Spread(double median, double min, double max) {
     public static Optional<Spread> of(List<Double> numbers) {
         if (numbers.isEmpty()) {

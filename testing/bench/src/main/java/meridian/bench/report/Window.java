@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.HdrHistogram.Histogram;
 
-/** What happened between two moments of a running closed loop; latencies are in nanoseconds. */
+/** The measurements of a closed loop between two moments; latencies are in nanoseconds. */
 public record Window(Histogram latencies, Duration length, Map<String, Long> errors) {
     /** @param length of all together, which depends on whether they overlap */
     public static Window merge(List<Window> windows, Duration length) {

@@ -1,4 +1,4 @@
-/** What was measured, compared and printed. */
+/** Results, their comparison, and reports. */
 @NullMarked
 package meridian.bench.report;
 

@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code bench bound}: how wrong the time may be, by a node and by chrony, and how wrong it is. */
+/** {@code bench bound}: the error bounds and actual errors of a node and of chrony. */
 @Command(
         name = "bound",
         description = "Lets chronyd and a node's clock follow one server that tells this machine's time, side by side.")
@@ -30,7 +30,7 @@ public final class BoundCommand implements Callable<Integer> {
     private static final double NANOS_PER_MICRO = 1e3;
     private static final double MICROS_PER_SECOND = 1e6;
 
-    @Option(names = "--minutes", defaultValue = "10", description = "how long to look (default: ${DEFAULT-VALUE})")
+    @Option(names = "--minutes", defaultValue = "10", description = "how long to measure (default: ${DEFAULT-VALUE})")
     private int minutes;
 
     @Option(
@@ -70,16 +70,16 @@ public final class BoundCommand implements Callable<Integer> {
     private void poll(Timekeeper keeper, ChronyFollower follower) {
         LockSupport.parkNanos(Duration.ofSeconds(settleSeconds).toNanos());
         for (long i = 0; i < Duration.ofMinutes(minutes).dividedBy(PAUSE); i++) {
-            ChronyFollower.Tracking theirs = follower.tracking();
-            theirBounds.add(theirs.distance() * MICROS_PER_SECOND);
-            theirErrors.add(theirs.offset() * MICROS_PER_SECOND);
+            ChronyFollower.Tracking remote = follower.tracking();
+            theirBounds.add(remote.distance() * MICROS_PER_SECOND);
+            theirErrors.add(remote.offset() * MICROS_PER_SECOND);
             ourBounds.add(keeper.now().bound().orElseThrow().toNanos() / NANOS_PER_MICRO);
             ourErrors.add(error(keeper) / NANOS_PER_MICRO);
             LockSupport.parkNanos(PAUSE.toNanos());
         }
     }
 
-    /** The server tells the machine's time, so that is the true one. Of a few looks the one that was disturbed least. */
+    /** The server serves the machine's time, so that is the true time. Uses the least disturbed of a few readings. */
     private static double error(Timekeeper keeper) {
         long least = Long.MAX_VALUE;
         long error = 0;
@@ -102,9 +102,9 @@ public final class BoundCommand implements Callable<Integer> {
         return table;
     }
 
-    private static void add(Table table, String name, List<Double> ours, List<Double> theirs) {
-        Spread our = Spread.of(ours).orElseThrow();
-        Spread their = Spread.of(theirs).orElseThrow();
+    private static void add(Table table, String name, List<Double> local, List<Double> remote) {
+        Spread our = Spread.of(local).orElseThrow();
+        Spread their = Spread.of(remote).orElseThrow();
         table.add(
                 name,
                 number(our.median()),

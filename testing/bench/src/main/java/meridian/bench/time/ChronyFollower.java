@@ -10,11 +10,11 @@ import meridian.bench.process.ChildProcess;
 import meridian.bench.process.Folders;
 import meridian.bench.process.FreePorts;
 
-/** A chronyd that asks a server every two seconds, and leaves the machine's clock alone. It says what it thinks of it. */
+/** A chronyd that polls a server every two seconds and reports its tracking, without setting the machine's clock. */
 final class ChronyFollower implements AutoCloseable {
-    private static final Duration ANSWER_MAX = Duration.ofSeconds(10);
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(10);
 
-    /** Which of the comma-separated words of {@code chronyc tracking} are needed. */
+    /** The needed fields of {@code chronyc tracking}. */
     private static final int OFFSET = 4;
 
     private static final int ROOT_DELAY = 10;
@@ -47,13 +47,15 @@ final class ChronyFollower implements AutoCloseable {
                 listen.port());
     }
 
-    /** What it has for the time at the moment. */
+    /** Its current tracking data. */
     Tracking tracking() {
         process.requireAlive();
         List<String> command =
                 List.of("chronyc", "-h", "127.0.0.1", "-p", Integer.toString(port), "-n", "-c", "tracking");
-        String[] words =
-                ChildProcess.output(command, ANSWER_MAX).findFirst().orElse("").split(",", -1);
+        String[] words = ChildProcess.output(command, RESPONSE_MAX)
+                .findFirst()
+                .orElse("")
+                .split(",", -1);
         if (words.length != WORDS) {
             throw new BenchFailure("chronyc does not say how chronyd tracks the time, but " + List.of(words));
         }
@@ -69,8 +71,8 @@ final class ChronyFollower implements AutoCloseable {
     /**
      * In seconds.
      *
-     * @param offset how wrong it takes the machine's clock to be
-     * @param distance how wrong that may be: the root distance
+     * @param offset its estimate of the machine clock's offset
+     * @param distance the root distance
      */
     record Tracking(double offset, double distance) {}
 }

@@ -16,7 +16,7 @@ import meridian.bench.process.ChildProcess;
 import meridian.bench.process.Folders;
 import meridian.bench.process.FreePorts;
 
-/** One chronyd that tells the time of this machine and never sets it. */
+/** One chronyd that serves this machine's time and never sets it. */
 final class ChronySystem implements SystemUnderTest {
     static final String NAME = "chrony";
 
@@ -49,8 +49,8 @@ final class ChronySystem implements SystemUnderTest {
 
     @Override
     public String version() {
-        Stream<String> said = ChildProcess.output(List.of(binary.toString(), "--version"), VERSION_WAIT_MAX);
-        return Lines.behind(VERSION_PREFIX, said)
+        Stream<String> reported = ChildProcess.output(List.of(binary.toString(), "--version"), VERSION_WAIT_MAX);
+        return Lines.behind(VERSION_PREFIX, reported)
                 .map(rest -> rest.replaceAll(" .*", ""))
                 .orElse("unknown");
     }
@@ -78,7 +78,7 @@ final class ChronySystem implements SystemUnderTest {
         return ChildProcess.start(command(binary, settings), _ -> true, Map.of(), log);
     }
 
-    /** {@code -x}: it leaves the clock alone. It also runs as whoever runs the benchmark. */
+    /** {@code -x}: it leaves the clock alone. It also runs as the current user. */
     static List<String> command(Path binary, Path settings) {
         return List.of(
                 binary.toString(), "-d", "-x", "-U", "-u", System.getProperty("user.name"), "-f", settings.toString());

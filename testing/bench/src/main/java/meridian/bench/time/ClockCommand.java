@@ -30,10 +30,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code bench clock}: what it costs to look at the time, in nanoseconds. */
+/** {@code bench clock}: the cost of reading the time, in nanoseconds. */
 @Command(
         name = "clock",
-        description = "Measures what it costs to ask for the time and for a timestamp, in this process.")
+        description = "Measures the cost of reading the time and of creating a timestamp, in this process.")
 public final class ClockCommand implements Callable<Integer> {
     private static final int POLLS_AT_ONCE = 1_000;
     private static final Duration POLL = Duration.ofSeconds(1);
@@ -84,25 +84,25 @@ public final class ClockCommand implements Callable<Integer> {
 
     private Table table(Map<String, LongSupplier> polls) {
         Table table = new Table("ns per call", "1 thread", "min – max", "2 threads", "min – max");
-        polls.forEach((name, look) -> {
-            Spread alone = nanos(look, 1);
-            Spread contended = nanos(look, 2);
+        polls.forEach((name, sample) -> {
+            Spread alone = nanos(sample, 1);
+            Spread contended = nanos(sample, 2);
             table.add(name, number(alone.median()), range(alone), number(contended.median()), range(contended));
         });
         return table;
     }
 
-    private Spread nanos(LongSupplier look, int threads) {
-        window(look, threads);
+    private Spread nanos(LongSupplier sample, int threads) {
+        window(sample, threads);
         List<Double> windows = new ArrayList<>();
         for (int i = 0; i < rounds; i++) {
-            windows.add(window(look, threads));
+            windows.add(window(sample, threads));
         }
         return Spread.of(windows).orElseThrow();
     }
 
-    /** What a call takes the thread that makes it, while as many do the same. */
-    private double window(LongSupplier look, int threads) {
+    /** The time per call, with this many concurrent threads. */
+    private double window(LongSupplier sample, int threads) {
         AtomicBoolean open = new AtomicBoolean(true);
         CountDownLatch done = new CountDownLatch(threads);
         LongAdder calls = new LongAdder();
@@ -112,17 +112,17 @@ public final class ClockCommand implements Callable<Integer> {
         for (int i = 0; i < threads; i++) {
             Thread.ofPlatform().daemon().start(() -> {
                 long begun = ticker.nanos();
-                long made = 0;
+                long created = 0;
                 long sum = 0;
                 while (open.get()) {
                     for (int j = 0; j < POLLS_AT_ONCE; j++) {
-                        sum += look.getAsLong();
+                        sum += sample.getAsLong();
                     }
-                    made += POLLS_AT_ONCE;
+                    created += POLLS_AT_ONCE;
                 }
-                calls.add(made);
+                calls.add(created);
                 busy.add(ticker.nanos() - begun);
-                // The sum is of no use, but without one the compiler would not look at the time at all.
+                // The sum keeps the compiler from eliminating the calls.
                 unused.add(sum);
                 done.countDown();
             });

@@ -10,7 +10,7 @@ import meridian.bench.SystemUnderTest;
 import meridian.bench.process.Folders;
 import meridian.bench.process.FreePorts;
 
-/** One node of Meridian that takes the time from a chronyd and passes it on. */
+/** One Meridian node that synchronises to a chronyd and serves its time. */
 final class MeridianTimeSystem implements SystemUnderTest {
     private static final int NODES = 1;
 
@@ -18,7 +18,7 @@ final class MeridianTimeSystem implements SystemUnderTest {
     private final Path scratch;
     private final SystemUnderTest source;
 
-    /** @param source whom the node asks */
+    /** @param source the node's time server */
     MeridianTimeSystem(Path home, Path scratch, SystemUnderTest source) {
         this.home = home;
         this.scratch = scratch;
@@ -42,18 +42,18 @@ final class MeridianTimeSystem implements SystemUnderTest {
 
     @Override
     public RunningSystem start(Path folder) {
-        RunningSystem asked = source.start(Folders.create(folder.resolve("source")));
+        RunningSystem requested = source.start(Folders.create(folder.resolve("source")));
         try {
             Address listen = FreePorts.find(1).getFirst();
-            String settings = settings(asked.endpoints().getFirst(), listen);
-            return new Both(listen, asked, new MeridianSystem(home, scratch, NODES, settings).start(folder));
+            String settings = settings(requested.endpoints().getFirst(), listen);
+            return new Both(listen, requested, new MeridianSystem(home, scratch, NODES, settings).start(folder));
         } catch (BenchFailure e) {
-            asked.close();
+            requested.close();
             throw e;
         }
     }
 
-    /** chronyd does not count the answers that a client gets, so the node counts up to where nobody comes. */
+    /** chronyd has no rate limit, so the node's is set unreachably high. */
     private static String settings(Address source, Address listen) {
         return String.join(
                 "\n",
@@ -66,7 +66,7 @@ final class MeridianTimeSystem implements SystemUnderTest {
                 "");
     }
 
-    /** The node, which counts, and whom it asks. */
+    /** The measured node, and its time server. */
     private record Both(Address listen, RunningSystem source, RunningSystem node) implements RunningSystem {
         @Override
         public List<Address> endpoints() {

@@ -11,16 +11,16 @@ import meridian.time.TimeConfig;
 import meridian.time.Timekeeper;
 import meridian.time.nts.Secrets;
 
-/** A node's clock in this process, with a server that tells the machine's time. */
+/** A node's clock in this process, with a server that serves the machine's time. */
 final class SourceOfTime {
     private static final Duration KNOWN_WITHIN = Duration.ofSeconds(30);
 
     private SourceOfTime() {}
 
-    /** Asks the server so often, and has its time. */
+    /** Polls the server at this interval, and returns when synchronised. */
     static Timekeeper follow(RunningSystem server, Duration every) {
         TimeConfig.Polling polling = new TimeConfig.Polling(every, every, Duration.ofMillis(500));
-        TimeConfig config = TimeConfig.asking(
+        TimeConfig config = TimeConfig.requesting(
                 server.endpoints().stream().map(TimeConfig.Server::of).toList(), polling);
         Ticker ticker = Machine.ticker();
         Timekeeper keeper = Timekeeper.open(config, Secrets.none(), Machine.clock(), ticker, Machine.randomness());

@@ -14,7 +14,7 @@ import meridian.bench.Clients;
 import meridian.bench.Completion;
 import meridian.bench.Operation;
 
-/** Clients of a time server that share a socket, and a thread that hears the answers. On loopback no packet is lost. */
+/** NTP clients that share a socket and a receiver thread. On loopback no packet is lost. */
 final class TimeClients implements Clients {
     private final DatagramChannel channel;
     private final AtomicReferenceArray<Completion> waiting;
@@ -41,32 +41,32 @@ final class TimeClients implements Clients {
     @Override
     public List<Operation> operations() {
         return IntStream.range(0, waiting.length())
-                .<Operation>mapToObj(Asking::new)
+                .<Operation>mapToObj(Querying::new)
                 .toList();
     }
 
     private void listen() {
-        ByteBuffer answer = ByteBuffer.allocateDirect(TimeRequest.BYTES);
+        ByteBuffer response = ByteBuffer.allocateDirect(TimeRequest.BYTES);
         try {
             while (channel.isOpen()) {
-                channel.read(answer.clear());
-                take(answer.flip());
+                channel.read(response.clear());
+                take(response.flip());
             }
         } catch (ClosedChannelException e) {
-            // All is measured.
+            // The measurement is over.
         } catch (IOException e) {
             failAll(String.valueOf(e.getMessage()));
         }
     }
 
-    private void take(ByteBuffer answer) {
-        if (answer.limit() < TimeRequest.BYTES) {
+    private void take(ByteBuffer response) {
+        if (response.limit() < TimeRequest.BYTES) {
             return;
         }
-        int client = Math.floorMod(TimeRequest.cookie(answer), waiting.length());
+        int client = Math.floorMod(TimeRequest.cookie(response), waiting.length());
         Completion completion = waiting.getAndSet(client, null);
         if (completion != null) {
-            TimeRequest.problem(answer).ifPresentOrElse(completion::failed, completion::succeeded);
+            TimeRequest.problem(response).ifPresentOrElse(completion::failed, completion::succeeded);
         }
     }
 
@@ -89,11 +89,11 @@ final class TimeClients implements Clients {
     }
 
     /** One client, with a packet of its own, which is always the same. */
-    private final class Asking implements Operation {
+    private final class Querying implements Operation {
         private final int client;
         private final ByteBuffer question = ByteBuffer.allocateDirect(TimeRequest.BYTES);
 
-        Asking(int client) {
+        Querying(int client) {
             this.client = client;
             TimeRequest.write(question, client);
         }
@@ -102,8 +102,8 @@ final class TimeClients implements Clients {
         public void start(Completion completion) {
             waiting.set(client, completion);
             try {
-                // The answer may be here, and the next question on its way, before this call has moved the buffer's
-                // mark.
+                // The response may arrive, and the next request be sent, before this call has advanced the buffer's
+                // position.
                 channel.write(question.duplicate());
             } catch (IOException e) {
                 if (waiting.compareAndSet(client, completion, null)) {

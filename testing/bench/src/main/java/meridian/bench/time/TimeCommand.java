@@ -17,7 +17,7 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
 /** {@code bench time}: a node as a time server next to chrony. */
-@Command(name = "time", description = "Runs chronyd and a node in turn, with clients that ask for the time.")
+@Command(name = "time", description = "Runs chronyd and a node in turn, under load from NTP clients.")
 public final class TimeCommand implements Callable<Integer> {
     @Mixin
     private RunOptions options = new RunOptions();

@@ -14,14 +14,14 @@ import meridian.bench.FirstWrite;
 import meridian.bench.Protocol;
 import meridian.bench.RunningSystem;
 
-/** NTP. Nothing is written there, so a server is up when it tells the time. */
+/** NTP. There are no writes, so a server is up when it serves the time. */
 record TimeProtocol(Ticker ticker) implements Protocol {
-    private static final Duration ANSWER_WAIT_MAX = Duration.ofMillis(200);
+    private static final Duration RESPONSE_TIMEOUT = Duration.ofMillis(200);
 
     @Override
     public void awaitFirstWrite(RunningSystem running) {
-        Address asked = running.endpoints().getFirst();
-        FirstWrite.await(running, asked, () -> attempt(asked), ticker);
+        Address requested = running.endpoints().getFirst();
+        FirstWrite.await(running, requested, () -> attempt(requested), ticker);
     }
 
     private static Optional<String> attempt(Address server) {
@@ -29,11 +29,11 @@ record TimeProtocol(Ticker ticker) implements Protocol {
         TimeRequest.write(packet, 1);
         try (DatagramSocket socket = new DatagramSocket()) {
             socket.connect(new InetSocketAddress(server.host(), server.port()));
-            socket.setSoTimeout((int) ANSWER_WAIT_MAX.toMillis());
+            socket.setSoTimeout((int) RESPONSE_TIMEOUT.toMillis());
             socket.send(new DatagramPacket(packet.array(), TimeRequest.BYTES));
-            DatagramPacket answer = new DatagramPacket(packet.array(), TimeRequest.BYTES);
-            socket.receive(answer);
-            return TimeRequest.problem(packet.limit(answer.getLength()));
+            DatagramPacket response = new DatagramPacket(packet.array(), TimeRequest.BYTES);
+            socket.receive(response);
+            return TimeRequest.problem(packet.limit(response.getLength()));
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }

@@ -3,7 +3,7 @@ package meridian.bench.time;
 import java.nio.ByteBuffer;
 import java.util.Optional;
 
-/** NTP's question for the time, and what matters of an answer here. */
+/** An NTP request, and a minimal check of its response. */
 final class TimeRequest {
     static final int BYTES = 48;
 
@@ -15,23 +15,23 @@ final class TimeRequest {
 
     private TimeRequest() {}
 
-    /** @param cookie what the answer has to repeat */
+    /** @param cookie the value that the response must echo */
     static void write(ByteBuffer packet, long cookie) {
         packet.clear().limit(BYTES);
         packet.put(0, VERSION_4_OF_A_CLIENT).putLong(TRANSMIT, cookie);
     }
 
-    static long cookie(ByteBuffer answer) {
-        return answer.getLong(ORIGIN);
+    static long cookie(ByteBuffer response) {
+        return response.getLong(ORIGIN);
     }
 
-    /** Why an answer does not tell the time, if it does not. */
-    static Optional<String> problem(ByteBuffer answer) {
-        if (answer.limit() < BYTES) {
-            return Optional.of("an answer of " + answer.limit() + " bytes");
+    /** Why a response has no valid time, if so. */
+    static Optional<String> problem(ByteBuffer response) {
+        if (response.limit() < BYTES) {
+            return Optional.of("an answer of " + response.limit() + " bytes");
         }
-        int leap = (answer.get(0) & 0xff) >>> 6;
-        if (leap == UNSYNCHRONISED || answer.get(STRATUM) == 0) {
+        int leap = (response.get(0) & 0xff) >>> 6;
+        if (leap == UNSYNCHRONISED || response.get(STRATUM) == 0) {
             return Optional.of("it does not know the time, or does not want to tell");
         }
         return Optional.empty();

@@ -17,7 +17,7 @@ import meridian.bench.Workload;
 import meridian.bench.report.Goal;
 import meridian.bench.report.Measure;
 
-/** What is measured of a time server. */
+/** The time server measurements. */
 record TimeSuite(Ticker ticker) implements Suite {
     private static final int MANY = 64;
 
@@ -29,8 +29,9 @@ record TimeSuite(Ticker ticker) implements Suite {
     @Override
     public List<Workload> workloads() {
         return List.of(
-                new Asking(new Measure("replies-64-clients", OPERATIONS_PER_SECOND, new Goal.RatioAtLeast(0.7)), MANY),
-                new Asking(new Measure("reply-latency-1-client", MEDIAN_MILLIS, new Goal.None()), 1));
+                new Querying(
+                        new Measure("replies-64-clients", OPERATIONS_PER_SECOND, new Goal.RatioAtLeast(0.7)), MANY),
+                new Querying(new Measure("reply-latency-1-client", MEDIAN_MILLIS, new Goal.None()), 1));
     }
 
     @Override
@@ -38,7 +39,7 @@ record TimeSuite(Ticker ticker) implements Suite {
         return Optional.empty();
     }
 
-    /** There is nothing to be there. */
+    /** No data is needed. */
     @Override
     public void fill(List<Address> endpoints) {}
 
@@ -47,7 +48,7 @@ record TimeSuite(Ticker ticker) implements Suite {
         return Map.of("each client has", "one question under way; all share a socket and a thread");
     }
 
-    private record Asking(Measure measure, int clients) implements ClientWorkload {
+    private record Querying(Measure measure, int clients) implements ClientWorkload {
         @Override
         public Clients connect(List<Address> endpoints) {
             return TimeClients.connect(endpoints.getFirst(), clients);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class EdgeSuiteTest {
     @Test
-    void a_gateway_with_one_door_is_measured_there_under_the_same_names() {
+    void a_gateway_with_one_listener_is_measured_there_under_the_same_names() {
         assertThat(names(suite(ListenerKind.PLAIN)))
                 .containsExactly(
                         "up-seconds", "http1-1k", "http1-1k-max", "reconnect-1k", "stream-1m", "idle-connection");

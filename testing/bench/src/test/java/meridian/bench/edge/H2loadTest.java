@@ -29,7 +29,7 @@ class H2loadTest {
     }
 
     @Test
-    void anything_but_an_answer_of_the_origin_is_an_error() throws Exception {
+    void anything_but_a_response_of_the_origin_is_an_error() throws Exception {
         Window window = window("""
                 1100000\t502\t50
                 1100000\t-1\t50
@@ -42,7 +42,7 @@ class H2loadTest {
     }
 
     @Test
-    void a_line_that_was_cut_short_is_left_out() throws Exception {
+    void a_truncated_line_is_skipped() throws Exception {
         assertThat(window("1100000\t200\t50\n1100100\t20").operations()).isEqualTo(1);
     }
 

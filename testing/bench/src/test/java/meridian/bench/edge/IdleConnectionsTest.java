@@ -23,13 +23,13 @@ class IdleConnectionsTest {
     @Test
     void connections_that_the_gateway_closes_are_no_idle_ones() throws Exception {
         try (ServerSocket server = new ServerSocket(0, 5, InetAddress.getLoopbackAddress())) {
-            Thread answering = Thread.ofVirtual().start(() -> answerOnce(server));
+            Thread responding = Thread.ofVirtual().start(() -> answerOnce(server));
             Address gateway = new Address("127.0.0.1", server.getLocalPort());
 
             assertThatThrownBy(() -> new IdleConnections(MEASURE, 0, 1).run(new Alone(gateway), gateway))
                     .isInstanceOf(BenchFailure.class)
                     .hasMessageContaining("closed one of them");
-            answering.join();
+            responding.join();
         }
     }
 

@@ -45,7 +45,7 @@ class AccessControlTest {
     }
 
     @Test
-    void who_leads_is_told_to_those_who_log_in() {
+    void the_leader_is_found_with_a_login() {
         suite(Access.CONTROLLED).fill(endpoints);
 
         assertThat(suite(Access.CONTROLLED).protocol().leader(endpoints)).isEqualTo(store.address());
@@ -55,7 +55,7 @@ class AccessControlTest {
     }
 
     @Test
-    void without_it_nobody_logs_in() {
+    void without_access_control_there_is_no_login() {
         EtcdSuite suite = suite(Access.OPEN);
         suite.fill(endpoints);
 

@@ -10,30 +10,30 @@ class HandOversTest {
     private final HandOvers handOvers = new HandOvers(now::get);
 
     @Test
-    void a_hand_over_lasts_from_the_start_of_letting_go_until_the_next_is_told() {
-        handOvers.told();
+    void a_hand_over_lasts_from_the_start_of_the_release_to_the_next_acquisition() {
+        handOvers.reported();
         now.addAndGet(50);
         handOvers.lettingGo();
         now.addAndGet(7);
 
-        assertThat(handOvers.told()).hasValue(7);
+        assertThat(handOvers.reported()).hasValue(7);
     }
 
     @Test
     void the_first_holder_counts_from_the_beginning() {
         now.addAndGet(30);
 
-        assertThat(handOvers.told()).hasValue(30);
+        assertThat(handOvers.reported()).hasValue(30);
     }
 
     @Test
-    void whoever_is_told_while_another_holds_is_no_hand_over() {
-        handOvers.told();
+    void an_acquisition_while_another_holds_is_no_hand_over() {
+        handOvers.reported();
 
-        assertThat(handOvers.told()).isEmpty();
+        assertThat(handOvers.reported()).isEmpty();
 
         handOvers.lettingGo();
         handOvers.lettingGo();
-        assertThat(handOvers.told()).isPresent();
+        assertThat(handOvers.reported()).isPresent();
     }
 }

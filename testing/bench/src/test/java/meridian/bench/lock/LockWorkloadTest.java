@@ -50,7 +50,7 @@ class LockWorkloadTest {
     }
 
     @Test
-    void a_refusal_is_counted_with_its_text_and_the_client_goes_on() {
+    void a_refusal_is_counted_with_its_text_and_the_client_continues() {
         locks.refusals.set(3);
 
         assertThat(run(new LockWorkload(MEASURE, locks, 1)).errors())

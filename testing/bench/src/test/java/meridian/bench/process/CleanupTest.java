@@ -33,7 +33,7 @@ class CleanupTest {
     }
 
     @Test
-    void what_is_begun_after_the_end_is_undone_at_once_and_refused() {
+    void a_step_added_after_the_end_is_undone_at_once_and_refused() {
         cleanup.close();
 
         assertThatThrownBy(() -> cleanup.later(() -> undone.add("nodes"))).isInstanceOf(BenchFailure.class);

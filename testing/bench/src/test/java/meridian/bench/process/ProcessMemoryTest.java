@@ -31,7 +31,7 @@ class ProcessMemoryTest {
     }
 
     @Test
-    void what_lies_in_the_heap_does_not_count_as_resident() {
+    void the_heap_does_not_count_as_resident() {
         assertThat(ProcessMemory.outside(new ProcessMemory.Heap(0xf3800000L, 0x100000000L), MAPPINGS))
                 .isEqualTo(16 * 1024);
         assertThat(ProcessMemory.outside(new ProcessMemory.Heap(0, 0), MAPPINGS))

@@ -40,7 +40,7 @@ class ProcessUsageTest {
     }
 
     @Test
-    void what_was_spent_before_does_not_count_but_memory_is_of_now() {
+    void cpu_time_is_a_difference_and_memory_is_current() {
         assertThat(new ProcessUsage(500, 70).since(new ProcessUsage(200, 90))).isEqualTo(new ProcessUsage(300, 70));
     }
 

@@ -18,7 +18,7 @@ class ReportTest {
             start("etcd", 2.0), puts("etcd", 1000, Map.of()), start("meridian", 3.0), puts("meridian", 2500, Map.of()));
 
     @Test
-    void the_terminal_shows_figures_and_ratios() {
+    void the_terminal_shows_metrics_and_ratios() {
         assertThat(report(false, BOTH).text()).isEqualTo("""
                 measure    system  value   op/s  p50 ms  p99 ms  p99.9 ms  max ms  CPU µs/op  load CPU µs/op  memory MB  errors
                 puts     meridian  2,500  2,500    1.00    2.00      2.50    3.00       4.00            5.00          6       0
@@ -120,7 +120,7 @@ class ReportTest {
     }
 
     private static Sample puts(String system, double operationsPerSecond, Map<String, Long> errors) {
-        LoadResults figures = new LoadResults(10, operationsPerSecond, 1, 2, 2.5, 3, 4, 5, 6, errors);
-        return new Sample(PUTS.name(), system, 1, operationsPerSecond, Optional.of(figures));
+        LoadResults metrics = new LoadResults(10, operationsPerSecond, 1, 2, 2.5, 3, 4, 5, 6, errors);
+        return new Sample(PUTS.name(), system, 1, operationsPerSecond, Optional.of(metrics));
     }
 }

@@ -22,38 +22,38 @@ class TimeClientsTest {
     private static final int TRIES_MAX = 100;
 
     @Test
-    void clients_ask_again_and_again() throws Exception {
+    void clients_send_requests_repeatedly() throws Exception {
         try (FakeServer server = new FakeServer(SERVER)) {
-            Window window = ask(server, 4);
+            Window window = request(server, 4);
             assertThat(window.operations()).isGreaterThan(4);
             assertThat(window.errors()).isEmpty();
         }
     }
 
     @Test
-    void an_answer_without_the_time_is_an_error() throws Exception {
+    void a_response_without_the_time_is_an_error() throws Exception {
         try (FakeServer server = new FakeServer(UNSYNCHRONISED_SERVER)) {
-            Window window = ask(server, 2);
+            Window window = request(server, 2);
             assertThat(window.operations()).isZero();
             assertThat(window.errors()).containsOnlyKeys("it does not know the time, or does not want to tell");
         }
     }
 
     @Test
-    void a_server_is_up_when_it_tells_the_time() {
-        ByteBuffer answer =
+    void a_server_is_up_when_it_serves_the_time() {
+        ByteBuffer response =
                 ByteBuffer.allocate(TimeRequest.BYTES).put(0, SERVER).put(1, (byte) 2);
-        assertThat(TimeRequest.problem(answer)).isEmpty();
-        assertThat(TimeRequest.problem(answer.put(1, (byte) 0))).isPresent();
+        assertThat(TimeRequest.problem(response)).isEmpty();
+        assertThat(TimeRequest.problem(response.put(1, (byte) 0))).isPresent();
         assertThat(TimeRequest.problem(ByteBuffer.allocate(4))).isEqualTo(Optional.of("an answer of 4 bytes"));
     }
 
-    private static Window ask(FakeServer server, int clients) {
-        try (TimeClients asking = TimeClients.connect(server.address(), clients);
-                ClosedLoop loop = ClosedLoop.start(asking.operations(), Machine.ticker())) {
+    private static Window request(FakeServer server, int clients) {
+        try (TimeClients requesting = TimeClients.connect(server.address(), clients);
+                ClosedLoop loop = ClosedLoop.start(requesting.operations(), Machine.ticker())) {
             Window window = loop.closeWindow();
             // A busy machine may need more than one try.
-            for (int tries = 0; answers(window) <= clients && tries < TRIES_MAX; tries++) {
+            for (int tries = 0; responses(window) <= clients && tries < TRIES_MAX; tries++) {
                 loop.run(Duration.ofMillis(300));
                 window = loop.closeWindow();
             }
@@ -61,12 +61,12 @@ class TimeClientsTest {
         }
     }
 
-    private static long answers(Window window) {
+    private static long responses(Window window) {
         return window.operations()
                 + window.errors().values().stream().mapToLong(Long::longValue).sum();
     }
 
-    /** Repeats the question's number. */
+    /** Echoes the request's cookie. */
     private static final class FakeServer implements AutoCloseable {
         private final DatagramSocket socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
         private final byte first;

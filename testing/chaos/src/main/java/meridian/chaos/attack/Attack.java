@@ -9,13 +9,15 @@ import meridian.base.Address;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 
-/** What an unauthenticated client, or a user without permissions, may try. Each takes some seconds and ends by itself, whatever the node does. */
+/**
+ * Attacks by an unauthenticated client, or a user without permissions. Each takes some seconds and always terminates.
+ */
 public enum Attack {
     UNFINISHED_CALLS("calls with large headers that never send a request") {
         @Override
         void strike(Target target) throws IOException {
             try (Line line = Line.ofStranger(target.client(), TIMEOUT)) {
-                line.ignoreAnswers();
+                line.ignoreResponses();
                 line.send(Frames.hello());
                 for (int i = 0; i < 30_000; i++) {
                     line.send(Frames.call(2 * i + 1, "/etcdserverpb.KV/Range", 7_000));
@@ -35,8 +37,8 @@ public enum Attack {
             }
             String body = "{\"success\":[" + String.join(",", steps) + "]}";
             for (int i = 0; i < 5; i++) {
-                answer(target.client(), Texts.post("/v3/kv/txn", body));
-                answer(target.client(), Texts.post("/v3/kv/txn", body, "Authorization: " + target.guestToken()));
+                respond(target.client(), Texts.post("/v3/kv/txn", body));
+                respond(target.client(), Texts.post("/v3/kv/txn", body, "Authorization: " + target.guestToken()));
             }
         }
     },
@@ -49,7 +51,7 @@ public enum Attack {
         }
     },
 
-    IDLE_FRAMES("frames of HTTP/2 that say nothing") {
+    IDLE_FRAMES("empty HTTP/2 frames") {
         @Override
         void strike(Target target) throws IOException {
             for (int type : new int[] {Frames.SETTINGS, Frames.DATA, Frames.RST_STREAM}) {
@@ -72,10 +74,10 @@ public enum Attack {
         @Override
         void strike(Target target) throws IOException {
             for (int i = 0; i < 60; i++) {
-                answer(target.client(), login(i + "x".repeat(1_000_000)));
+                respond(target.client(), login(i + "x".repeat(1_000_000)));
             }
             for (int i = 0; i < 300; i++) {
-                answer(target.client(), login("root" + i % 7));
+                respond(target.client(), login("root" + i % 7));
             }
         }
 
@@ -84,7 +86,7 @@ public enum Attack {
         }
     },
 
-    SILENCE("connections on which nothing comes") {
+    SILENCE("silent connections") {
         @Override
         void strike(Target target) throws IOException {
             for (Address port : List.of(
@@ -135,14 +137,14 @@ public enum Attack {
         }
     },
 
-    OTHER_SPELLINGS("a guarded path of the gateway, written otherwise") {
+    OTHER_SPELLINGS("other spellings of a guarded gateway path") {
         @Override
         void strike(Target target) throws IOException {
             for (String path :
                     List.of("/admin/a", "//admin/a", "/%2fadmin/a", "/x/..%2fadmin/a", "/x/%2e%2e/admin/a")) {
-                String answer = answer(target.gateway(), Texts.get(path));
-                if (!answer.startsWith("HTTP/1.1 4")) {
-                    throw new ChaosFailure("The gateway let a stranger have " + path + ": " + answer);
+                String response = respond(target.gateway(), Texts.get(path));
+                if (!response.startsWith("HTTP/1.1 4")) {
+                    throw new ChaosFailure("The gateway let a stranger have " + path + ": " + response);
                 }
             }
         }
@@ -157,7 +159,7 @@ public enum Attack {
         this.meaning = meaning;
     }
 
-    /** What it is called on the command line. */
+    /** Its name on the command line. */
     public String word() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
@@ -166,23 +168,23 @@ public enum Attack {
         return meaning;
     }
 
-    /** Whether the clients of this protocol are not served meanwhile, whatever the node does. */
+    /** Whether it necessarily interrupts the clients of this protocol. */
     public boolean interrupts(LegitimateClient.Use use) {
         return this == KAFKA_PROCESS && use == LegitimateClient.Use.KAFKA;
     }
 
-    /** Ends early with an exception when the node hangs up, as it should sooner or later. */
+    /** Throws when the node closes the connection, as it eventually should. */
     abstract void strike(Target target) throws IOException;
 
     public void on(Target target) {
         try {
             strike(target);
         } catch (IOException _) {
-            // The node has had enough of it.
+            // The node has closed the connection.
         }
     }
 
-    static String answer(Address to, String request) {
+    static String respond(Address to, String request) {
         try (Line line = Line.ofStranger(to, TIMEOUT)) {
             line.send(request);
             return line.readToEnd();
@@ -197,7 +199,7 @@ public enum Attack {
             for (int i = 0; i < connections; i++) {
                 Line line = Line.ofStranger(to, TIMEOUT);
                 lines.add(line);
-                line.ignoreAnswers();
+                line.ignoreResponses();
                 try {
                     line.send(begun);
                 } catch (IOException _) {
@@ -219,11 +221,11 @@ public enum Attack {
         }
         for (int i = 0; i < connections; i++) {
             try (Line line = Line.ofStranger(to, TIMEOUT)) {
-                line.ignoreAnswers();
+                line.ignoreResponses();
                 line.send(Frames.hello());
                 line.send(all);
             } catch (IOException _) {
-                // It hung up in the middle; the next one gets another connection.
+                // The node closed it midway; the next gets another connection.
             }
         }
     }

@@ -3,7 +3,7 @@ package meridian.chaos.attack;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/** HTTP/2 as bytes (RFC 9113), right or wrong. */
+/** Raw HTTP/2 frames (RFC 9113), valid or invalid. */
 final class Frames {
     static final int DATA = 0;
     static final int HEADERS = 1;
@@ -17,7 +17,7 @@ final class Frames {
 
     private Frames() {}
 
-    /** What a client says first. */
+    /** The client preface. */
     static byte[] hello() {
         ByteArrayOutputStream hello = new ByteArrayOutputStream();
         hello.writeBytes(PREFACE);
@@ -40,7 +40,7 @@ final class Frames {
         return frame;
     }
 
-    /** A call of gRPC that begins and does not go on. */
+    /** A gRPC call that starts and never continues. */
     static byte[] call(int stream, String path, int fillerLength) {
         ByteArrayOutputStream headers = new ByteArrayOutputStream();
         header(headers, ":method", "POST");
@@ -53,7 +53,7 @@ final class Frames {
         return frame(HEADERS, END_HEADERS, stream, headers.toByteArray());
     }
 
-    /** As a literal that nobody remembers (RFC 7541, section 6.2.2). */
+    /** As a literal without indexing (RFC 7541, section 6.2.2). */
     private static void header(ByteArrayOutputStream out, String name, String value) {
         out.write(0);
         string(out, name);

@@ -23,7 +23,7 @@ import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.security.plain.PlainLoginModule;
 import org.apache.kafka.common.serialization.StringSerializer;
 
-/** The user root, who uses all protocols of a node all the time, and measures the longest wait for each. */
+/** A root client that continuously uses all protocols of a node, and measures the longest wait for each. */
 public final class LegitimateClient implements AutoCloseable {
     static final String BUCKET = "customer";
 
@@ -89,7 +89,7 @@ public final class LegitimateClient implements AutoCloseable {
                 return false;
             }
         }
-        return say(node.s3(), put(node, token, "")).matches("(?s)HTTP/1.1 (200|409).*");
+        return send(node.s3(), put(node, token, "")).matches("(?s)HTTP/1.1 (200|409).*");
     }
 
     public enum Use {
@@ -101,25 +101,25 @@ public final class LegitimateClient implements AutoCloseable {
         KAFKA
     }
 
-    /** The time since the last answer, and the longest there was. */
+    /** The time since the last response, and its maximum. */
     private static final class Wait {
         private long since;
-        private long lastAnswer;
+        private long lastResponse;
         private Duration longest = Duration.ZERO;
 
         Wait(long since) {
             this.since = since;
-            this.lastAnswer = since - TIMEOUT.toNanos();
+            this.lastResponse = since - TIMEOUT.toNanos();
         }
 
-        synchronized void answered(Ticker ticker) {
+        synchronized void responded(Ticker ticker) {
             longest = longest(ticker);
             since = ticker.nanos();
-            lastAnswer = since;
+            lastResponse = since;
         }
 
         synchronized boolean isServed(Ticker ticker) {
-            return ticker.since(lastAnswer).toSeconds() == 0;
+            return ticker.since(lastResponse).toSeconds() == 0;
         }
 
         synchronized Duration longest(Ticker ticker) {
@@ -134,7 +134,7 @@ public final class LegitimateClient implements AutoCloseable {
     }
 
     private void begin(Use use, Address port, String request, String expected) {
-        begin(use, () -> say(port, request).startsWith(expected));
+        begin(use, () -> send(port, request).startsWith(expected));
     }
 
     private void begin(Use use, BooleanSupplier served) {
@@ -143,14 +143,14 @@ public final class LegitimateClient implements AutoCloseable {
         Thread.ofVirtual().start(() -> {
             while (!closed) {
                 if (served.getAsBoolean()) {
-                    wait.answered(ticker);
+                    wait.responded(ticker);
                 }
                 Await.pause(EVERY);
             }
         });
     }
 
-    /** For how long he was not served at most, since this was asked last. */
+    /** The longest outage per protocol since the last call. */
     public Map<Use, Duration> longestWaits() {
         Map<Use, Duration> longest = new EnumMap<>(Use.class);
         waits.forEach((use, wait) -> {
@@ -160,7 +160,7 @@ public final class LegitimateClient implements AutoCloseable {
         return longest;
     }
 
-    /** Have all protocols answered within the last second? */
+    /** Whether all protocols have responded within the last second. */
     public boolean isServed() {
         return waits.values().stream().allMatch(wait -> wait.isServed(ticker));
     }
@@ -178,13 +178,13 @@ public final class LegitimateClient implements AutoCloseable {
     }
 
     private static void require(Address node, String path, String body) {
-        String answer = say(node, Texts.post(path, body));
-        if (!answer.startsWith("HTTP/1.1 200")) {
-            throw new ChaosFailure(path + " failed: " + answer);
+        String response = send(node, Texts.post(path, body));
+        if (!response.startsWith("HTTP/1.1 200")) {
+            throw new ChaosFailure(path + " failed: " + response);
         }
     }
 
-    private static String say(Address port, String request) {
+    private static String send(Address port, String request) {
         try (Line line = Line.ofCustomer(port, TIMEOUT)) {
             line.send(request);
             return line.readToEnd();

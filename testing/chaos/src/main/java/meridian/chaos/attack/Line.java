@@ -10,7 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import meridian.base.Address;
 
-/** A connection on which anything may be said. */
+/** A raw connection. */
 final class Line implements AutoCloseable {
     private static final String UNAUTHENTICATED = "127.0.0.2";
     private static final String CUSTOMER = "127.0.0.1";
@@ -51,20 +51,20 @@ final class Line implements AutoCloseable {
         send(text.getBytes(StandardCharsets.ISO_8859_1));
     }
 
-    /** All that comes until the other side closes. */
+    /** Reads until the other side closes. */
     String readToEnd() throws IOException {
-        ByteArrayOutputStream answer = new ByteArrayOutputStream();
-        socket.getInputStream().transferTo(answer);
-        return answer.toString(StandardCharsets.UTF_8);
+        ByteArrayOutputStream response = new ByteArrayOutputStream();
+        socket.getInputStream().transferTo(response);
+        return response.toString(StandardCharsets.UTF_8);
     }
 
-    /** Takes what comes and forgets it, so that the other side never has to wait for us. */
-    void ignoreAnswers() {
+    /** Discards all input, so that the other side never blocks on us. */
+    void ignoreResponses() {
         Thread.ofVirtual().start(() -> {
             try {
                 socket.getInputStream().transferTo(OutputStream.nullOutputStream());
             } catch (IOException _) {
-                // It is over then.
+                // The connection is closed.
             }
         });
     }

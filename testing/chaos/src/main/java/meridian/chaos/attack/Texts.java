@@ -11,7 +11,7 @@ import meridian.base.Address;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Client;
 
-/** Requests of HTTP/1.1 whose answer is the last thing on their connection. */
+/** HTTP/1.1 requests whose connection closes after the response. */
 final class Texts {
     private Texts() {}
 

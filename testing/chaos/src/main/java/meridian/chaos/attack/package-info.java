@@ -1,6 +1,6 @@
 /**
- * People who can reach a node's ports and have no login: what they try, and what ordinary clients notice of it. The attacks
- * come from an address of their own, as the limits count by address.
+ * Unauthenticated attacks on a node's ports, and their effect on ordinary clients. The attacks use their own source
+ * address, since limits count by address.
  */
 @NullMarked
 package meridian.chaos.attack;

@@ -40,7 +40,7 @@ public final class Await {
         return found.get();
     }
 
-    /** Returns when all of them have ended by themselves. */
+    /** Joins all the threads. */
     public static void end(List<Thread> threads) {
         try {
             for (Thread thread : threads) {
@@ -52,7 +52,7 @@ public final class Await {
         }
     }
 
-    /** Lets time pass, for faults that last a while and for clients that think. */
+    /** Sleeps, for fault durations and client think time. */
     public static void pause(Duration length) {
         try {
             Thread.sleep(length);

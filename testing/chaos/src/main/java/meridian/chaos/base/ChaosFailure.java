@@ -1,6 +1,6 @@
 package meridian.chaos.base;
 
-/** The run cannot go on, or what it waited for did not come. The message says all there is to say. */
+/** Failure of a run, or a timeout. The message is self-contained. */
 public final class ChaosFailure extends RuntimeException {
     public ChaosFailure(String message) {
         super(message);

@@ -23,7 +23,7 @@ public final class Folders {
         }
     }
 
-    /** Is there a file of that name, or a folder with anything in it? */
+    /** Whether it is a file or a non-empty folder. */
     public static boolean isInUse(Path folder) {
         return Files.exists(folder)
                 && (!Files.isDirectory(folder) || !find(folder, _ -> true).isEmpty());
@@ -53,7 +53,7 @@ public final class Folders {
         }
     }
 
-    /** What the file says; nothing if there is none. */
+    /** The file's content; empty if it does not exist. */
     public static String read(Path file) {
         try {
             return Files.exists(file) ? Files.readString(file) : "";
@@ -71,7 +71,7 @@ public final class Folders {
         }
     }
 
-    /** All files in the folder and below it that are wanted, in the same order every time. */
+    /** All matching files under the folder, in a deterministic order. */
     public static List<Path> find(Path folder, Predicate<Path> wanted) {
         try (Stream<Path> paths = Files.walk(folder)) {
             return paths.filter(Files::isRegularFile).filter(wanted).sorted().toList();
@@ -80,7 +80,7 @@ public final class Folders {
         }
     }
 
-    /** The folder with everything in it, if it is there. */
+    /** Deletes the folder recursively, if it exists. */
     public static void delete(Path folder) {
         if (!Files.exists(folder)) {
             return;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 
-/** What has to be put away again, the newest first. One thing that cannot be put away keeps no other from it. */
+/** Cleanup actions, run in reverse order. A failing one does not prevent the others. */
 public final class Undo implements AutoCloseable {
     private final Deque<Runnable> steps = new ArrayDeque<>();
 
@@ -13,7 +13,7 @@ public final class Undo implements AutoCloseable {
         steps.push(step);
     }
 
-    /** Throws the first failure, and with it the others. */
+    /** Throws the first failure, with the others suppressed. */
     @Override
     public synchronized void close() {
         List<RuntimeException> failures = new ArrayList<>();
@@ -31,7 +31,7 @@ public final class Undo implements AutoCloseable {
         }
     }
 
-    /** For a failure half way through: puts away what there is, and returns the failure. */
+    /** For a failure midway: cleans up, and returns the failure. */
     public <T extends RuntimeException> T after(T failure) {
         try {
             close();

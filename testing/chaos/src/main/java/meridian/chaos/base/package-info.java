@@ -1,4 +1,4 @@
-/** What every part of the rig needs: waits with a deadline, folders, and the failure that ends a run. */
+/** Utilities of the harness: waits with a deadline, folders, and the failure that ends a run. */
 @NullMarked
 package meridian.chaos.base;
 

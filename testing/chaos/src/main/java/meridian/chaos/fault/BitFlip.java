@@ -3,15 +3,15 @@ package meridian.chaos.fault;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
 
 /**
- * A bit of one file of a stopped node is not what was written. The node must refuse to start and say how to go on, or
- * serve as if nothing had been: what it then says wrong, the checkers find. Either way it comes back empty afterwards.
+ * Flips a bit in a file of a stopped node. The node must refuse to start with recovery instructions, or serve normally;
+ * the checkers detect wrong responses. Either way it rejoins empty afterwards.
  */
 record BitFlip() implements Injection {
     private static final Duration VERDICT_MAX = Duration.ofSeconds(60);

@@ -1,12 +1,12 @@
 package meridian.chaos.fault;
 
 import java.time.Duration;
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 import meridian.chaos.host.WrongClock;
 
-/** A clock that is fast or slow by much more than any real one, until it is set right. */
+/** Clock drift far beyond that of any real clock, until it is corrected. */
 record ClockDrift() implements Injection {
     private static final int PERCENT_MIN = 20;
     private static final int PERCENT_MAX = 300;

@@ -1,12 +1,12 @@
 package meridian.chaos.fault;
 
 import java.time.Duration;
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 import meridian.chaos.host.WrongClock;
 
-/** Somebody sets a machine's clock wrong, and later right again. It may be started anew in between. */
+/** Steps a machine's clock, and later corrects it. The node may be restarted in between. */
 record ClockJump() implements Injection {
     private static final Duration JUMP_MIN = Duration.ofSeconds(30);
     private static final Duration JUMP_MAX = Duration.ofHours(1);
@@ -21,14 +21,14 @@ record ClockJump() implements Injection {
         WrongClock clock = scene.host(victim).clock();
         clock.jump(jump);
         Await.pause(scene.randomness().between(LENGTH_MIN, LENGTH_MAX));
-        boolean anew = scene.randomness().chance(0.5);
-        if (anew) {
+        boolean reset = scene.randomness().chance(0.5);
+        if (reset) {
             victim.kill();
             victim.start();
             scene.cluster().awaitReady(victim);
         }
         String outage = scene.awaitWrite(scene.nodes());
         clock.correct();
-        return victim.id() + " by " + jump.toSeconds() + " s" + (anew ? ", started anew; " : "; ") + outage;
+        return victim.id() + " by " + jump.toSeconds() + " s" + (reset ? ", started anew; " : "; ") + outage;
     }
 }

@@ -1,7 +1,7 @@
 package meridian.chaos.fault;
 
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 
 /** One link is cut, in one direction or in both. */

@@ -2,11 +2,14 @@ package meridian.chaos.fault;
 
 import java.util.ArrayList;
 import java.util.List;
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 
-/** The leader is cut off from a majority, alone or in company. Clients ask it while it may still believe that it leads. */
+/**
+ * Partitions the leader from the majority, alone or with others. Clients query it while it may still believe that it
+ * leads.
+ */
 record CutOff() implements Injection {
     @Override
     public String inject(FaultContext scene) {

@@ -7,9 +7,9 @@ import meridian.base.Invariant;
 import meridian.chaos.base.ChaosFailure;
 import meridian.testkit.SeededRandomness;
 
-/** A byte of a file that is not what was written, as bad disks do it. It can be put right again. */
+/** A reversible corruption of one byte of a file. */
 public record Damage(Path file, int offset) {
-    /** Is there anything in the file that was written? */
+    /** Whether the file contains any written data. */
     static boolean canHit(Path file) {
         return written(read(file)) > 0;
     }
@@ -23,7 +23,7 @@ public record Damage(Path file, int offset) {
         return damage;
     }
 
-    /** Zeros at the end of a file are space set aside, and mean nothing. */
+    /** Trailing zeros are preallocated space. */
     private static int written(byte[] content) {
         int written = content.length;
         while (written > 0 && content[written - 1] == 0) {
@@ -32,7 +32,7 @@ public record Damage(Path file, int offset) {
         return written;
     }
 
-    /** Twice is as if nothing had been. */
+    /** Flipping twice restores the file. */
     public void flip() {
         byte[] content = read(file);
         content[offset] ^= 0x10;

@@ -1,11 +1,11 @@
 package meridian.chaos.fault;
 
 import java.time.Duration;
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 
-/** A disk on which everything fails at once, also for whoever has files open. The node comes back with what was synced. */
+/** A disk on which all I/O fails, also on open files. The node restarts with what was synced. */
 record FailingDisk() implements Injection {
     private static final Duration END_MAX = Duration.ofSeconds(30);
 

@@ -4,12 +4,12 @@ import java.util.Set;
 import meridian.chaos.host.Mechanism;
 
 /**
- * What can go wrong.
+ * A fault definition.
  *
- * @param kind what it is called on the command line, where it stands for all faults of that kind
- * @param name its own name, unlike that of any other fault
- * @param weight how often it is drawn, beside others
- * @param needs of the machine; nothing if the product's own commands and ports are enough
+ * @param kind its command line name, which selects all faults of that kind
+ * @param name unique
+ * @param weight its relative probability
+ * @param needs the required mechanisms; empty if the product's own commands and ports suffice
  */
 public record Fault(String kind, String name, int weight, String meaning, Set<Mechanism> needs, Injection injection) {
     public Fault {

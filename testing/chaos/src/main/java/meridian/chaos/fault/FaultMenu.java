@@ -14,8 +14,8 @@ import meridian.chaos.host.Mechanisms;
 /**
  * The faults that a run draws from.
  *
- * @param chosen that are possible here
- * @param leftOut those that are not, and why, a line for each reason
+ * @param chosen those that are possible here
+ * @param leftOut the others, with one line per reason
  */
 public record FaultMenu(List<Fault> chosen, List<String> leftOut) {
     public FaultMenu {
@@ -23,7 +23,7 @@ public record FaultMenu(List<Fault> chosen, List<String> leftOut) {
         leftOut = List.copyOf(leftOut);
     }
 
-    /** All of these that this machine can do. */
+    /** Those of these faults that this machine supports. */
     public static FaultMenu possible(List<Fault> all, Mechanisms machine) {
         List<Fault> chosen = new ArrayList<>();
         Map<String, List<String>> leftOut = new LinkedHashMap<>();
@@ -41,9 +41,9 @@ public record FaultMenu(List<Fault> chosen, List<String> leftOut) {
                         .toList());
     }
 
-    /** Those of these that somebody asked for by name or by kind. Throws if there is no such fault, or none can be done. */
+    /** The faults requested by name or kind. Throws if one is unknown, or none is possible. */
     public static FaultMenu of(List<String> words, List<Fault> all, Mechanisms machine) {
-        List<Fault> asked = new ArrayList<>();
+        List<Fault> requested = new ArrayList<>();
         for (String word : words) {
             List<Fault> meant = all.stream()
                     .filter(fault -> fault.kind().equals(word) || fault.name().equals(word))
@@ -51,9 +51,9 @@ public record FaultMenu(List<Fault> chosen, List<String> leftOut) {
             if (meant.isEmpty()) {
                 throw new ChaosFailure("There is no fault '" + word + "': choose from " + names(all));
             }
-            meant.stream().filter(fault -> !asked.contains(fault)).forEach(asked::add);
+            meant.stream().filter(fault -> !requested.contains(fault)).forEach(requested::add);
         }
-        FaultMenu menu = possible(asked, machine);
+        FaultMenu menu = possible(requested, machine);
         if (!menu.leftOut.isEmpty()) {
             throw new ChaosFailure("Not possible here: " + String.join("; ", menu.leftOut));
         }
@@ -72,7 +72,7 @@ public record FaultMenu(List<Fault> chosen, List<String> leftOut) {
         return chosen.stream().flatMap(fault -> fault.needs().stream()).collect(Collectors.toUnmodifiableSet());
     }
 
-    /** As the first lines of a run say it. */
+    /** For the first lines of a run. */
     public String describe() {
         String names = chosen.stream().map(Fault::name).collect(Collectors.joining(", "));
         return "faults: " + names + "\n"

@@ -10,7 +10,7 @@ import meridian.chaos.FaultContext;
 import meridian.chaos.host.Mechanism;
 import meridian.testkit.SeededRandomness;
 
-/** The faults there are. Each is over and healed before the next one begins. */
+/** The list of all faults. Each is healed before the next one begins. */
 public final class Faults {
     private static final Duration LONG_PAUSE = Duration.ofSeconds(20);
     private static final Set<Mechanism> NOTHING = Set.of();
@@ -46,12 +46,7 @@ public final class Faults {
     public static final Fault REGION_CUT_OFF =
             new Fault("region", "region-cut", 3, "a region cut off from the others", NOTHING, RegionFault.CUT_OFF);
     public static final Fault REGION_ONE_WAY = new Fault(
-            "region",
-            "region-oneway",
-            3,
-            "nothing arrives that one region sends to another",
-            NOTHING,
-            RegionFault.ONE_WAY);
+            "region", "region-oneway", 3, "one-way partition between two regions", NOTHING, RegionFault.ONE_WAY);
     static final Fault SLOW_LINK =
             new Fault("slowlink", "slowlink", 2, "all links of one node slow, both ways", NOTHING, new SlowLinks());
     public static final Fault LOSE_FOLDER = new Fault(
@@ -69,32 +64,37 @@ public final class Faults {
             2,
             "a member removed, and an empty one added",
             NOTHING,
-            new ReplaceMember(ReplaceMember.Trouble.NONE));
+            new ReplaceMember(ReplaceMember.Complication.NONE));
     static final Fault CUT_LEARNER = new Fault(
             "membership",
             "cut-learner",
             1,
             "an empty member added, and cut off after a change of leader",
             NOTHING,
-            new ReplaceMember(ReplaceMember.Trouble.CUT_OFF));
+            new ReplaceMember(ReplaceMember.Complication.CUT_OFF));
     static final Fault MOVE_LEADER =
             new Fault("membership", "move-leader", 2, "leadership moved on request", NOTHING, new MoveLeader());
     static final Fault ROLLING_RESTART = new Fault(
             "rolling-restart",
             "rolling-restart",
             1,
-            "every node stopped in order and started again",
+            "graceful rolling restart of all nodes",
             NOTHING,
             new RollingRestart());
     public static final Fault LOSE_PACKETS = new Fault(
             "loss",
             "loss",
             2,
-            "of what one node sends and gets, some packets of a hundred lost",
+            "a few percent packet loss on all links of one node",
             Set.of(Mechanism.PACKETS),
             new LosePackets());
     public static final Fault SLOW_CPU = new Fault(
-            "slowcpu", "slowcpu", 2, "a node held to a part of a core", Set.of(Mechanism.CPU_LIMITS), new SlowCpu());
+            "slowcpu",
+            "slowcpu",
+            2,
+            "a node limited to a fraction of a core",
+            Set.of(Mechanism.CPU_LIMITS),
+            new SlowCpu());
     static final Fault POWER_LOSS_ONE = new Fault(
             "powerloss",
             "powerloss-one",
@@ -118,8 +118,8 @@ public final class Faults {
             "a node's disk takes no writes for some seconds",
             Set.of(Mechanism.STALLS),
             new StuckDisk());
-    public static final Fault FAILING_DISK = new Fault(
-            "eio", "eio", 2, "all that a node does on its disk fails", Set.of(Mechanism.DISKS), new FailingDisk());
+    public static final Fault FAILING_DISK =
+            new Fault("eio", "eio", 2, "all I/O on a node's disk fails", Set.of(Mechanism.DISKS), new FailingDisk());
     public static final Fault CLOCK_JUMP = new Fault(
             "clockjump",
             "clockjump",
@@ -170,7 +170,7 @@ public final class Faults {
         return ALL;
     }
 
-    /** As many as asked for, heavier ones more often. */
+    /** The requested number, drawn by weight. */
     public static List<Fault> draw(List<Fault> from, int count, SeededRandomness randomness) {
         int total = from.stream().mapToInt(Fault::weight).sum();
         List<Fault> drawn = new ArrayList<>();

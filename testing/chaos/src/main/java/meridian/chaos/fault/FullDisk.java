@@ -1,11 +1,11 @@
 package meridian.chaos.fault;
 
 import java.time.Duration;
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 
-/** A disk takes nothing more. The node on it may end, but must not stay between life and death once there is space again. */
+/** A full disk. Its node may exit, but must not hang once space is free again. */
 record FullDisk() implements Injection {
     private static final Duration MAKE_UP_ITS_MIND = Duration.ofSeconds(3);
     private static final Duration VERDICT_MAX = Duration.ofSeconds(60);
@@ -17,7 +17,7 @@ record FullDisk() implements Injection {
         String outage = scene.awaitWrite(scene.cluster().others(victim));
         Await.pause(scene.hold());
         scene.host(victim).disk().free();
-        // Who could not write a moment ago takes a while to end.
+        // A node whose write has just failed takes a while to exit.
         Await.pause(MAKE_UP_ITS_MIND);
         Await.until(
                 victim.id() + " serves again or ends, now that there is space on its disk",

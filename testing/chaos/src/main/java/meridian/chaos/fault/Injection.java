@@ -2,13 +2,12 @@ package meridian.chaos.fault;
 
 import meridian.chaos.FaultContext;
 
-/** How a fault is made to happen. */
+/** The implementation of a fault. */
 @FunctionalInterface
 public interface Injection {
     /**
-     * Does the harm, waits until the cluster copes with it, and heals what only it knows of. Nodes that do not run or
-     * stand still and links that are cut or slow may stay so: they are seen to after every fault. Says what was done to
-     * whom.
+     * Injects the fault, waits until the cluster copes with it, and heals what only it knows of. Stopped or paused
+     * nodes and cut or slow links may remain: they are healed after every fault. Returns a description.
      */
     String inject(FaultContext scene);
 }

@@ -2,11 +2,11 @@ package meridian.chaos.fault;
 
 import java.util.List;
 import java.util.function.Function;
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 
-/** SIGKILL. If too few are left to go on without the victims, these are started again at once. */
+/** SIGKILL. If the quorum is lost, the victims are restarted at once. */
 record Kill(Function<FaultContext, List<NodeProcess>> victims) implements Injection {
     @Override
     public String inject(FaultContext scene) {

@@ -1,9 +1,9 @@
 package meridian.chaos.fault;
 
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 
-/** A node dies with all that it had on disk, and comes back empty. */
+/** A node is killed, loses its data, and rejoins empty. */
 record LoseFolder() implements Injection {
     @Override
     public String inject(FaultContext scene) {

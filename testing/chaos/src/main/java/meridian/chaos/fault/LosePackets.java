@@ -1,12 +1,12 @@
 package meridian.chaos.fault;
 
 import java.time.Duration;
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 import meridian.chaos.host.Network;
 
-/** A network that loses packets, on all links of one node. */
+/** Packet loss on all links of one node. */
 record LosePackets() implements Injection {
     private static final int PERCENT_MIN = 5;
     private static final int PERCENT_MAX = 40;

@@ -1,11 +1,11 @@
 package meridian.chaos.fault;
 
+import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
 import meridian.chaos.Operator;
-import meridian.chaos.FaultContext;
 import meridian.chaos.base.Await;
 
-/** The leader hands over to another node because it is told to. */
+/** A requested leadership transfer. */
 record MoveLeader() implements Injection {
     @Override
     public String inject(FaultContext scene) {

@@ -7,21 +7,21 @@ import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 import meridian.chaos.load.Reply;
 import meridian.chaos.load.StoreClient;
-import meridian.testkit.KeyValueModel.Answer;
-import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.KeyValueModel.Input;
+import meridian.testkit.KeyValueModel.Output;
 
-/** Measures how long no write goes through. */
+/** Measures a write outage. */
 public final class Outage {
     private static final Duration WRITABLE_MAX = Duration.ofSeconds(60);
 
-    /** Short beside what is measured: a write that hangs at one node must not hide that another would take it. */
+    /** Short relative to the outage: a write that hangs at one node must not hide that another would accept it. */
     private static final Duration TIMEOUT = Duration.ofMillis(200);
 
     private static final Bytes PROBE = Bytes.utf8("probe");
 
     private Outage() {}
 
-    /** Writes to one node after the other until one write succeeds, and says how long that took. */
+    /** Writes to the nodes in turn until one write succeeds, and returns the time taken. */
     public static Duration measure(List<NodeProcess> nodes) {
         List<StoreClient> clients = nodes.stream()
                 .map(node -> new StoreClient(node.place().endpoint()))
@@ -39,6 +39,6 @@ public final class Outage {
 
     private static boolean write(StoreClient client) {
         client.retryNow();
-        return client.ask(new Ask.Put(PROBE, PROBE), TIMEOUT) instanceof Reply.Answered<Answer>;
+        return client.request(new Input.Put(PROBE, PROBE), TIMEOUT) instanceof Reply.Responded<Output>;
     }
 }

@@ -3,14 +3,14 @@ package meridian.chaos.fault;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 
 /**
- * SIGSTOP of the leader. Clients ask it while it sleeps; when it wakes it must not answer from what it last knew.
+ * SIGSTOP of the leader. Clients query it while it is paused; when it resumes it must not respond from stale state.
  *
- * @param length how long it sleeps on after it was replaced
+ * @param length how long it stays paused after it was replaced
  */
 record Pause(Function<FaultContext, Duration> length) implements Injection {
     private static final Duration RACE_LEAD = Duration.ofMillis(150);

@@ -2,11 +2,11 @@ package meridian.chaos.fault;
 
 import java.util.List;
 import java.util.function.Function;
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 
-/** Machines lose their power. What was on their disks but not synced is gone; what was said to be written must not be. */
+/** Power loss: unsynced data is lost, but acknowledged writes must survive. */
 public record PowerLoss(Function<FaultContext, List<NodeProcess>> victims) implements Injection {
     @Override
     public String inject(FaultContext scene) {

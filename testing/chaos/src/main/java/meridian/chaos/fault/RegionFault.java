@@ -1,11 +1,11 @@
 package meridian.chaos.fault;
 
 import java.util.List;
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 
-/** What happens to all nodes of a region at once. */
+/** Faults of a whole region. */
 enum RegionFault implements Injection {
     LOST,
     CUT_OFF,

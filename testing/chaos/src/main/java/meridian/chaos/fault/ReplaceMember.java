@@ -2,24 +2,24 @@ package meridian.chaos.fault;
 
 import java.time.Duration;
 import java.util.List;
+import meridian.chaos.FaultContext;
 import meridian.chaos.NodeProcess;
 import meridian.chaos.Operator;
-import meridian.chaos.FaultContext;
 import meridian.chaos.base.Await;
 
 /**
- * A member is removed for good, and a new one is added that has nothing: the same machine, as it were, with a new disk.
+ * Removes a member permanently and adds an empty one, like the same machine with a new disk.
  *
- * @param error what happens to the newcomer before it gets its vote
+ * @param error the fault of the new member before its promotion
  */
-record ReplaceMember(Trouble error) implements Injection {
+record ReplaceMember(Complication error) implements Injection {
     /** Several election timeouts. */
     private static final Duration SILENCE = Duration.ofSeconds(5);
 
-    /** What befalls a learner. */
-    enum Trouble {
+    /** Faults of a learner. */
+    enum Complication {
         NONE,
-        /** Another leader, which it has hardly heard of when it is cut off. */
+        /** A leader change, just before it is partitioned. */
         CUT_OFF
     }
 
@@ -42,7 +42,7 @@ record ReplaceMember(Trouble error) implements Injection {
                 victim.start();
             }
             operator.awaitStarted(victim.id());
-            if (error == Trouble.CUT_OFF) {
+            if (error == Complication.CUT_OFF) {
                 cutOff(scene, victim, others);
             }
             operator.promote(victim.id());

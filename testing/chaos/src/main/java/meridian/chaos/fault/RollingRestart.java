@@ -1,9 +1,9 @@
 package meridian.chaos.fault;
 
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 
-/** Every node is stopped by SIGTERM, one after the other, and the next one only when the last one serves again. */
+/** Rolling restart by SIGTERM; each node is stopped only when the previous one serves again. */
 record RollingRestart() implements Injection {
     @Override
     public String inject(FaultContext scene) {

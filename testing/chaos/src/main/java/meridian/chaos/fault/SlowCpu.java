@@ -1,12 +1,12 @@
 package meridian.chaos.fault;
 
 import java.time.Duration;
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 import meridian.chaos.host.CpuLimit;
 
-/** A machine that others keep busy: one node gets only a part of a core. */
+/** CPU starvation: one node gets only a fraction of a core. */
 record SlowCpu() implements Injection {
     private static final int PERCENT_MIN = 5;
     private static final int PERCENT_MAX = 50;

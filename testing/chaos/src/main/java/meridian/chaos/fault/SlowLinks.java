@@ -1,11 +1,11 @@
 package meridian.chaos.fault;
 
 import java.time.Duration;
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 import meridian.chaos.base.Await;
 
-/** All that one node sends and gets takes its time, as if it were in another part of the world. */
+/** WAN latency on all links of one node. */
 record SlowLinks() implements Injection {
     private static final Duration DELAY_MIN = Duration.ofMillis(20);
     private static final Duration DELAY_MAX = Duration.ofMillis(400);

@@ -1,11 +1,11 @@
 package meridian.chaos.fault;
 
 import java.time.Duration;
-import meridian.chaos.NodeProcess;
 import meridian.chaos.FaultContext;
+import meridian.chaos.NodeProcess;
 import meridian.chaos.host.Stall;
 
-/** A disk that does not answer, as one behind a network does when that is in trouble: nothing fails, nothing goes on. */
+/** A stalled disk, like network storage during an outage: I/O hangs without failing. */
 record StuckDisk() implements Injection {
     private static final Duration LENGTH_MIN = Duration.ofSeconds(2);
     private static final Duration LENGTH_MAX = Duration.ofSeconds(12);

@@ -1,4 +1,4 @@
-/** What goes wrong: faults of processes, links, disks and clocks, and who causes them. */
+/** Faults of processes, links, disks and clocks, and their injector. */
 @NullMarked
 package meridian.chaos.fault;
 

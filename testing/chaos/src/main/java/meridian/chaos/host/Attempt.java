@@ -3,7 +3,7 @@ package meridian.chaos.host;
 import java.io.IOException;
 import meridian.chaos.base.ChaosFailure;
 
-/** What may fail as files do, and then fails the run. */
+/** An operation whose I/O error fails the run. */
 @FunctionalInterface
 interface Attempt<T> {
     T run() throws IOException;

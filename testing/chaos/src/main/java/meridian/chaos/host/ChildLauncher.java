@@ -13,8 +13,8 @@ import java.util.stream.Stream;
 import meridian.chaos.base.ChaosFailure;
 
 /**
- * Starts processes that do not outlive this one: the kernel kills them when it ends, however it ends. It does so when the
- * thread ends that started them, so they are all started by one thread, which never does.
+ * Starts child processes that the kernel kills when this process exits. That is tied to the starting thread, so one
+ * thread that never exits starts them all.
  */
 public final class ChildLauncher {
     private static final List<String> TIE = List.of("setpriv", "--pdeathsig", "KILL");

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import meridian.chaos.base.ChaosFailure;
 
 /**
- * A small process that puts something away once we close it or are gone, however we go: it notices by the end of a pipe
- * that only we hold. It has a session of its own, so that Ctrl-C and the end of a terminal do not reach it.
+ * A helper process that cleans up when it is closed or this process dies, which it detects by EOF on a pipe. It has its
+ * own session, so that Ctrl-C and hangups do not reach it.
  */
 final class CleanupProcess implements AutoCloseable {
     private static final Duration END_MAX = Duration.ofSeconds(90);
@@ -25,7 +25,7 @@ final class CleanupProcess implements AutoCloseable {
         this.task = task;
     }
 
-    /** @param script what it does then, for the shell, with the arguments as $1 and so on; 0 if it could */
+    /** @param script the shell script to run then, with the arguments as $1 and so on; exits with 0 on success */
     static CleanupProcess start(String script, String... arguments) {
         List<String> line = new ArrayList<>(List.of("setsid", "sh", "-c", WAIT + script, "custodian"));
         line.addAll(List.of(arguments));
@@ -41,7 +41,7 @@ final class CleanupProcess implements AutoCloseable {
         }
     }
 
-    /** Lets it do its work now. */
+    /** Runs the cleanup now. */
     @Override
     public void close() {
         try {

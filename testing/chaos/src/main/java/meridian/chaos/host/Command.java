@@ -16,10 +16,10 @@ import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 
 /**
- * A command of the system. It runs to its end.
+ * A system command that runs to completion.
  *
- * @param input what it reads
- * @param max how long it may take
+ * @param input its standard input
+ * @param max its timeout
  */
 public record Command(List<String> line, String input, Duration max) {
     private static final Duration MAX_DEFAULT = Duration.ofSeconds(30);
@@ -34,7 +34,7 @@ public record Command(List<String> line, String input, Duration max) {
         return new Command(List.of(line), "", MAX_DEFAULT);
     }
 
-    /** The command as a process sees the world that is entered by the prefix. */
+    /** The command with a prefix that enters another environment. */
     Command within(List<String> prefix) {
         List<String> whole = new ArrayList<>(prefix);
         whole.addAll(line);
@@ -45,12 +45,12 @@ public record Command(List<String> line, String input, Duration max) {
         return new Command(line, text, max);
     }
 
-    /** Returns what it said. Throws unless it ended well. */
+    /** Returns its output. Throws unless it succeeded. */
     public String run() {
         return attempt().orThrow();
     }
 
-    /** For what works only once others have let go, which they do soon and by themselves. */
+    /** Retries, for commands that succeed only once a resource has been released. */
     void runUntilItWorks(Duration timeout) {
         long begin = TICKER.nanos();
         Result result = attempt();
@@ -93,7 +93,7 @@ public record Command(List<String> line, String input, Duration max) {
         try (OutputStream stream = process.getOutputStream()) {
             stream.write(input.getBytes(StandardCharsets.UTF_8));
         } catch (IOException _) {
-            // It has ended before it read this, and its exit code says why.
+            // It exited before reading its input, and its exit code says why.
         }
     }
 
@@ -110,7 +110,7 @@ public record Command(List<String> line, String input, Duration max) {
         return "`" + String.join(" ", line) + "`";
     }
 
-    /** How it ended. */
+    /** Its exit code and output. */
     record Result(Command command, int code, String output) {
         String orThrow() {
             if (code != 0) {

@@ -8,13 +8,13 @@ import meridian.base.Invariant;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
 
-/** A control group for the processes of one host, which may be held to a part of a core. */
+/** A cgroup that can limit the CPU of one host's processes. */
 public final class CpuLimit implements AutoCloseable {
     private static final Path MOUNTS = Path.of("/proc/self/mountinfo");
     private static final int PERIOD_MICROS = 100_000;
     private static final double CORES_MIN = 0.02;
 
-    /** Control groups are in no namespace: this one must be taken away even if we cannot. A process may be stuck in it. */
+    /** Cgroups are not namespaced, so this one must be removed even if we die. A process may be stuck in it. */
     private static final String REMOVE = """
             tries=800
             while [ -d "$1" ]; do
@@ -36,7 +36,7 @@ public final class CpuLimit implements AutoCloseable {
         this.custodian = custodian;
     }
 
-    /** Makes an empty group that is held to nothing. */
+    /** Creates an empty group without a limit. */
     static CpuLimit create(String host) {
         Isolation.require();
         List<String> mounts = Folders.read(MOUNTS).lines().toList();
@@ -57,7 +57,7 @@ public final class CpuLimit implements AutoCloseable {
         }
     }
 
-    /** Where such control groups are mounted, by what the kernel says of its mounts. */
+    /** The mount point of such cgroups, from the kernel's mount table. */
     private static Optional<Path> root(List<String> mounts, String type, String controller) {
         return mounts.stream()
                 .map(line -> line.split(" - | "))
@@ -68,7 +68,7 @@ public final class CpuLimit implements AutoCloseable {
                 .findFirst();
     }
 
-    /** What comes before a command that is to run in it. */
+    /** The command prefix for running in it. */
     List<String> enter() {
         return List.of(
                 "sh",
@@ -77,13 +77,13 @@ public final class CpuLimit implements AutoCloseable {
                 group.resolve("cgroup.procs").toString());
     }
 
-    /** From now on all processes in it get so much of one core, together. */
+    /** Limits all its processes together to this fraction of a core. */
     public void hold(double cores) {
         Invariant.check(cores >= CORES_MIN, "%s of a core is too little for the kernel to give", cores);
         set(Long.toString(Math.round(cores * PERIOD_MICROS)));
     }
 
-    /** They may use what there is. */
+    /** Removes the limit. */
     public void release() {
         set(unified ? "max" : "-1");
     }
@@ -97,7 +97,7 @@ public final class CpuLimit implements AutoCloseable {
         }
     }
 
-    /** Kills what is in it. */
+    /** Kills its processes. */
     @Override
     public void close() {
         custodian.close();

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import meridian.chaos.base.ChaosFailure;
 
 /**
- * Ends an ext4 file system in the middle of what it does: what it has not yet put on its device never gets there, and
- * whoever uses it gets errors. (EXT4_IOC_SHUTDOWN in the kernel's fs/ext4/ext4.h.)
+ * Forces an ext4 file system to shut down: unwritten data never reaches the device, and its users get errors.
+ * (EXT4_IOC_SHUTDOWN in the kernel's fs/ext4/ext4.h.)
  */
 final class FileSystemShutdown {
     /** {@code _IOR('X', 125, __u32)}. */

@@ -6,7 +6,7 @@ import java.util.Optional;
 import meridian.chaos.base.ChaosFailure;
 import org.jspecify.annotations.Nullable;
 
-/** A machine for one node, as far as the node can tell: an address, a disk, a share of the CPU, a time of day. */
+/** A simulated machine for one node: an address, a disk, a CPU share and a clock. */
 public final class IsolatedHost {
     private final String name;
     private final Network network;
@@ -34,7 +34,7 @@ public final class IsolatedHost {
         return name;
     }
 
-    /** Where others reach it, and we do. */
+    /** Its address for other hosts and the harness. */
     public String address() {
         return network.address(name);
     }
@@ -43,12 +43,12 @@ public final class IsolatedHost {
         return disk;
     }
 
-    /** Throws if limits were not to be used. */
+    /** Throws if CPU limits are not enabled. */
     public CpuLimit cpu() {
         return Optional.ofNullable(cpu).orElseThrow(() -> unused(Mechanism.CPU_LIMITS));
     }
 
-    /** Throws if clocks were not to be used. */
+    /** Throws if clock faults are not enabled. */
     public WrongClock clock() {
         return Optional.ofNullable(clock).orElseThrow(() -> unused(Mechanism.CLOCKS));
     }
@@ -57,7 +57,7 @@ public final class IsolatedHost {
         return new ChaosFailure(name + " was made without " + mechanism + ", which nobody had asked for");
     }
 
-    /** How a command is started there. It stays one process, with one id. */
+    /** The command line for running there. It stays one process, with one pid. */
     public List<String> command(List<String> command) {
         List<String> line = new ArrayList<>();
         if (cpu != null) {

@@ -7,7 +7,7 @@ import meridian.base.Machine;
 import meridian.chaos.base.Folders;
 import meridian.chaos.base.Undo;
 
-/** Hosts for nodes, with a network between them. All of it is in namespaces of ours and gone when this is closed. */
+/** Isolated hosts and their network, all in our own namespaces, and removed on close. */
 public final class IsolatedHosts implements AutoCloseable {
     private final Path folder;
     private final Set<Mechanism> used;
@@ -22,20 +22,21 @@ public final class IsolatedHosts implements AutoCloseable {
     }
 
     /**
-     * Makes a network without hosts.
+     * Creates a network without hosts.
      *
-     * @param folder for the images of the disks and whatever else the hosts need
-     * @param used besides namespaces and disks, which all hosts have; a wrong clock costs something even while it is right
+     * @param folder for disk images and other files
+     * @param used mechanisms besides namespaces and disks, which all hosts have; a fake clock has overhead even while
+     *     it is correct
      */
     public static IsolatedHosts create(Path folder, Set<Mechanism> used) {
         return new IsolatedHosts(Folders.create(folder), used);
     }
 
     /**
-     * Makes a host.
+     * Creates a host.
      *
-     * @param name of at most ten characters
-     * @param diskFolder where its disk is mounted, empty
+     * @param name at most ten characters
+     * @param diskFolder the empty mount point of its disk
      */
     public IsolatedHost add(String name, Path diskFolder) {
         network.add(name);
@@ -57,7 +58,7 @@ public final class IsolatedHosts implements AutoCloseable {
         return network;
     }
 
-    /** Kills what still runs on the hosts, as far as they have a limit for the CPU; everything else must have ended. */
+    /** Kills the remaining processes of hosts with a CPU limit; all others must have exited. */
     @Override
     public void close() {
         undo.close();

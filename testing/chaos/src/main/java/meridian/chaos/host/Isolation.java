@@ -8,8 +8,8 @@ import java.util.Optional;
 import meridian.chaos.base.ChaosFailure;
 
 /**
- * Whether this process has network and mount namespaces of its own. The script {@code isolated} gives them to it, and
- * leaves a note of which namespaces are outside: only who is in others may build networks and mount file systems.
+ * Checks that this process has its own network and mount namespaces. The script {@code isolated} creates them and
+ * records the outer ones: only a process in different ones may build networks and mount file systems.
  */
 public final class Isolation {
     private static final String OUTSIDE = "MERIDIAN_OUTSIDE";
@@ -33,7 +33,7 @@ public final class Isolation {
                         + " and the tests are"));
     }
 
-    /** Throws if what is built here would show outside. */
+    /** Throws unless this process is isolated. */
     static void require() {
         missing().ifPresent(reason -> {
             throw new ChaosFailure("There are no namespaces of our own: " + reason);

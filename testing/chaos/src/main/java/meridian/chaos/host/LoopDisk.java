@@ -12,7 +12,7 @@ import java.util.List;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
 
-/** A disk that is a file: an ext4 file system of its own, which can lose its power without anybody else's losing theirs. */
+/** A loop device with its own ext4 file system, which can lose power independently. */
 public final class LoopDisk implements AutoCloseable {
     static final long BYTES_DEFAULT = 256L << 20;
 
@@ -33,10 +33,10 @@ public final class LoopDisk implements AutoCloseable {
     }
 
     /**
-     * Makes an empty disk and mounts it.
+     * Creates an empty disk and mounts it.
      *
-     * @param image the file that is the disk; it takes only the space that is used
-     * @param folder where it is mounted
+     * @param image its sparse backing file
+     * @param folder its mount point
      */
     static LoopDisk create(Path image, Path folder, long bytes) {
         Isolation.require();
@@ -52,8 +52,7 @@ public final class LoopDisk implements AutoCloseable {
     }
 
     /**
-     * What was not synced to the disk is gone, as when a machine loses its power. Whoever used it must have been killed
-     * before; afterwards it is there again, with what was synced.
+     * Simulates a power loss: unsynced data is lost. Its users must have been killed; afterwards it is mounted again.
      */
     public void powerLoss() {
         fail();
@@ -61,19 +60,19 @@ public final class LoopDisk implements AutoCloseable {
         mount();
     }
 
-    /** From now on everything on it fails, for those too who use it now. {@link #powerLoss} brings it back. */
+    /** Makes all I/O fail, also on open files. {@link #powerLoss} recovers it. */
     public void fail() {
         awaitStalls();
         FileSystemShutdown.shutDown(folder);
     }
 
-    /** Leaves no space on it. */
+    /** Fills it completely. */
     public void fill() {
         Path filler = folder.resolve(FILLER);
         long free = Attempt.to(
                 "ask for the space of " + folder,
                 () -> Files.getFileStore(folder).getUsableSpace());
-        // It may not get all of that, because it needs some space for keeping count.
+        // It may not get all of that, because the file system needs space for metadata.
         Command.of("fallocate", "--length", Long.toString(Math.max(free, BLOCK)), filler.toString())
                 .attempt();
         try (FileChannel channel = FileChannel.open(filler, StandardOpenOption.CREATE, StandardOpenOption.APPEND)) {
@@ -98,25 +97,25 @@ public final class LoopDisk implements AutoCloseable {
         throw new ChaosFailure(folder + " is not full after " + BLOCKS_MAX + " blocks more than it had room for");
     }
 
-    /** Gives back what {@link #fill} took, so that a loss of power right afterwards does not take it again. */
+    /** Durably frees what {@link #fill} took, so that a power loss does not bring it back. */
     public void free() {
         Folders.delete(folder.resolve(FILLER));
         sync();
     }
 
-    /** All that was written to it stays from now on. */
+    /** Makes all writes durable. */
     public void sync() {
         Command.of("sync", "--file-system", folder.toString()).run();
     }
 
-    /** Whoever writes stands still for so long, then goes on. It is begun when this returns, and ends whatever we do. */
+    /** Blocks writers for this long. The stall has begun when this returns, and ends even if we die. */
     public synchronized Stall stall(Duration length) {
         Stall stall = Stall.begin(folder, length);
         stalls.add(stall);
         return stall;
     }
 
-    /** A new, empty disk instead of this one. Nobody must be using it. */
+    /** Replaces it with an empty disk. It must not be in use. */
     public void replace() {
         unmount();
         format();
@@ -125,7 +124,7 @@ public final class LoopDisk implements AutoCloseable {
 
     private void format() {
         Folders.delete(image);
-        // Nothing is set aside for root, as whom the nodes run here.
+        // No blocks are reserved for root, as which the nodes run here.
         Command.of("mkfs.ext4", "-q", "-F", "-m", "0", image.toString(), (bytes >> 10) + "k")
                 .run();
     }
@@ -136,7 +135,7 @@ public final class LoopDisk implements AutoCloseable {
                 .runUntilItWorks(RELEASE_MAX);
     }
 
-    /** What a killed process had open may take a moment to be closed. */
+    /** The files of a killed process may take a moment to be closed. */
     private void unmount() {
         awaitStalls();
         Command.of("umount", folder.toString()).runUntilItWorks(RELEASE_MAX);
@@ -147,7 +146,7 @@ public final class LoopDisk implements AutoCloseable {
         stalls.clear();
     }
 
-    /** The image stays, for whoever wants to look at it later. */
+    /** The image is kept for later inspection. */
     @Override
     public void close() {
         unmount();

@@ -1,20 +1,20 @@
 package meridian.chaos.host;
 
-/** Something of the machine that faults are made with. */
+/** An operating system mechanism for injecting faults. */
 public enum Mechanism {
     /** Network and mount namespaces, a bridge and pairs of interfaces. */
     HOSTS("iproute2"),
-    /** File systems in files, and their shutdown. */
+    /** Loop-mounted file systems, and their shutdown. */
     DISKS("e2fsprogs"),
-    /** Freezing them. */
+    /** File system freezing. */
     STALLS(""),
-    /** Rules for packets. */
+    /** Packet filter rules. */
     PACKETS("nftables"),
     /** Control groups. */
     CPU_LIMITS(""),
-    /** A library between a process and the clock. */
+    /** A preloaded library that fakes the clock. */
     CLOCKS("faketime"),
-    /** A library between a process and the sync of its files. */
+    /** A preloaded library that disables fsync. */
     FALSE_SYNCS("eatmydata");
 
     private final String source;
@@ -23,7 +23,7 @@ public enum Mechanism {
         this.source = source;
     }
 
-    /** The Debian package that may be missing; nothing if it is on every machine. */
+    /** The Debian package that provides it; empty if every machine has it. */
     String source() {
         return source;
     }

@@ -15,7 +15,7 @@ import meridian.base.Machine;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
 
-/** Which mechanisms this machine has. Each was tried. */
+/** The mechanisms available on this machine, found by probing. */
 public final class Mechanisms {
     private static final long DISK_BYTES = 16L << 20;
     private static final String HOST = "probe";
@@ -30,9 +30,9 @@ public final class Mechanisms {
     }
 
     /**
-     * Tries all of them.
+     * Probes all of them.
      *
-     * @param folder for what that leaves behind
+     * @param folder for temporary files
      */
     public static Mechanisms probe(Path folder) {
         Folders.create(folder);
@@ -136,14 +136,14 @@ public final class Mechanisms {
         }
     }
 
-    /** Those that are there. */
+    /** The available ones. */
     public Set<Mechanism> present() {
         Set<Mechanism> present = EnumSet.allOf(Mechanism.class);
         present.removeAll(missing.keySet());
         return present;
     }
 
-    /** Why faults that need these cannot be made here, and what to install; empty if they can. */
+    /** Why faults that need these are impossible here, and what to install; empty if they are possible. */
     public Optional<String> missing(Set<Mechanism> needed) {
         if (needed.isEmpty()) {
             return Optional.empty();

@@ -14,11 +14,11 @@ import meridian.chaos.base.Folders;
 import meridian.chaos.base.Undo;
 
 /**
- * Hosts that are network namespaces, and a bridge between them and us. Packets get lost on their way in at the host that
- * they are for, by rules in its own namespace.
+ * Hosts as network namespaces, bridged to each other and the harness. Packets are dropped on ingress, by rules in the
+ * destination's namespace.
  */
 public final class Network implements AutoCloseable {
-    /** The name that we go by ourselves. */
+    /** The harness's own host name. */
     public static final String HARNESS = "harness";
 
     private static final String BRIDGE = "hosts";
@@ -56,7 +56,7 @@ public final class Network implements AutoCloseable {
         addresses.put(HARNESS, PREFIX + OWN_NUMBER);
     }
 
-    /** Makes a host. Its name is short: that of its interface is made of it. */
+    /** Creates a host. Its name must be short, since the interface name derives from it. */
     synchronized void add(String host) {
         Invariant.check(!addresses.containsKey(host), "there is a host %s already", host);
         Invariant.check(addresses.size() <= HOSTS_MAX, "more than %s hosts", HOSTS_MAX);
@@ -80,23 +80,23 @@ public final class Network implements AutoCloseable {
                 .orElseThrow(() -> new ChaosFailure("There is no host " + host + " among " + addresses.keySet()));
     }
 
-    /** What comes before a command that is to run on that host. */
+    /** The command prefix for running on that host. */
     List<String> enter(String host) {
         return host.equals(HARNESS) ? List.of() : List.of("nsenter", "--net=" + namespace(host));
     }
 
-    /** Nothing that the one sends arrives at the other any more. */
+    /** Drops all traffic from one host to the other. */
     public void cut(String from, String to) {
         lose(from, to, ALL);
     }
 
-    /** Neither of them hears the other. */
+    /** Drops traffic in both directions. */
     public void cutBothWays(String one, String other) {
         cut(one, other);
         cut(other, one);
     }
 
-    /** Of the packets that the one sends so many of a hundred do not arrive at the other; 0 for a good link. */
+    /** Drops this percentage of the packets from one host to the other; 0 for a good link. */
     public synchronized void lose(String from, String to, int percent) {
         Invariant.check(percent >= 0 && percent <= ALL, "%s %% cannot be lost", percent);
         address(from);
@@ -105,7 +105,7 @@ public final class Network implements AutoCloseable {
         filter(to);
     }
 
-    /** Everything arrives everywhere. */
+    /** Heals all links. */
     public synchronized void heal() {
         List<String> troubled =
                 losses.keySet().stream().map(Link::to).distinct().toList();

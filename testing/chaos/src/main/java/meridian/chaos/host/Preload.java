@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import meridian.chaos.base.ChaosFailure;
 
-/** Libraries that stand between a process and the C library. */
+/** Finds libraries for LD_PRELOAD. */
 final class Preload {
     private static final List<Path> FOLDERS = List.of(Path.of("/usr/lib"), Path.of("/usr/lib64"));
 

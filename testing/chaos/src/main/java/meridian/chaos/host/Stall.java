@@ -14,8 +14,8 @@ import meridian.base.Invariant;
 import meridian.chaos.base.ChaosFailure;
 
 /**
- * A frozen file system, and the process that thaws it. That one has a session of its own, is not tied to us and does
- * nothing on the file system, so it does its work even if we are killed meanwhile.
+ * A frozen file system, and the process that thaws it. That process has its own session, is not tied to us and does not
+ * use the file system, so it finishes even if we are killed.
  */
 public final class Stall {
     public static final Duration LENGTH_MAX = Duration.ofSeconds(30);
@@ -62,18 +62,18 @@ public final class Stall {
     }
 
     private void awaitBegin() {
-        String said = limited("freeze", () -> String.valueOf(output.readLine()));
-        if (!said.equals(FROZEN)) {
-            throw new ChaosFailure("Cannot freeze " + folder + ": " + said);
+        String reported = limited("freeze", () -> String.valueOf(output.readLine()));
+        if (!reported.equals(FROZEN)) {
+            throw new ChaosFailure("Cannot freeze " + folder + ": " + reported);
         }
     }
 
     /** Returns once it is thawed. */
     public void awaitEnd() {
-        String said = limited("thaw", () -> String.join(" ", output.readAllLines()));
+        String reported = limited("thaw", () -> String.join(" ", output.readAllLines()));
         try {
             if (!process.waitFor(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS) || process.exitValue() != 0) {
-                throw new ChaosFailure("The process that thaws " + folder + " failed: " + process + " " + said);
+                throw new ChaosFailure("The process that thaws " + folder + " failed: " + process + " " + reported);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -82,14 +82,14 @@ public final class Stall {
     }
 
     private String limited(String what, Attempt<String> reading) {
-        CompletableFuture<String> said = CompletableFuture.supplyAsync(
+        CompletableFuture<String> reported = CompletableFuture.supplyAsync(
                 () -> Attempt.to("read what the process that thaws says", reading), Thread::startVirtualThread);
         try {
-            return said.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return reported.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             throw new ChaosFailure("It took more than " + TIMEOUT.toSeconds() + " s to " + what + " " + folder, e);
         } catch (ExecutionException e) {
-            // awaitEnd may be asked twice: then all was read, and the exit code says the rest.
+            // awaitEnd may be called twice: then the output has been read, and the exit code suffices.
             return String.valueOf(e.getCause());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -13,9 +13,8 @@ import meridian.chaos.base.Folders;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A time of day that is wrong for the processes of one host, while they run and when they start again: libfaketime stands
- * between them and the kernel and reads from a file how wrong it is. What measures intervals stays right, and so does the
- * machine's own clock.
+ * A fake wall clock for one host's processes, also across restarts: libfaketime reads the offset from a file. The
+ * monotonic clock and the machine's own clock are unaffected.
  */
 public final class WrongClock {
     private static final String LIBRARY = "libfaketimeMT.so.1";
@@ -37,7 +36,7 @@ public final class WrongClock {
         this.since = ticker.nanos();
     }
 
-    /** @param file what tells the processes how wrong the time is */
+    /** @param file holds the offset */
     static WrongClock create(Path file, Ticker ticker) {
         WrongClock clock = new WrongClock(Preload.find(LIBRARY, "faketime", "faketime"), file, ticker);
         clock.write();
@@ -45,8 +44,8 @@ public final class WrongClock {
     }
 
     /**
-     * What comes before a command that is to see this time. A change is seen within a second: asking the file each time
-     * would make each look at the time ten times as expensive again.
+     * The command prefix for using this clock. A change is seen within a second: reading the file each time would make
+     * each clock read another ten times slower.
      */
     List<String> enter() {
         return List.of(
@@ -55,12 +54,12 @@ public final class WrongClock {
                 "FAKETIME_TIMESTAMP_FILE=" + file,
                 "FAKETIME_CACHE_DURATION=1",
                 "FAKETIME_DONT_FAKE_MONOTONIC=1",
-                // By what it detects itself, timed waits for the monotonic clock end at once, and the Java VM spins.
+                // With its autodetected setting, monotonic timed waits return at once, and the JVM spins.
                 "FAKETIME_FORCE_MONOTONIC_FIX=0",
                 "NO_FAKE_STAT=1");
     }
 
-    /** The time is by so much later than it was, or earlier. */
+    /** Steps the clock forward or back. */
     public synchronized void jump(Duration by) {
         rebase();
         wrong = wrong.plus(by);
@@ -68,8 +67,8 @@ public final class WrongClock {
     }
 
     /**
-     * From now on it passes so many times as fast as it should; the time of now stays. It goes in steps: a pace of the
-     * library's own would let threads of a Java VM that wait for a while wait for years.
+     * Makes the clock run at this multiple of real time, from its current reading. It moves in steps: the library's own
+     * rate setting would make timed waits in a JVM last for years.
      */
     public synchronized void drift(double times) {
         Invariant.check(times > 0 && times <= RATE_MAX, "time does not pass %s times as fast", times);
@@ -84,7 +83,7 @@ public final class WrongClock {
         }
     }
 
-    /** Takes a step, unless the time has been told otherwise since. */
+    /** Takes a step, unless the clock has been set since. */
     private synchronized boolean drifts(Thread stepping) {
         boolean current = stepping.equals(drifting);
         if (current) {
@@ -94,7 +93,7 @@ public final class WrongClock {
         return current;
     }
 
-    /** The time is right again. */
+    /** Removes the offset. */
     public synchronized void correct() {
         drifting = null;
         rebase();
@@ -103,7 +102,7 @@ public final class WrongClock {
         write();
     }
 
-    /** By how much it is wrong now. */
+    /** The current offset. */
     public synchronized Duration wrong() {
         rebase();
         return wrong;

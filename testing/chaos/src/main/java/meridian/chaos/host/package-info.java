@@ -1,6 +1,6 @@
 /**
- * What a machine does to the processes on it, done on purpose and within namespaces of our own: lost power, full and stuck
- * disks, lost packets, too little CPU, clocks that are wrong.
+ * Machine-level faults within our own namespaces: power loss, full and stalled disks, packet loss, CPU starvation,
+ * wrong clocks.
  */
 @NullMarked
 package meridian.chaos.host;

@@ -4,17 +4,17 @@ import java.time.Duration;
 import java.util.List;
 import meridian.base.Bytes;
 import meridian.chaos.base.Await;
-import meridian.testkit.KeyValueModel.Answer;
-import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.KeyValueModel.Input;
+import meridian.testkit.KeyValueModel.Output;
 
 /**
- * Writes to every node all the time, so that it is known when no write went through anywhere. What other clients do
- * would not show it: they pause after a failure.
+ * Writes to every node continuously, to detect cluster-wide write outages. Other clients would not show them, since
+ * they back off after a failure.
  */
 public final class AvailabilityProbe implements AutoCloseable {
     private static final Duration EVERY = Duration.ofMillis(100);
 
-    /** Short beside what is measured: a write that hangs at one node must not hide that another would take it. */
+    /** Short relative to an outage: a write that hangs at one node must not hide that another would accept it. */
     private static final Duration TIMEOUT = Duration.ofMillis(300);
 
     private static final Bytes KEY = Bytes.utf8("pulse");
@@ -32,9 +32,9 @@ public final class AvailabilityProbe implements AutoCloseable {
 
     private void beat(StoreClient node) {
         while (!closed) {
-            long asked = timeline.nanos();
-            if (node.ask(new Ask.Put(KEY, KEY), TIMEOUT) instanceof Reply.Answered<Answer>) {
-                timeline.answered(asked, true);
+            long requested = timeline.nanos();
+            if (node.request(new Input.Put(KEY, KEY), TIMEOUT) instanceof Reply.Responded<Output>) {
+                timeline.responded(requested, true);
             } else {
                 node.retryNow();
             }

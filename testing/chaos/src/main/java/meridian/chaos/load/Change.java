@@ -4,10 +4,10 @@ import io.etcd.jetcd.api.Event;
 import meridian.base.Bytes;
 
 /**
- * What happened to a key.
+ * A change of a key.
  *
- * @param value empty if it was deleted
- * @param version how often it had been written since it was created; 0 if it was deleted
+ * @param value empty for a deletion
+ * @param version its writes since creation; 0 for a deletion
  */
 public record Change(long revision, Bytes key, Bytes value, long version) {
     static Change of(Event event) {

@@ -8,10 +8,10 @@ import meridian.base.Address;
 import meridian.base.NodeId;
 
 /**
- * Where a node takes requests.
+ * A node's client endpoints.
  *
- * @param ports the first declared port of each component, by the component's name
- * @param certificates the folder that {@code meridian cert init} has filled, if these ports use TLS
+ * @param ports the first declared port of each component, by component name
+ * @param certificates the output folder of {@code meridian cert init}, if these ports use TLS
  */
 public record Endpoint(
         NodeId node, Address address, Map<String, Address> ports, Optional<Path> certificates, String space) {
@@ -19,7 +19,7 @@ public record Endpoint(
         return Objects.requireNonNull(ports.get(component), component);
     }
 
-    /** What has signed the node's certificate. */
+    /** The CA of the node's certificate. */
     public Optional<Path> authority() {
         return certificates.map(folder -> folder.resolve("nodes-authority.crt"));
     }

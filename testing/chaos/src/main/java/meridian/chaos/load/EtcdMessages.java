@@ -17,7 +17,7 @@ final class EtcdMessages {
         return UnsafeByteOperations.unsafeWrap(bytes.array());
     }
 
-    /** The end of the range of all keys that begin with this. */
+    /** The range end for a prefix. */
     static ByteString end(Bytes prefix) {
         byte[] end = prefix.array().clone();
         end[end.length - 1]++;
@@ -49,8 +49,8 @@ final class EtcdMessages {
                 .build();
     }
 
-    /** The key was made at this revision; with 0, it is not there. */
-    static Compare madeAt(Bytes key, long revision) {
+    /** Compares the create revision; 0 means that the key does not exist. */
+    static Compare createdAt(Bytes key, long revision) {
         return Compare.newBuilder()
                 .setKey(bytes(key))
                 .setTarget(Compare.CompareTarget.CREATE)
@@ -59,7 +59,7 @@ final class EtcdMessages {
                 .build();
     }
 
-    /** The key was last written at this revision; with 0, it is not there. */
+    /** Compares the mod revision; 0 means that the key does not exist. */
     static Compare writtenAt(Bytes key, long revision) {
         return Compare.newBuilder()
                 .setKey(bytes(key))

@@ -14,18 +14,18 @@ import meridian.base.Timestamp;
 import meridian.chaos.base.Folders;
 
 /**
- * What happened, as the nodes themselves tell it when all is calm again.
+ * The nodes' own histories and state after recovery.
  *
- * @param start the first revision that it is about
+ * @param start the first revision
  * @param end the last one
- * @param histories the changes of all keys of the round, by each node's account
- * @param hashes the checksum of each node's state
+ * @param histories each node's changes of all keys of the round
+ * @param hashes each node's state hash
  */
 public record FinalState(long start, long end, Map<NodeId, List<Change>> histories, Map<NodeId, Long> hashes) {
     private static final Duration HISTORY_MAX = Duration.ofSeconds(60);
     private static final Duration AHEAD_MAX = Duration.ofSeconds(5);
 
-    /** Nobody may have written for so long. */
+    /** The longest possible time without a write. */
     private static final Duration BEHIND_MAX = Duration.ofMinutes(10);
 
     public FinalState {
@@ -33,8 +33,8 @@ public record FinalState(long start, long end, Map<NodeId, List<Change>> histori
         hashes = new LinkedHashMap<>(hashes);
     }
 
-    /** Asks each node for its account. */
-    public static FinalState ask(List<Endpoint> endpoints, Bytes prefix, long start, Map<NodeId, Long> hashes) {
+    /** Fetches each node's history. */
+    public static FinalState request(List<Endpoint> endpoints, Bytes prefix, long start, Map<NodeId, Long> hashes) {
         Map<NodeId, List<Change>> histories = new LinkedHashMap<>();
         long end = revision(endpoints.getFirst());
         for (Endpoint endpoint : endpoints) {
@@ -49,7 +49,7 @@ public record FinalState(long start, long end, Map<NodeId, List<Change>> histori
         long revision = revision(endpoints.getFirst());
         for (Endpoint endpoint : endpoints) {
             try (StoreClient client = new StoreClient(endpoint)) {
-                // After a linearizable read the node has come to that revision too.
+                // After a linearizable read the node has applied that revision too.
                 client.revision();
                 hashes.put(endpoint.node(), client.hash(revision));
             }
@@ -66,42 +66,42 @@ public record FinalState(long start, long end, Map<NodeId, List<Change>> histori
     private static List<Change> history(Endpoint endpoint, Bytes prefix, long start, long end) {
         try (NodeWatcher watcher = new NodeWatcher(endpoint, prefix, start)) {
             watcher.hearOut(end, HISTORY_MAX);
-            return watcher.told().stream()
+            return watcher.reported().stream()
                     .flatMap(batch -> batch.events().stream())
                     .filter(change -> change.revision() <= end)
                     .toList();
         }
     }
 
-    /** Whose account is taken. That the others say the same is a check of its own. */
-    NodeId witness() {
+    /** The node whose history is used. Agreement of the others is a separate check. */
+    public NodeId witness() {
         return histories.keySet().iterator().next();
     }
 
-    /** The changes of all keys that begin with this. */
+    /** The changes of all keys with this prefix. */
     List<Change> of(Bytes prefix) {
         return histories.getOrDefault(witness(), List.of()).stream()
                 .filter(change -> change.key().startsWith(prefix))
                 .toList();
     }
 
-    /** Do all nodes tell the same, and have the same state? */
+    /** Checks that all nodes have the same history and state. */
     public Finding agreement() {
         return Finding.of("nodes agree", () -> {
             List<Change> first = histories.getOrDefault(witness(), List.of());
-            histories.forEach((node, told) -> Finding.require(
-                    told.equals(first),
+            histories.forEach((node, reported) -> Finding.require(
+                    reported.equals(first),
                     "%s and %s tell different histories, from %s on",
                     witness(),
                     node,
-                    firstDifference(first, told)));
+                    firstDifference(first, reported)));
             Finding.require(Set.copyOf(hashes.values()).size() == 1, "the hashes differ: %s", hashes);
         });
     }
 
     /**
-     * Is the newest revision of this time of day? It is a timestamp, and one node whose clock is an hour off must not take
-     * the others with it.
+     * Checks that the newest revision is close to the current time. It is a timestamp, and one node whose clock is an
+     * hour off must not drag the others along.
      */
     public Finding timeliness(Instant now) {
         return Finding.of("revisions go with the time", () -> {

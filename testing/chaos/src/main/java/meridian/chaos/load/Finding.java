@@ -5,12 +5,12 @@ import java.util.stream.Collectors;
 import meridian.chaos.base.ChaosFailure;
 
 /**
- * What a checker says.
+ * A checker's result.
  *
- * @param problem empty if all is well
+ * @param problem empty if it passed
  */
 public record Finding(String checker, String problem) {
-    /** Runs a check that throws when something is wrong, or when what must come does not. */
+    /** Runs a check that throws on a violation or a timeout. */
     public static Finding of(String checker, Runnable check) {
         try {
             check.run();
@@ -24,14 +24,14 @@ public record Finding(String checker, String problem) {
         return problem.isEmpty();
     }
 
-    static void require(boolean holds, String format, Object... arguments) {
+    public static void require(boolean holds, String format, Object... arguments) {
         if (!holds) {
             throw new AssertionError(String.format(format, arguments));
         }
     }
 
-    /** As evidence is written down. */
-    static String lines(Collection<?> things) {
+    /** Formats evidence, one item per line. */
+    public static String lines(Collection<?> things) {
         return things.stream().map(it -> it + "\n").collect(Collectors.joining());
     }
 }

@@ -8,40 +8,40 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import meridian.testkit.History;
 import meridian.testkit.History.Operation;
-import meridian.testkit.KeyValueModel.Answer;
-import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.KeyValueModel.Input;
+import meridian.testkit.KeyValueModel.Output;
 
-/** Writes down everything that clients ask and learn about single keys. */
+/** Records the history of single-key operations. */
 final class HistoryRecorder {
     private final Timeline timeline;
-    private final History<NumberedRequest, Answer> history = new History<>();
+    private final History<NumberedRequest, Output> history = new History<>();
     private final Map<Long, Long> revisions = new HashMap<>();
     private final List<NumberedRequest> refused = new ArrayList<>();
     private final AtomicLong questions = new AtomicLong();
-    private final AtomicLong answers = new AtomicLong();
+    private final AtomicLong responses = new AtomicLong();
 
     HistoryRecorder(Timeline timeline) {
         this.timeline = timeline;
     }
 
-    /** Asks, and writes it down. */
-    Reply<Answer> ask(String who, KeyValueClient client, Ask ask, Duration timeout) {
-        NumberedRequest question = new NumberedRequest(questions.incrementAndGet(), ask);
-        History.Call<NumberedRequest, Answer> call = history.invoke(who, question);
-        long asked = timeline.nanos();
-        Reply<Answer> reply = client.ask(ask, timeout);
+    /** Sends a request, and records it. */
+    Reply<Output> request(String who, KeyValueClient client, Input request, Duration timeout) {
+        NumberedRequest question = new NumberedRequest(questions.incrementAndGet(), request);
+        History.Call<NumberedRequest, Output> call = history.invoke(who, question);
+        long requested = timeline.nanos();
+        Reply<Output> reply = client.request(request, timeout);
         switch (reply) {
-            case Reply.Answered<Answer>(Answer answer, long revision) -> {
-                call.answered(answer);
+            case Reply.Responded<Output>(Output response, long revision) -> {
+                call.responded(response);
                 note(question, revision);
-                answers.incrementAndGet();
-                timeline.answered(asked, question.mayWrite());
+                responses.incrementAndGet();
+                timeline.responded(requested, question.mayWrite());
             }
-            case Reply.Never<Answer> _ -> {
+            case Reply.Never<Output> _ -> {
                 call.neverHappened();
                 noteRefused(question);
             }
-            case Reply.Unknown<Answer> _ -> {}
+            case Reply.Unknown<Output> _ -> {}
         }
         return reply;
     }
@@ -54,21 +54,21 @@ final class HistoryRecorder {
         refused.add(question);
     }
 
-    List<Operation<NumberedRequest, Answer>> operations() {
+    List<Operation<NumberedRequest, Output>> operations() {
         return history.operations();
     }
 
-    /** How many questions were answered. */
-    long answers() {
-        return answers.get();
+    /** The number of answered requests. */
+    long responses() {
+        return responses.get();
     }
 
-    /** The revisions that came with answers, by the number of the question. */
+    /** The revisions of the responses, by request number. */
     synchronized Map<Long, Long> revisions() {
         return Map.copyOf(revisions);
     }
 
-    /** What the nodes said they had not done. */
+    /** Requests that nodes reported as not applied. */
     synchronized List<NumberedRequest> refused() {
         return List.copyOf(refused);
     }

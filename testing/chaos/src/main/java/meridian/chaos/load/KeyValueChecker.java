@@ -13,22 +13,22 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
-import meridian.testkit.History.Ending;
+import meridian.testkit.History.Completion;
 import meridian.testkit.History.Operation;
-import meridian.testkit.KeyValueModel.Answer;
+import meridian.testkit.KeyValueModel.Output;
 import meridian.testkit.Linearizability;
 import meridian.testkit.WitnessReplay;
 import meridian.testkit.WitnessReplay.Witnessed;
 
-/** Says what is wrong with what clients of single keys were told, if anything is. */
+/** Checker for single-key histories. */
 final class KeyValueChecker {
     private final KeyValueEvidence evidence;
     private final List<Change> history;
     private final NodeId witness;
 
     /**
-     * @param history all that happened to the keys, in order
-     * @param witness whose account it is
+     * @param history all changes of the keys, in order
+     * @param witness the node that reported them
      */
     KeyValueChecker(KeyValueEvidence evidence, List<Change> history, NodeId witness) {
         this.evidence = evidence;
@@ -36,10 +36,10 @@ final class KeyValueChecker {
         this.witness = witness;
     }
 
-    /** @param answersMin so many writes and so many reads must have been answered, or the run proves nothing */
-    List<Finding> judge(long answersMin) {
+    /** @param responsesMin the minimum of answered writes and of reads, or the run proves nothing */
+    List<Finding> check(long responsesMin) {
         return List.of(
-                Finding.of("enough puts and gets", () -> requireTraffic(answersMin)),
+                Finding.of("enough puts and gets", () -> requireTraffic(responsesMin)),
                 Finding.of("linearizable, by search", this::requireLinearizable),
                 Finding.of("linearizable, by replay", this::requireReplay),
                 Finding.of("acknowledged writes are there", this::requireAcknowledged),
@@ -47,32 +47,33 @@ final class KeyValueChecker {
                 Finding.of("nothing else happened", this::requireNothingElse));
     }
 
-    /** Where there is no history. */
-    List<Finding> judgeAnswers(long answersMin) {
+    /** For stores without a change history. */
+    List<Finding> checkResponses(long responsesMin) {
         return List.of(
-                Finding.of("enough puts and gets", () -> requireTraffic(answersMin)),
+                Finding.of("enough puts and gets", () -> requireTraffic(responsesMin)),
                 Finding.of(
                         "linearizable, by search",
                         () -> Linearizability.requireByKey(
                                 new WholeStore.OneKey(),
                                 evidence.operations(),
-                                question -> question.ask().key(),
-                                Comparator.<Operation<NumberedRequest, Answer>>comparingLong(it -> revisionOf(it.input()))
+                                question -> question.request().key(),
+                                Comparator.<Operation<NumberedRequest, Output>>comparingLong(
+                                                it -> revisionOf(it.input()))
                                         .thenComparing(it -> !changed(it)))));
     }
 
-    private void requireTraffic(long answersMin) {
-        long writes = evidence.answered(true);
-        long reads = evidence.answered(false);
+    private void requireTraffic(long responsesMin) {
+        long writes = evidence.responded(true);
+        long reads = evidence.responded(false);
         Finding.require(
-                writes >= answersMin && reads >= answersMin,
+                writes >= responsesMin && reads >= responsesMin,
                 "only %d writes and %d reads were answered, not %d each",
                 writes,
                 reads,
-                answersMin);
+                responsesMin);
     }
 
-    /** The history tells the search where to look first, and no more. */
+    /** The change history is only a hint for the search order. */
     private void requireLinearizable() {
         Map<Integer, Integer> places = new HashMap<>();
         WitnessReplay.inOrder(witnessed())
@@ -80,7 +81,7 @@ final class KeyValueChecker {
         Linearizability.requireByKey(
                 new WholeStore.OneKey(),
                 evidence.operations(),
-                question -> question.ask().key(),
+                question -> question.request().key(),
                 Comparator.comparingInt(it -> places.getOrDefault(it.number(), Integer.MAX_VALUE)));
     }
 
@@ -89,19 +90,19 @@ final class KeyValueChecker {
     }
 
     /** Writes of unknown outcome count as done if the history shows them. */
-    private List<Witnessed<NumberedRequest, Answer>> witnessed() {
-        List<Witnessed<NumberedRequest, Answer>> calls = new ArrayList<>();
+    private List<Witnessed<NumberedRequest, Output>> witnessed() {
+        List<Witnessed<NumberedRequest, Output>> calls = new ArrayList<>();
         Map<Bytes, Change> puts = putsByValue();
         Map<Bytes, Deque<Change>> deletes = unclaimedDeletes();
-        for (Operation<NumberedRequest, Answer> operation : evidence.operations()) {
+        for (Operation<NumberedRequest, Output> operation : evidence.operations()) {
             NumberedRequest question = operation.input();
-            if (operation.isAnswered()) {
+            if (operation.hasResponse()) {
                 calls.add(new Witnessed<>(operation, revisionOf(question), changed(operation)));
             } else {
                 Optional<Change> change = question.mayDelete()
-                        // Nothing tells one delete from another: they take what is left, in order.
+                        // Deletes are indistinguishable: they are matched to the remaining ones in order.
                         ? Optional.ofNullable(
-                                deletes.getOrDefault(question.ask().key(), new ArrayDeque<>())
+                                deletes.getOrDefault(question.request().key(), new ArrayDeque<>())
                                         .poll())
                         : question.value().map(puts::get);
                 change.ifPresent(it -> calls.add(new Witnessed<>(operation, it.revision(), true)));
@@ -134,19 +135,22 @@ final class KeyValueChecker {
         }
     }
 
-    /** Every change has somebody who asked for it, and is there once. */
+    /** Every change was requested, and is applied once. */
     private void requireNothingElse() {
-        Set<Bytes> asked = new HashSet<>();
-        evidence.operations().forEach(operation -> operation.input().value().ifPresent(asked::add));
+        Set<Bytes> requested = new HashSet<>();
+        evidence.operations().forEach(operation -> operation.input().value().ifPresent(requested::add));
         for (Change change : history) {
             Finding.require(
-                    change.isDelete() || asked.remove(change.value()), "nobody asked for it, or only once: %s", change);
+                    change.isDelete() || requested.remove(change.value()),
+                    "nobody asked for it, or only once: %s",
+                    change);
         }
-        long deletesAsked = evidence.operations().stream()
-                .filter(it -> it.input().mayDelete() && (changed(it) || !it.isAnswered()))
+        long deletesRequested = evidence.operations().stream()
+                .filter(it -> it.input().mayDelete() && (changed(it) || !it.hasResponse()))
                 .count();
         long deletes = history.stream().filter(Change::isDelete).count();
-        Finding.require(deletes <= deletesAsked, "%d deletes happened, %d were asked for", deletes, deletesAsked);
+        Finding.require(
+                deletes <= deletesRequested, "%d deletes happened, %d were asked for", deletes, deletesRequested);
     }
 
     private Map<Bytes, Change> putsByValue() {
@@ -168,13 +172,13 @@ final class KeyValueChecker {
         return deletes;
     }
 
-    private long revisionOf(NumberedRequest answered) {
-        return evidence.revisions().getOrDefault(answered.number(), 0L);
+    private long revisionOf(NumberedRequest responded) {
+        return evidence.revisions().getOrDefault(responded.number(), 0L);
     }
 
-    private static boolean changed(Operation<NumberedRequest, Answer> operation) {
+    private static boolean changed(Operation<NumberedRequest, Output> operation) {
         return operation.input().mayWrite()
-                && operation.ending() instanceof Ending.Answered<Answer> answered
-                && answered.output().equals(new Answer.Changed(true));
+                && operation.ending() instanceof Completion.Responded<Output> responded
+                && responded.output().equals(new Output.Changed(true));
     }
 }

@@ -3,24 +3,24 @@ package meridian.chaos.load;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
-import meridian.testkit.KeyValueModel.Answer;
-import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.KeyValueModel.Input;
+import meridian.testkit.KeyValueModel.Output;
 
-/** Whoever can be asked a question about the store: one node, or a client that knows them all. */
+/** A client of the store: for one node, or for all. */
 public interface KeyValueClient extends AutoCloseable {
-    Reply<Answer> ask(Ask ask, Duration timeout);
+    Reply<Output> request(Input request, Duration timeout);
 
-    /** The next question is not to wait because an earlier one failed. */
+    /** Clears the backoff after an earlier failure. */
     void retryNow();
 
     @Override
     void close();
 
-    /** Who is asked while the nodes are tormented. */
+    /** Selects the clients to use during faults. */
     @FunctionalInterface
     interface Choice extends Function<List<Endpoint>, List<KeyValueClient>> {
         /** Any node. */
-        Choice ANY_NODE =
-                endpoints -> endpoints.stream().<KeyValueClient>map(StoreClient::new).toList();
+        Choice ANY_NODE = endpoints ->
+                endpoints.stream().<KeyValueClient>map(StoreClient::new).toList();
     }
 }

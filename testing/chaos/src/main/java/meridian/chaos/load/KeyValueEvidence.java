@@ -5,21 +5,21 @@ import java.util.List;
 import java.util.Map;
 import meridian.chaos.base.Folders;
 import meridian.testkit.History.Operation;
-import meridian.testkit.KeyValueModel.Answer;
+import meridian.testkit.KeyValueModel.Output;
 
 /**
- * What clients of single keys asked and were told.
+ * The history of single-key clients.
  *
- * @param operations all that happened or may have happened
- * @param revisions that came with the answers, by the number of the question
- * @param refused what nodes said they had not done
+ * @param operations all that were or may have been applied
+ * @param revisions of the responses, by request number
+ * @param refused requests reported as not applied
  */
 record KeyValueEvidence(
-        List<Operation<NumberedRequest, Answer>> operations, Map<Long, Long> revisions, List<NumberedRequest> refused) {
+        List<Operation<NumberedRequest, Output>> operations, Map<Long, Long> revisions, List<NumberedRequest> refused) {
 
-    long answered(boolean writes) {
+    long responded(boolean writes) {
         return operations.stream()
-                .filter(Operation::isAnswered)
+                .filter(Operation::hasResponse)
                 .filter(it -> it.input().mayWrite() == writes)
                 .count();
     }

@@ -11,19 +11,19 @@ import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
-import meridian.testkit.KeyValueModel.Answer;
-import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.KeyValueModel.Input;
+import meridian.testkit.KeyValueModel.Output;
 
 /**
- * Clients that put, get, delete and compare-and-set the same few keys, on any node, one question after the other. No
- * two of them ever write the same value, so that a value tells who wrote it.
+ * Sequential clients that put, get, delete and compare-and-set a few shared keys on any node. Written values are
+ * unique, so a value identifies its write.
  */
 public final class KeyValueWorkload implements Workload {
     private static final int KEYS = 3;
-    /** More would make the search for an order too large. */
+    /** More would make the linearizability search too large. */
     private static final int CLIENTS_PER_KEY = 4;
-    /** So many writes and so many reads must be answered, or the round proves nothing. */
-    private static final long ANSWERS_MIN = 100;
+    /** The minimum of answered writes and of reads, or the round proves nothing. */
+    private static final long RESPONSES_MIN = 100;
 
     private static final int RACERS_PER_KEY = 3;
     private static final Duration RACE_TIMEOUT = Duration.ofSeconds(5);
@@ -42,7 +42,7 @@ public final class KeyValueWorkload implements Workload {
         this(stage, KeyValueClient.Choice.ANY_NODE);
     }
 
-    /** @param choice whom the clients ask */
+    /** @param choice the nodes that the clients use */
     public KeyValueWorkload(WorkloadContext stage, KeyValueClient.Choice choice) {
         this.stage = stage;
         this.notebook = new HistoryRecorder(stage.timeline());
@@ -86,7 +86,8 @@ public final class KeyValueWorkload implements Workload {
         for (Bytes key : keys.current()) {
             for (int i = 0; i < RACERS_PER_KEY; i++) {
                 String who = why + "-" + key + "-" + i;
-                racers.add(Thread.ofVirtual().start(() -> notebook.ask(who, client, new Ask.Get(key), RACE_TIMEOUT)));
+                racers.add(Thread.ofVirtual()
+                        .start(() -> notebook.request(who, client, new Input.Get(key), RACE_TIMEOUT)));
             }
         }
         return racers;
@@ -103,30 +104,31 @@ public final class KeyValueWorkload implements Workload {
         Await.end(threads);
     }
 
-    /** Where answerers are all there is to ask: each of them for each key that was ever used. */
-    void stopAndReadAll() {
+    /** For stores without a change history: reads every key ever used through each client. */
+    public void stopAndReadAll() {
         stopClients();
         for (Bytes key : notebook.operations().stream()
-                .map(it -> it.input().ask().key())
+                .map(it -> it.input().request().key())
                 .distinct()
                 .toList()) {
             for (KeyValueClient each : answerers) {
                 Await.until(
                         key + " is told",
                         LAST_READ_MAX.multipliedBy(3),
-                        () -> notebook.ask("last", each, new Ask.Get(key), LAST_READ_MAX)
-                                instanceof Reply.Answered<Answer>);
+                        () -> notebook.request("last", each, new Input.Get(key), LAST_READ_MAX)
+                                instanceof Reply.Responded<Output>);
             }
         }
     }
 
-    /** Asks every node for every key, and wants answers. */
+    /** Reads every key on every node, and requires responses. */
     private void readEverywhere() {
         connections.forEach((endpoint, client) -> {
             client.retryNow();
             for (Bytes key : keys.current()) {
-                Reply<Answer> reply = notebook.ask("last-" + endpoint.node(), client, new Ask.Get(key), LAST_READ_MAX);
-                if (!(reply instanceof Reply.Answered<Answer>)) {
+                Reply<Output> reply =
+                        notebook.request("last-" + endpoint.node(), client, new Input.Get(key), LAST_READ_MAX);
+                if (!(reply instanceof Reply.Responded<Output>)) {
                     throw new ChaosFailure(endpoint.node() + " does not tell " + key + " though all is calm: " + reply);
                 }
             }
@@ -136,17 +138,17 @@ public final class KeyValueWorkload implements Workload {
     @Override
     public Count count() {
         long unknown =
-                notebook.operations().stream().filter(it -> !it.isAnswered()).count();
-        return new Count(notebook.answers(), unknown);
+                notebook.operations().stream().filter(it -> !it.hasResponse()).count();
+        return new Count(notebook.responses(), unknown);
     }
 
     @Override
-    public List<Finding> judge(FinalState truth) {
-        return new KeyValueChecker(evidence(), truth.of(stage.own()), truth.witness()).judge(ANSWERS_MIN);
+    public List<Finding> verify(FinalState truth) {
+        return new KeyValueChecker(evidence(), truth.of(stage.own()), truth.witness()).check(RESPONSES_MIN);
     }
 
-    List<Finding> judgeAnswers(NodeId witness) {
-        return new KeyValueChecker(evidence(), List.of(), witness).judgeAnswers(ANSWERS_MIN);
+    public List<Finding> checkResponses(NodeId witness) {
+        return new KeyValueChecker(evidence(), List.of(), witness).checkResponses(RESPONSES_MIN);
     }
 
     private KeyValueEvidence evidence() {

@@ -12,8 +12,8 @@ import meridian.chaos.load.LeaseHistory.Life;
 import meridian.chaos.load.LeaseHistory.Renewal;
 
 /**
- * Says what is wrong with how long leases lived. An end is known by when a watch first told it on any node, which is
- * never before it happened; so what looks too early was too early.
+ * Checker for lease lifetimes. An expiry is dated by the first watch event on any node, which is never early; so an
+ * expiry that looks too early was too early.
  */
 final class LeaseChecker {
     private final Duration timeToLive;
@@ -22,8 +22,8 @@ final class LeaseChecker {
     private final List<Calamity> calamities;
 
     /**
-     * @param ends when each key was first told to be gone, by the ticker that the owners go by
-     * @param calamities all times in which something was wrong
+     * @param ends when each key's deletion was first seen, by the owners' ticker
+     * @param calamities all fault periods
      */
     LeaseChecker(Duration timeToLive, List<Life> lives, Map<Bytes, Long> ends, List<Calamity> calamities) {
         this.timeToLive = timeToLive;
@@ -34,10 +34,10 @@ final class LeaseChecker {
                 .toList();
     }
 
-    /** A time in which something was wrong, by the ticker that the owners go by. */
+    /** A fault period, by the owners' ticker. */
     record Calamity(long begin, long end) {}
 
-    /** None ends before its full time after its grant and after each confirmed renewal. */
+    /** No lease expires before its full TTL after its grant and after each confirmed renewal. */
     void requireFullTime() {
         for (Life life : lives) {
             Optional<Long> end = Optional.ofNullable(ends.get(life.key()));
@@ -46,19 +46,19 @@ final class LeaseChecker {
                 requireFullTime(life, life.granted(), end.get(), "was gone");
                 life.renewals().stream()
                         .filter(Renewal::alive)
-                        .forEach(it -> requireFullTime(life, it.asked(), end.get(), "was gone"));
+                        .forEach(it -> requireFullTime(life, it.requested(), end.get(), "was gone"));
             }
         }
     }
 
-    /** Whoever is told that its lease has ended was not promised that it lives. */
+    /** No lease is reported as expired within its promised TTL. */
     void requireTrueNews() {
         for (Life life : lives) {
             life.renewals().stream().filter(it -> !it.alive()).forEach(gone -> {
-                requireFullTime(life, life.granted(), gone.answered(), "was called gone");
+                requireFullTime(life, life.granted(), gone.responded(), "was called gone");
                 life.renewals().stream()
                         .filter(Renewal::alive)
-                        .forEach(it -> requireFullTime(life, it.asked(), gone.answered(), "was called gone"));
+                        .forEach(it -> requireFullTime(life, it.requested(), gone.responded(), "was called gone"));
             });
         }
     }
@@ -75,10 +75,10 @@ final class LeaseChecker {
     }
 
     /**
-     * A lease goes its time after its owner fell silent, and so much later as is allowed; if anything was wrong in
-     * between, which may have brought a new leader, its time begins anew when all is well again.
+     * A lease expires one TTL after its owner stopped renewing, plus the allowed delay. After a fault, which may have
+     * changed the leader, the TTL restarts at recovery.
      */
-    void requirePromptEnds(Duration lateMax) {
+    void requirePromptExpiry(Duration lateMax) {
         for (Life life : lives) {
             long latest = latestEnd(life.left(), timeToLive.plus(lateMax).toNanos());
             Optional.ofNullable(ends.get(life.key()))
@@ -102,8 +102,8 @@ final class LeaseChecker {
         return latest;
     }
 
-    /** How many leases ended because nobody renewed them any more. */
-    long silentEnds() {
+    /** How many leases expired for lack of renewal. */
+    long silentExpiries() {
         return lives.stream()
                 .filter(life -> life.farewell() == Farewell.SILENT && ends.containsKey(life.key()))
                 .count();

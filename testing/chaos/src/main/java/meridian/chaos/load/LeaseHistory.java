@@ -6,34 +6,34 @@ import java.util.List;
 import java.util.Map;
 import meridian.base.Bytes;
 
-/** What owners of leases did and were told, lease by lease. For all their threads. All moments are by one ticker. */
+/** The history of lease owners, per lease. Thread-safe. All times are by one ticker. */
 final class LeaseHistory {
     private final Map<Bytes, Life> lives = new LinkedHashMap<>();
     private long renewals;
     private long unknown;
 
-    /** How an owner leaves its lease. */
+    /** How an owner releases its lease. */
     enum Farewell {
-        /** It does not, yet. */
+        /** Not released yet. */
         NONE,
-        /** It gives it back, or tried to. */
+        /** It revoked the lease, or tried to. */
         REVOKED,
-        /** It just falls silent. */
+        /** It stops renewing. */
         SILENT
     }
 
     /**
-     * A renewal that was answered.
+     * An answered renewal.
      *
-     * @param alive whether the lease was said to be there
+     * @param alive whether the lease was reported to exist
      */
-    record Renewal(long asked, long answered, boolean alive) {}
+    record Renewal(long requested, long responded, boolean alive) {}
 
     /**
-     * All that its owner knows of a lease and of the one key on it.
+     * The owner's view of a lease and its one key.
      *
-     * @param granted when it was asked for
-     * @param left when its owner asked for nothing more
+     * @param granted when it was requested
+     * @param left when its owner stopped sending requests
      */
     record Life(Bytes key, long granted, List<Renewal> renewals, Farewell farewell, long left) {
         Life {
@@ -51,8 +51,8 @@ final class LeaseHistory {
         }
     }
 
-    synchronized void granted(Bytes key, long asked) {
-        lives.put(key, new Life(key, asked, List.of(), Farewell.NONE, asked));
+    synchronized void granted(Bytes key, long requested) {
+        lives.put(key, new Life(key, requested, List.of(), Farewell.NONE, requested));
     }
 
     synchronized void renewed(Bytes key, Renewal renewal) {

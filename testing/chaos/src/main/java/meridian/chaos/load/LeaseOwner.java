@@ -13,7 +13,7 @@ import meridian.chaos.load.LeaseHistory.Farewell;
 import meridian.chaos.load.LeaseHistory.Renewal;
 import meridian.testkit.SeededRandomness;
 
-/** Takes one lease after the other, puts a key on it, keeps it alive for a while, and leaves it in one way or another. */
+/** Repeatedly grants a lease, attaches a key, renews it for a while, and revokes or abandons it. */
 final class LeaseOwner implements Runnable {
     static final Duration TIME_TO_LIVE = Duration.ofSeconds(3);
     private static final Duration RENEW_EVERY = Duration.ofMillis(500);
@@ -31,7 +31,7 @@ final class LeaseOwner implements Runnable {
     private final BooleanSupplier over;
     private int lives;
 
-    /** @param keys what the keys of this owner begin with */
+    /** @param keys this owner's key prefix */
     LeaseOwner(
             String keys,
             LeaseHistory notes,
@@ -50,10 +50,10 @@ final class LeaseOwner implements Runnable {
     @Override
     public void run() {
         while (!over.getAsBoolean()) {
-            long asked = timeline.nanos();
-            if (anyNode().grant(TIME_TO_LIVE, TIMEOUT) instanceof Reply.Answered<Long>(Long lease, long _)) {
-                timeline.answered(asked, true);
-                live(lease, asked);
+            long requested = timeline.nanos();
+            if (anyNode().grant(TIME_TO_LIVE, TIMEOUT) instanceof Reply.Responded<Long>(Long lease, long _)) {
+                timeline.responded(requested, true);
+                live(lease, requested);
             } else {
                 Await.pause(PAUSE_AFTER_FAILURE);
             }
@@ -66,9 +66,9 @@ final class LeaseOwner implements Runnable {
         return node;
     }
 
-    private void live(long lease, long asked) {
+    private void live(long lease, long requested) {
         Bytes key = Bytes.utf8(keys + lives++);
-        notes.granted(key, asked);
+        notes.granted(key, requested);
         if (put(key, lease)) {
             keepAlive(key, lease);
         }
@@ -84,18 +84,18 @@ final class LeaseOwner implements Runnable {
         TxnRequest request = TxnRequest.newBuilder()
                 .addSuccess(RequestOp.newBuilder().setRequestPut(put))
                 .build();
-        return anyNode().transact(request, TIMEOUT) instanceof Reply.Answered<TxnResponse>;
+        return anyNode().transact(request, TIMEOUT) instanceof Reply.Responded<TxnResponse>;
     }
 
     private void keepAlive(Bytes key, long lease) {
         Duration end = timeline.now().plus(randomness.between(LIFE_MIN, LIFE_MAX));
         while (!over.getAsBoolean() && timeline.now().compareTo(end) < 0) {
             Await.pause(RENEW_EVERY);
-            long asked = timeline.nanos();
+            long requested = timeline.nanos();
             switch (anyNode().renew(lease, TIMEOUT)) {
-                case Reply.Answered<Boolean>(Boolean alive, long _) -> {
-                    notes.renewed(key, new Renewal(asked, timeline.nanos(), alive));
-                    timeline.answered(asked, false);
+                case Reply.Responded<Boolean>(Boolean alive, long _) -> {
+                    notes.renewed(key, new Renewal(requested, timeline.nanos(), alive));
+                    timeline.responded(requested, false);
                     if (!alive) {
                         return;
                     }

@@ -12,12 +12,12 @@ import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
 import meridian.chaos.load.LeaseChecker.Calamity;
 
-/** Owners of leases with a key on each, who renew them on any node until they give them back or fall silent. */
+/** Owners of leases with one key each, which renew them on any node until they revoke or abandon them. */
 public final class LeaseWorkload implements Workload {
     private static final int OWNERS = 4;
-    /** So many leases must end because their owners fell silent, or the round proves nothing. */
+    /** The minimum of leases that must expire, or the round proves nothing. */
     private static final int ENDS_MIN = 4;
-    /** The leader's tick, a commit and the way of the news, on a machine that is busy with other things. */
+    /** The leader's tick, a commit and the watch delivery, on a busy machine. */
     private static final Duration LATE_MAX = Duration.ofSeconds(10);
 
     private static final Duration HISTORY_MAX = Duration.ofSeconds(60);
@@ -57,7 +57,7 @@ public final class LeaseWorkload implements Workload {
         }
     }
 
-    /** All owners leave; returns when their keys are gone, or should be. */
+    /** Stops all owners; returns when their keys are deleted, or should be. */
     @Override
     public void stop() {
         over = true;
@@ -79,35 +79,36 @@ public final class LeaseWorkload implements Workload {
     }
 
     @Override
-    public List<Finding> judge(FinalState truth) {
+    public List<Finding> verify(FinalState truth) {
         watchers.forEach(it -> it.hearOut(truth.end(), HISTORY_MAX));
         List<Calamity> calamities = stage.timeline().troubles().stream()
                 .map(it -> new Calamity(
                         stage.timeline().nanosAt(it.stretch().begin()),
                         stage.timeline().nanosAt(it.stretch().end())))
                 .toList();
-        LeaseChecker judge = new LeaseChecker(LeaseOwner.TIME_TO_LIVE, notes.lives(), ends(), calamities);
+        LeaseChecker check = new LeaseChecker(LeaseOwner.TIME_TO_LIVE, notes.lives(), ends(), calamities);
         return List.of(
-                Finding.of("enough leases ended", () -> requireTraffic(judge)),
-                Finding.of("leases live their full time", judge::requireFullTime),
-                Finding.of("no lease that lives is called gone", judge::requireTrueNews),
+                Finding.of("enough leases ended", () -> requireTraffic(check)),
+                Finding.of("leases live their full time", check::requireFullTime),
+                Finding.of("no lease that lives is called gone", check::requireTrueNews),
                 Finding.of("leases end in time", () -> {
-                    judge.requirePromptEnds(LATE_MAX);
+                    check.requirePromptExpiry(LATE_MAX);
                     Finding.require(leftOver.isEmpty(), "%s", leftOver);
                 }));
     }
 
-    private static void requireTraffic(LeaseChecker judge) {
-        Finding.require(judge.silentEnds() >= ENDS_MIN, "%d leases ended by themselves only", judge.silentEnds());
+    private static void requireTraffic(LeaseChecker check) {
+        Finding.require(
+                check.silentExpiries() >= ENDS_MIN, "%d leases ended by themselves only", check.silentExpiries());
     }
 
     private Map<Bytes, Long> ends() {
         Map<Bytes, Long> ends = new HashMap<>();
         watchers.stream()
                 .flatMap(it -> it.moments().stream())
-                .forEach(told -> told.batch().events().stream()
+                .forEach(reported -> reported.batch().events().stream()
                         .filter(Change::isDelete)
-                        .forEach(change -> ends.merge(change.key(), told.moment(), Math::min)));
+                        .forEach(change -> ends.merge(change.key(), reported.moment(), Math::min)));
         return ends;
     }
 

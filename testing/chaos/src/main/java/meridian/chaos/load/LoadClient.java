@@ -6,12 +6,15 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import meridian.base.Bytes;
 import meridian.chaos.base.Await;
-import meridian.testkit.KeyValueModel.Answer;
-import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.KeyValueModel.Input;
+import meridian.testkit.KeyValueModel.Output;
 import meridian.testkit.SeededRandomness;
 import org.jspecify.annotations.Nullable;
 
-/** One client of the key at a place. After a question of unknown outcome it goes on as somebody else, and reads before it writes. */
+/**
+ * One client of a key slot. After a request with unknown outcome it continues under a new identity, and reads before it
+ * writes.
+ */
 final class LoadClient implements Runnable {
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(400);
     private static final Duration TIMEOUT_MAX = Duration.ofMillis(2500);
@@ -63,15 +66,15 @@ final class LoadClient implements Runnable {
     private void step() {
         KeyValueClient node = randomness.pick(nodes);
         turnTo(keys.take(place));
-        Ask ask = inDoubt || randomness.chance(READS) ? new Ask.Get(key) : write();
-        switch (notebook.ask(name + "." + life, node, ask, randomness.between(TIMEOUT_MIN, TIMEOUT_MAX))) {
-            case Reply.Answered<Answer>(Answer answer, long _) -> {
-                learn(answer);
+        Input request = inDoubt || randomness.chance(READS) ? new Input.Get(key) : write();
+        switch (notebook.request(name + "." + life, node, request, randomness.between(TIMEOUT_MIN, TIMEOUT_MAX))) {
+            case Reply.Responded<Output>(Output response, long _) -> {
+                learn(response);
                 Await.pause(randomness.between(THINKING_MIN, THINKING_MAX));
             }
-            case Reply.Never<Answer> _ -> retreat(node);
-            case Reply.Unknown<Answer> _ -> {
-                if (!(ask instanceof Ask.Get)) {
+            case Reply.Never<Output> _ -> retreat(node);
+            case Reply.Unknown<Output> _ -> {
+                if (!(request instanceof Input.Get)) {
                     keys.unknownWrite(place);
                 }
                 life++;
@@ -89,20 +92,20 @@ final class LoadClient implements Runnable {
         }
     }
 
-    private Ask write() {
+    private Input write() {
         Bytes fresh = Bytes.utf8(name + "." + life + "=" + values++);
         if (randomness.chance(DELETES)) {
-            return new Ask.Delete(key);
+            return new Input.Delete(key);
         }
         if (!randomness.chance(SWAPS)) {
-            return new Ask.Put(key, fresh);
+            return new Input.Put(key, fresh);
         }
         Bytes expected = seen;
-        return expected == null ? new Ask.PutIfAbsent(key, fresh) : new Ask.CompareAndSet(key, expected, fresh);
+        return expected == null ? new Input.PutIfAbsent(key, fresh) : new Input.CompareAndSet(key, expected, fresh);
     }
 
-    private void learn(Answer answer) {
-        if (answer instanceof Answer.Value(Optional<Bytes> value)) {
+    private void learn(Output response) {
+        if (response instanceof Output.Value(Optional<Bytes> value)) {
             seen = value.orElse(null);
             inDoubt = false;
         }

@@ -2,11 +2,11 @@ package meridian.chaos.load;
 
 import java.util.ArrayList;
 import java.util.List;
-import meridian.testkit.LockChecker.Ending;
-import meridian.testkit.LockChecker.Held;
-import meridian.testkit.LockChecker.Write;
+import meridian.testkit.check.LockChecker.Completion;
+import meridian.testkit.check.LockChecker.Held;
+import meridian.testkit.check.LockChecker.Write;
 
-/** What those who wanted a lock were told. For all their threads. */
+/** The history of lock users. Thread-safe. */
 public final class LockHistory {
     private final Timeline timeline;
     private final List<Held> holds = new ArrayList<>();
@@ -20,10 +20,10 @@ public final class LockHistory {
         holds.add(held);
     }
 
-    /** @param asked when it was asked for, by the count of this machine's ticker */
-    void add(Write write, long asked) {
-        if (write.ending() == Ending.DONE) {
-            timeline.answered(asked, true);
+    /** @param requested when it was requested, by this machine's ticker */
+    void add(Write write, long requested) {
+        if (write.ending() == Completion.DONE) {
+            timeline.responded(requested, true);
         }
         synchronized (this) {
             writes.add(write);
@@ -38,7 +38,7 @@ public final class LockHistory {
         return List.copyOf(writes);
     }
 
-    long count(Ending ending) {
+    long count(Completion ending) {
         return writes().stream().filter(it -> it.ending() == ending).count();
     }
 }

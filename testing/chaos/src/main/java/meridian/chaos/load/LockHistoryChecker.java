@@ -2,19 +2,19 @@ package meridian.chaos.load;
 
 import java.util.List;
 import meridian.base.Bytes;
-import meridian.testkit.LockChecker;
-import meridian.testkit.LockChecker.Ending;
-import meridian.testkit.LockChecker.Event;
+import meridian.testkit.check.LockChecker;
+import meridian.testkit.check.LockChecker.Completion;
+import meridian.testkit.check.LockChecker.Event;
 
-/** Says what is wrong with what users of one lock were told, given all that happened in the store. */
+/** Checks the history of one lock's users against the store's change history. */
 final class LockHistoryChecker {
     private final LockHistory notes;
     private final List<Change> history;
     private final LockChecker checker;
 
     /**
-     * @param history of all keys of the line and of the guarded one, in order
-     * @param line what the keys of those who hold and wait begin with
+     * @param history of all queue keys and the guarded key, in order
+     * @param line the key prefix of holders and waiters
      */
     LockHistoryChecker(LockHistory notes, List<Change> history, Bytes line, Bytes guarded) {
         this.notes = notes;
@@ -37,21 +37,21 @@ final class LockHistoryChecker {
                 : new Event.Came(change.key(), change.revision());
     }
 
-    /** What users write begins with their fence. */
+    /** Written values begin with the writer's fencing token. */
     private static Event written(Change change) {
         String value = change.value().toUtf8();
         long fence = Long.parseLong(value.substring(0, value.indexOf(' ')));
         return new Event.Written(fence, change.value(), change.revision());
     }
 
-    /** @param holdsMin so often the lock must have been got, or the run proves nothing */
-    List<Finding> judge(int holdsMin) {
+    /** @param holdsMin the minimum of acquisitions, or the run proves nothing */
+    List<Finding> check(int holdsMin) {
         return List.of(
                 Finding.of("the lock was got often enough", () -> requireTraffic(holdsMin)),
                 Finding.of("fences grow", checker::requireGrowingFences),
                 Finding.of("who was told to hold did", checker::requireTrueHolds),
                 Finding.of("only the holder writes", checker::requireHoldersWrite),
-                Finding.of("writes ended as told", checker::requireWritesAsTold));
+                Finding.of("writes ended as told", checker::requireWritesAsReported));
     }
 
     private void requireTraffic(int holdsMin) {
@@ -59,11 +59,12 @@ final class LockHistoryChecker {
                 notes.holds().size() >= holdsMin,
                 "the lock was got %d times only",
                 notes.holds().size());
-        Finding.require(notes.count(Ending.DONE) >= holdsMin, "%d writes were done only", notes.count(Ending.DONE));
-        Finding.require(notes.count(Ending.REFUSED) > 0, "nobody wrote with a stale fence");
+        Finding.require(
+                notes.count(Completion.DONE) >= holdsMin, "%d writes were done only", notes.count(Completion.DONE));
+        Finding.require(notes.count(Completion.REFUSED) > 0, "nobody wrote with a stale fence");
     }
 
-    /** For whoever has to find out what went wrong. */
+    /** For debugging a failure. */
     String evidence() {
         return Finding.lines(notes.holds()) + Finding.lines(notes.writes()) + Finding.lines(history);
     }

@@ -21,19 +21,18 @@ import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.base.Ticker;
 import meridian.chaos.base.Await;
-import meridian.testkit.LockChecker;
 import meridian.testkit.SeededRandomness;
+import meridian.testkit.check.LockChecker;
 
 /**
- * Somebody who wants a lock again and again, each time with a session of its own. While it holds the lock it writes with
- * its fence. Now and then it falls asleep for longer than its lease, and writes when it wakes, as a process does that
- * knows nothing of its pause.
+ * Acquires a lock repeatedly, each time with a new session, and writes with its fencing token. Occasionally it sleeps
+ * for longer than its lease and then writes, like a process unaware of its pause.
  */
 final class LockUser implements Runnable {
     private static final Ticker TICKER = Machine.ticker();
     private static final Duration LEASE = Duration.ofSeconds(2);
     private static final Duration RENEW_EVERY = Duration.ofMillis(500);
-    /** A new leader of the cluster gives a lease its full time again. */
+    /** A new leader resets a lease's TTL. */
     private static final Duration ASLEEP = LEASE.multipliedBy(2).plusSeconds(1);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -68,7 +67,7 @@ final class LockUser implements Runnable {
         this.over = task.over();
     }
 
-    /** Several who share their connections. */
+    /** Several users that share their connections. */
     static LockWorkload.Crowd all(LockWorkload.Task task, int count) {
         List<StoreClient> nodes =
                 task.endpoints().stream().map(StoreClient::new).toList();
@@ -82,12 +81,12 @@ final class LockUser implements Runnable {
     public void run() {
         while (!over.getAsBoolean()) {
             try {
-                if (anyNode().grant(LEASE, TIMEOUT) instanceof Reply.Answered<Long>(Long lease, long _)) {
+                if (anyNode().grant(LEASE, TIMEOUT) instanceof Reply.Responded<Long>(Long lease, long _)) {
                     live(lease);
                     continue;
                 }
             } catch (StatusRuntimeException _) {
-                // What it wanted was not to be had.
+                // The request failed.
             }
             Await.pause(PAUSE_AFTER_FAILURE);
         }
@@ -99,7 +98,7 @@ final class LockUser implements Runnable {
         return node;
     }
 
-    /** One session, from its beginning until it is ended, or left to end by itself. */
+    /** One session, until it is closed or left to expire. */
     private void live(long lease) {
         AtomicBoolean awake = new AtomicBoolean(true);
         SeededRandomness renewals = randomness.fork();
@@ -132,13 +131,13 @@ final class LockUser implements Runnable {
 
     private LockChecker.Held lock(long lease) {
         StoreClient node = anyNode();
-        long asked = TICKER.nanos();
+        long requested = TICKER.nanos();
         LockResponse response = StoreClient.within(
                         LockGrpc.newBlockingStub(node.channel()),
                         randomness.between(LOCK_TIMEOUT_MIN, LOCK_TIMEOUT_MAX))
                 .lock(LockRequest.newBuilder().setName(lock).setLease(lease).build());
-        long answered = TICKER.nanos();
-        // The key of a session's holding is made once, so whenever it is there it says the fence.
+        long responded = TICKER.nanos();
+        // A session's lock key is created once, so it gives the fencing token whenever it exists.
         KeyValue key = StoreClient.within(KVGrpc.newBlockingStub(node.channel()), TIMEOUT)
                 .range(RangeRequest.newBuilder().setKey(response.getKey()).build())
                 .getKvsList()
@@ -150,25 +149,25 @@ final class LockUser implements Runnable {
                 Bytes.wrap(response.getKey().toByteArray()),
                 key.getCreateRevision(),
                 response.getHeader().getRevision(),
-                asked,
-                answered);
+                requested,
+                responded);
     }
 
     private void write(LockChecker.Held held) {
         Bytes value = Bytes.utf8(held.fence() + " " + name + " " + writes++);
         TxnRequest request = TxnRequest.newBuilder()
-                .addCompare(EtcdMessages.madeAt(held.key(), held.fence()))
+                .addCompare(EtcdMessages.createdAt(held.key(), held.fence()))
                 .addSuccess(EtcdMessages.put(guarded, value))
                 .build();
-        long asked = TICKER.nanos();
-        LockChecker.Ending ending =
+        long requested = TICKER.nanos();
+        LockChecker.Completion ending =
                 switch (anyNode().transact(request, TIMEOUT)) {
-                    case Reply.Answered<TxnResponse>(TxnResponse response, long _) ->
-                        response.getSucceeded() ? LockChecker.Ending.DONE : LockChecker.Ending.REFUSED;
-                    case Reply.Never<TxnResponse> _ -> LockChecker.Ending.REFUSED;
-                    case Reply.Unknown<TxnResponse> _ -> LockChecker.Ending.UNKNOWN;
+                    case Reply.Responded<TxnResponse>(TxnResponse response, long _) ->
+                        response.getSucceeded() ? LockChecker.Completion.DONE : LockChecker.Completion.REFUSED;
+                    case Reply.Never<TxnResponse> _ -> LockChecker.Completion.REFUSED;
+                    case Reply.Unknown<TxnResponse> _ -> LockChecker.Completion.UNKNOWN;
                 };
-        notes.add(new LockChecker.Write(held.fence(), value, ending), asked);
+        notes.add(new LockChecker.Write(held.fence(), value, ending), requested);
     }
 
     private void release(LockChecker.Held held, long lease) {

@@ -8,13 +8,13 @@ import meridian.base.Bytes;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.base.Folders;
-import meridian.testkit.LockChecker.Ending;
 import meridian.testkit.SeededRandomness;
+import meridian.testkit.check.LockChecker.Completion;
 
 /** Several users of one lock, on all nodes. */
 public final class LockWorkload implements Workload {
     private static final int USERS = 5;
-    /** So often the lock must be got, and so many writes be done, or the round proves nothing. */
+    /** The minimum of acquisitions and of writes, or the round proves nothing. */
     private static final int HOLDS_MIN = 6;
 
     private final WorkloadContext stage;
@@ -28,7 +28,7 @@ public final class LockWorkload implements Workload {
         this(stage, LockUser::all);
     }
 
-    /** @param users who want the lock */
+    /** @param users creates the lock's users */
     public LockWorkload(WorkloadContext stage, Users users) {
         this.stage = stage;
         this.guarded = Bytes.utf8(stage.prefix() + "guarded");
@@ -44,7 +44,7 @@ public final class LockWorkload implements Workload {
                 USERS);
     }
 
-    /** What the users of the lock have to know. */
+    /** The parameters of the lock's users. */
     public record Task(
             List<Endpoint> endpoints,
             Bytes lock,
@@ -53,13 +53,13 @@ public final class LockWorkload implements Workload {
             SeededRandomness randomness,
             BooleanSupplier over) {}
 
-    /** Makes users of the lock. */
+    /** Creates users of the lock. */
     @FunctionalInterface
     public interface Users {
         Crowd gather(Task task, int count);
     }
 
-    /** Users, and what has to be closed when they have ended. */
+    /** Users, and the connections to close after them. */
     public record Crowd(List<Runnable> members, List<? extends AutoCloseable> connections) implements AutoCloseable {
         @Override
         public void close() {
@@ -94,22 +94,22 @@ public final class LockWorkload implements Workload {
     @Override
     public Count count() {
         return new Count(
-                notes.holds().size() + notes.count(Ending.DONE) + notes.count(Ending.REFUSED),
-                notes.count(Ending.UNKNOWN));
+                notes.holds().size() + notes.count(Completion.DONE) + notes.count(Completion.REFUSED),
+                notes.count(Completion.UNKNOWN));
     }
 
     @Override
-    public List<Finding> judge(FinalState truth) {
-        return judge(truth.of(stage.own())).judge(HOLDS_MIN);
+    public List<Finding> verify(FinalState truth) {
+        return verify(truth.of(stage.own())).check(HOLDS_MIN);
     }
 
-    private LockHistoryChecker judge(List<Change> history) {
+    private LockHistoryChecker verify(List<Change> history) {
         return new LockHistoryChecker(notes, history, Bytes.utf8(stage.prefix() + "job/"), guarded);
     }
 
     @Override
     public void save(Path folder) {
-        Folders.write(folder.resolve(name() + ".txt"), judge(List.of()).evidence());
+        Folders.write(folder.resolve(name() + ".txt"), verify(List.of()).evidence());
     }
 
     @Override

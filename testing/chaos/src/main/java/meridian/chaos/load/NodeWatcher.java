@@ -15,12 +15,12 @@ import meridian.base.NodeId;
 import meridian.base.Ticker;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
-import meridian.testkit.WatchChecker.Batch;
+import meridian.testkit.check.WatchChecker.Batch;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches all keys with a prefix on one node, through everything that happens to it: when its stream breaks it opens
- * another one behind the last revision up to which it was told everything. It often asks how far it is.
+ * Watches a prefix on one node across faults: when its stream breaks, it resumes after the last complete revision. It
+ * requests progress often.
  */
 final class NodeWatcher implements AutoCloseable {
     private static final Ticker TICKER = Machine.ticker();
@@ -29,13 +29,13 @@ final class NodeWatcher implements AutoCloseable {
     private final NodeId node;
     private final StoreClient client;
     private final Bytes prefix;
-    private final List<Told> told = new ArrayList<>();
+    private final List<Reported> reported = new ArrayList<>();
     private long upTo;
     private String refusal = "";
     private @Nullable Stream stream;
     private volatile boolean closed;
 
-    /** @param start the first revision to hear of */
+    /** @param start the first revision to watch */
     NodeWatcher(Endpoint endpoint, Bytes prefix, long start) {
         this.node = endpoint.node();
         this.client = new StoreClient(endpoint);
@@ -61,28 +61,28 @@ final class NodeWatcher implements AutoCloseable {
             stream = new Stream();
             stream.open(upTo + 1);
         } else {
-            current.askProgress();
+            current.requestProgress();
         }
     }
 
     /**
-     * What came at once.
+     * One watch response.
      *
-     * @param moment when it came, by the count of this machine's ticker
+     * @param moment its arrival, by this machine's ticker
      */
-    record Told(Batch<Change> batch, long moment) {}
+    record Reported(Batch<Change> batch, long moment) {}
 
-    /** All that was told so far. */
-    synchronized List<Batch<Change>> told() {
-        return told.stream().map(Told::batch).toList();
+    /** All batches received so far. */
+    synchronized List<Batch<Change>> reported() {
+        return reported.stream().map(Reported::batch).toList();
     }
 
-    /** As {@link #told}, and when it was told. */
-    synchronized List<Told> moments() {
-        return List.copyOf(told);
+    /** As {@link #reported}, with their arrival times. */
+    synchronized List<Reported> moments() {
+        return List.copyOf(reported);
     }
 
-    /** Returns when it has told everything up to a revision. */
+    /** Returns when it has received everything up to a revision. */
     void hearOut(long end, Duration max) {
         Await.until("a watch on " + node + " tells everything up to " + end, max, () -> {
             requireNotRefused();
@@ -94,14 +94,14 @@ final class NodeWatcher implements AutoCloseable {
         return upTo;
     }
 
-    /** Throws if the node ended the watch for good. */
+    /** Throws if the node cancelled the watch permanently. */
     private synchronized void requireNotRefused() {
         if (!refusal.isEmpty()) {
             throw new ChaosFailure(node + " ended a watch: " + refusal);
         }
     }
 
-    private synchronized void hear(Stream from, WatchResponse response) {
+    private synchronized void receive(Stream from, WatchResponse response) {
         if (from != stream) {
             return;
         }
@@ -116,7 +116,7 @@ final class NodeWatcher implements AutoCloseable {
         long reached = changes.isEmpty()
                 ? response.getHeader().getRevision()
                 : changes.getLast().revision();
-        told.add(new Told(new Batch<>(changes, reached), TICKER.nanos()));
+        reported.add(new Reported(new Batch<>(changes, reached), TICKER.nanos()));
         upTo = Math.max(upTo, reached);
     }
 
@@ -144,7 +144,7 @@ final class NodeWatcher implements AutoCloseable {
                     .build());
         }
 
-        void askProgress() {
+        void requestProgress() {
             requests.onNext(WatchRequest.newBuilder()
                     .setProgressRequest(WatchProgressRequest.getDefaultInstance())
                     .build());
@@ -152,7 +152,7 @@ final class NodeWatcher implements AutoCloseable {
 
         @Override
         public void onNext(WatchResponse response) {
-            hear(this, response);
+            receive(this, response);
         }
 
         @Override

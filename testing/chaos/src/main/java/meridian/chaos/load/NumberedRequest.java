@@ -2,40 +2,40 @@ package meridian.chaos.load;
 
 import java.util.Optional;
 import meridian.base.Bytes;
-import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.KeyValueModel.Input;
 
 /**
- * What a client asked.
+ * A client's request.
  *
- * @param number unlike that of any other question of the run
+ * @param number unique in the run
  */
-record NumberedRequest(long number, Ask ask) {
+record NumberedRequest(long number, Input request) {
     boolean mayWrite() {
-        return !(ask instanceof Ask.Get);
+        return !(request instanceof Input.Get);
     }
 
     boolean mayDelete() {
-        return ask instanceof Ask.Delete;
+        return request instanceof Input.Delete;
     }
 
-    /** The value that it wants to write, which no other question of the run does. */
+    /** The value that it writes, unique in the run. */
     Optional<Bytes> value() {
-        return switch (ask) {
-            case Ask.Get _, Ask.Delete _ -> Optional.empty();
-            case Ask.Put put -> Optional.of(put.value());
-            case Ask.PutIfAbsent put -> Optional.of(put.value());
-            case Ask.CompareAndSet swap -> Optional.of(swap.value());
+        return switch (request) {
+            case Input.Get _, Input.Delete _ -> Optional.empty();
+            case Input.Put put -> Optional.of(put.value());
+            case Input.PutIfAbsent put -> Optional.of(put.value());
+            case Input.CompareAndSet swap -> Optional.of(swap.value());
         };
     }
 
-    /** Is this what it would have done? */
+    /** Whether this request could have caused the change. */
     boolean explains(Change change) {
-        return change.key().equals(ask.key())
+        return change.key().equals(request.key())
                 && (change.isDelete() ? mayDelete() : value().equals(Optional.of(change.value())));
     }
 
     @Override
     public String toString() {
-        return "#" + number + " " + ask;
+        return "#" + number + " " + request;
     }
 }

@@ -5,7 +5,10 @@ import java.util.List;
 import meridian.chaos.load.Workload.Count;
 import meridian.protocol.CreateSpaceRequest;
 
-/** The clients of {@link KeyValueWorkload} in a Paxos space. No log tells what happened, so only their answers are judged. */
+/**
+ * The clients of {@link KeyValueWorkload} in a Paxos space. There is no change history, so only their responses are
+ * checked.
+ */
 final class PaxosWorkload implements Workload {
     private static final String SPACE = "registers";
 
@@ -40,7 +43,7 @@ final class PaxosWorkload implements Workload {
     }
 
     @Override
-    public void awaitCopies() {
+    public void awaitReplicas() {
         space.await();
     }
 
@@ -66,8 +69,8 @@ final class PaxosWorkload implements Workload {
     }
 
     @Override
-    public List<Finding> judge(FinalState truth) {
-        return clients.judgeAnswers(truth.witness());
+    public List<Finding> verify(FinalState truth) {
+        return clients.checkResponses(truth.witness());
     }
 
     @Override

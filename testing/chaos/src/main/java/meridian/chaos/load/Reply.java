@@ -1,11 +1,11 @@
 package meridian.chaos.load;
 
-/** What a client learns. */
+/** The outcome of a request. */
 public sealed interface Reply<T> {
-    /** @param revision the write's own, or that of the newest write which the answer knows */
-    record Answered<T>(T answer, long revision) implements Reply<T> {}
+    /** @param revision the write's own, or that of the newest write that the response reflects */
+    record Responded<T>(T response, long revision) implements Reply<T> {}
 
-    /** It certainly did not happen. */
+    /** It was certainly not applied. */
     record Never<T>(String reason) implements Reply<T> {}
 
     record Unknown<T>(String reason) implements Reply<T> {}

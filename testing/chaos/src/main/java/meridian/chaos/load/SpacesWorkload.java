@@ -12,7 +12,10 @@ import meridian.base.Machine;
 import meridian.chaos.load.Workload.Count;
 import meridian.protocol.CreateSpaceRequest;
 
-/** Runs the same workloads, with the same keys, in two spaces. Each is judged by its own history, where the other's writes have no cause. */
+/**
+ * Runs the same workloads, with the same keys, in two spaces. Each is checked against its own history, in which the
+ * other's writes would be unexplained.
+ */
 public final class SpacesWorkload implements Workload {
     private static final List<String> HOMES = List.of("eu", "us");
 
@@ -20,14 +23,14 @@ public final class SpacesWorkload implements Workload {
     private final List<Part> parts;
     private final Map<String, Long> starts = new HashMap<>();
 
-    /** A space is called after its home. */
+    /** A space is named after its home region. */
     private record Part(String space, List<Endpoint> endpoints, List<Workload> workloads) {}
 
     public SpacesWorkload(WorkloadContext stage) {
         this(stage, space -> space);
     }
 
-    /** @param route the space that requests for one really reach: for a mistake that has to be found */
+    /** @param route maps a space to the one that its requests really reach, to inject a bug */
     public SpacesWorkload(WorkloadContext stage, UnaryOperator<String> route) {
         this.stage = stage;
         this.parts = HOMES.stream()
@@ -62,19 +65,19 @@ public final class SpacesWorkload implements Workload {
 
     @Override
     public void start() {
-        awaitCopies();
-        parts.forEach(part -> starts.put(part.space, ask(part.endpoints.getFirst(), StoreClient::revision) + 1));
+        awaitReplicas();
+        parts.forEach(part -> starts.put(part.space, request(part.endpoints.getFirst(), StoreClient::revision) + 1));
         all().forEach(Workload::start);
     }
 
-    private static <T> T ask(Endpoint endpoint, Function<StoreClient, T> question) {
+    private static <T> T request(Endpoint endpoint, Function<StoreClient, T> question) {
         try (StoreClient client = new StoreClient(endpoint)) {
             return question.apply(client);
         }
     }
 
     @Override
-    public void awaitCopies() {
+    public void awaitReplicas() {
         HOMES.forEach(space -> new WholeSpace(
                         stage.endpoints(),
                         CreateSpaceRequest.newBuilder()
@@ -92,7 +95,7 @@ public final class SpacesWorkload implements Workload {
 
     @Override
     public void stop() {
-        awaitCopies();
+        awaitReplicas();
         all().forEach(Workload::stop);
     }
 
@@ -102,17 +105,20 @@ public final class SpacesWorkload implements Workload {
     }
 
     @Override
-    public List<Finding> judge(FinalState ofDefault) {
+    public List<Finding> verify(FinalState ofDefault) {
         List<Finding> findings = new ArrayList<>();
         findings.add(Finding.of(
                 "no key of a space is in the default one",
                 () -> Finding.require(ofDefault.of(stage.own()).isEmpty(), "some are")));
         for (Part part : parts) {
-            FinalState truth = FinalState.ask(
-                    part.endpoints, stage.own(), starts.getOrDefault(part.space, 1L), FinalState.hashes(part.endpoints));
+            FinalState truth = FinalState.request(
+                    part.endpoints,
+                    stage.own(),
+                    starts.getOrDefault(part.space, 1L),
+                    FinalState.hashes(part.endpoints));
             Stream.concat(
                             Stream.of(truth.agreement()),
-                            part.workloads.stream().flatMap(each -> each.judge(truth).stream()))
+                            part.workloads.stream().flatMap(each -> each.verify(truth).stream()))
                     .forEach(found ->
                             findings.add(new Finding("space " + part.space + ": " + found.checker(), found.problem())));
         }
@@ -123,7 +129,7 @@ public final class SpacesWorkload implements Workload {
     public void save(Path folder) {
         for (Part part : parts) {
             Path own = folder.resolve("space-" + part.space);
-            Machine.disk().makeFolders(own);
+            Machine.disk().createFolders(own);
             part.workloads.forEach(each -> each.save(own));
         }
     }

@@ -17,10 +17,10 @@ import java.util.function.Consumer;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.Folders;
 import meridian.chaos.load.Workload.Count;
-import meridian.testkit.KeyValueModel.Ask;
-import meridian.testkit.StalenessChecker;
+import meridian.testkit.KeyValueModel.Input;
+import meridian.testkit.check.StalenessChecker;
 
-/** Writers of one key, and on each node a reader who allows an age of a second. */
+/** Writers of one key, and on each node a reader that allows a staleness of one second. */
 final class StalenessWorkload implements Workload {
     private static final Duration MAX_AGE = Duration.ofSeconds(1);
     private static final Duration BETWEEN = Duration.ofMillis(100);
@@ -62,7 +62,7 @@ final class StalenessWorkload implements Workload {
     }
 
     private void write(StoreClient client) {
-        if (client.ask(new Ask.Put(stage.own(), stage.own()), TIMEOUT) instanceof Reply.Answered<?> done) {
+        if (client.request(new Input.Put(stage.own(), stage.own()), TIMEOUT) instanceof Reply.Responded<?> done) {
             synchronized (checker) {
                 checker.wrote(stage.timeline().now(), done.revision());
             }
@@ -73,7 +73,7 @@ final class StalenessWorkload implements Workload {
         AtomicReference<Metadata> trailers = new AtomicReference<>(new Metadata());
         Duration begin = stage.timeline().now();
         try {
-            RangeResponse answer = KVGrpc.newBlockingStub(client.channel())
+            RangeResponse response = KVGrpc.newBlockingStub(client.channel())
                     .withDeadlineAfter(TIMEOUT)
                     .withInterceptors(
                             StoreClient.header("meridian-max-age", MAX_AGE.toMillis() + "ms"),
@@ -85,13 +85,13 @@ final class StalenessWorkload implements Workload {
             checker.read(new StalenessChecker.Read(
                     endpoint.node().name(),
                     begin,
-                    answer.getKvsList().stream()
+                    response.getKvsList().stream()
                             .mapToLong(KeyValue::getModRevision)
                             .sum(),
                     Duration.ofMillis(age),
                     MAX_AGE));
         } catch (StatusRuntimeException _) {
-            // To refuse is allowed.
+            // A refusal is allowed.
         }
     }
 
@@ -107,7 +107,7 @@ final class StalenessWorkload implements Workload {
     }
 
     @Override
-    public List<Finding> judge(FinalState truth) {
+    public List<Finding> verify(FinalState truth) {
         return List.of(Finding.of("no read is older than it says", () -> {
             Finding.require(
                     checker.reads().stream().anyMatch(read -> read.age().isPositive()), "no node answered by itself");

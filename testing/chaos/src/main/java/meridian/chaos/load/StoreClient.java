@@ -41,16 +41,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import meridian.base.Address;
 import meridian.base.Bytes;
-import meridian.testkit.KeyValueModel.Answer;
-import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.KeyValueModel.Input;
+import meridian.testkit.KeyValueModel.Output;
 import org.jspecify.annotations.Nullable;
 
-/** Asks one node over the etcd API. It tries nothing twice: every question is one request. */
+/** An etcd API client for one node, without retries. */
 public final class StoreClient implements KeyValueClient {
     private static final ByteString ANY_KEY = ByteString.copyFromUtf8("any");
     private static final Duration LONG = Duration.ofSeconds(15);
 
-    /** The one text of the server that leaves it open whether a write happened. */
+    /** The only server error that leaves a write's outcome unknown. */
     private static final String OPEN = "etcdserver: request timed out";
 
     private final ManagedChannel channel;
@@ -68,20 +68,21 @@ public final class StoreClient implements KeyValueClient {
         return channel;
     }
 
-    /** Tries to connect again at once, instead of after gRPC's pause of a second and more. */
+    /** Reconnects at once, skipping gRPC's backoff of a second or more. */
     @Override
     public void retryNow() {
         channel.resetConnectBackoff();
     }
 
     @Override
-    public Reply<Answer> ask(Ask ask, Duration timeout) {
-        return attempt(timeout, stub -> switch (ask) {
-            case Ask.Get get -> get(stub, get);
-            case Ask.Put put -> put(stub, put);
-            case Ask.Delete delete -> delete(stub, delete);
-            case Ask.PutIfAbsent put -> swap(stub, isAbsent(put.key()), put.key(), put.value());
-            case Ask.CompareAndSet swap -> swap(stub, hasValue(swap.key(), swap.expected()), swap.key(), swap.value());
+    public Reply<Output> request(Input request, Duration timeout) {
+        return attempt(timeout, stub -> switch (request) {
+            case Input.Get get -> get(stub, get);
+            case Input.Put put -> put(stub, put);
+            case Input.Delete delete -> delete(stub, delete);
+            case Input.PutIfAbsent put -> swap(stub, isAbsent(put.key()), put.key(), put.value());
+            case Input.CompareAndSet swap ->
+                swap(stub, hasValue(swap.key(), swap.expected()), swap.key(), swap.value());
         });
     }
 
@@ -97,7 +98,7 @@ public final class StoreClient implements KeyValueClient {
     Reply<TxnResponse> transact(TxnRequest request, Duration timeout) {
         return attempt(timeout, stub -> {
             TxnResponse response = stub.txn(request);
-            return new Reply.Answered<>(response, response.getHeader().getRevision());
+            return new Reply.Responded<>(response, response.getHeader().getRevision());
         });
     }
 
@@ -105,18 +106,18 @@ public final class StoreClient implements KeyValueClient {
     Reply<RangeResponse> read(RangeRequest request, Duration timeout) {
         return attempt(timeout, stub -> {
             RangeResponse response = stub.range(request);
-            return new Reply.Answered<>(response, response.getHeader().getRevision());
+            return new Reply.Responded<>(response, response.getHeader().getRevision());
         });
     }
 
-    /** Returns the lease's number. */
+    /** Returns the lease id. */
     Reply<Long> grant(Duration timeToLive, Duration timeout) {
         try {
             LeaseGrantResponse response = within(LeaseGrpc.newBlockingStub(channel), timeout)
                     .leaseGrant(LeaseGrantRequest.newBuilder()
                             .setTTL(timeToLive.toSeconds())
                             .build());
-            return new Reply.Answered<>(response.getID(), response.getHeader().getRevision());
+            return new Reply.Responded<>(response.getID(), response.getHeader().getRevision());
         } catch (StatusRuntimeException e) {
             return failed(e);
         }
@@ -126,13 +127,13 @@ public final class StoreClient implements KeyValueClient {
         try {
             LeaseRevokeResponse response = within(LeaseGrpc.newBlockingStub(channel), timeout)
                     .leaseRevoke(LeaseRevokeRequest.newBuilder().setID(lease).build());
-            return new Reply.Answered<>(true, response.getHeader().getRevision());
+            return new Reply.Responded<>(true, response.getHeader().getRevision());
         } catch (StatusRuntimeException e) {
             return failed(e);
         }
     }
 
-    /** Returns whether the lease was there, and so has its full time again. */
+    /** Returns whether the lease existed, and so has its full TTL again. */
     Reply<Boolean> renew(long lease, Duration timeout) {
         Renewal renewal = new Renewal();
         StreamObserver<LeaseKeepAliveRequest> requests =
@@ -142,13 +143,13 @@ public final class StoreClient implements KeyValueClient {
         return renewal.reply.join();
     }
 
-    /** What comes back on a stream of one renewal. Its deadline ends the wait. */
+    /** The response of a single-renewal stream. Its deadline ends the wait. */
     private static final class Renewal implements StreamObserver<LeaseKeepAliveResponse> {
         private final CompletableFuture<Reply<Boolean>> reply = new CompletableFuture<>();
 
         @Override
         public void onNext(LeaseKeepAliveResponse response) {
-            reply.complete(new Reply.Answered<>(
+            reply.complete(new Reply.Responded<>(
                     response.getTTL() > 0, response.getHeader().getRevision()));
         }
 
@@ -163,39 +164,40 @@ public final class StoreClient implements KeyValueClient {
         }
     }
 
-    private static Reply<Answer> get(KVBlockingStub stub, Ask.Get get) {
+    private static Reply<Output> get(KVBlockingStub stub, Input.Get get) {
         RangeResponse response = stub.range(
                 RangeRequest.newBuilder().setKey(EtcdMessages.bytes(get.key())).build());
         Optional<Bytes> value = response.getKvsList().stream()
                 .findFirst()
                 .map(kv -> Bytes.wrap(kv.getValue().toByteArray()));
-        return answered(new Answer.Value(value), response.getHeader());
+        return responded(new Output.Value(value), response.getHeader());
     }
 
-    private static Reply<Answer> put(KVBlockingStub stub, Ask.Put put) {
+    private static Reply<Output> put(KVBlockingStub stub, Input.Put put) {
         PutRequest request = PutRequest.newBuilder()
                 .setKey(EtcdMessages.bytes(put.key()))
                 .setValue(EtcdMessages.bytes(put.value()))
                 .build();
-        return answered(new Answer.Changed(true), stub.put(request).getHeader());
+        return responded(new Output.Changed(true), stub.put(request).getHeader());
     }
 
-    private static Reply<Answer> delete(KVBlockingStub stub, Ask.Delete delete) {
-        DeleteRangeResponse response = stub.deleteRange(
-                DeleteRangeRequest.newBuilder().setKey(EtcdMessages.bytes(delete.key())).build());
-        return answered(new Answer.Changed(response.getDeleted() > 0), response.getHeader());
+    private static Reply<Output> delete(KVBlockingStub stub, Input.Delete delete) {
+        DeleteRangeResponse response = stub.deleteRange(DeleteRangeRequest.newBuilder()
+                .setKey(EtcdMessages.bytes(delete.key()))
+                .build());
+        return responded(new Output.Changed(response.getDeleted() > 0), response.getHeader());
     }
 
-    private static Reply<Answer> swap(KVBlockingStub stub, Compare condition, Bytes key, Bytes value) {
+    private static Reply<Output> swap(KVBlockingStub stub, Compare condition, Bytes key, Bytes value) {
         TxnResponse response = stub.txn(TxnRequest.newBuilder()
                 .addCompare(condition)
                 .addSuccess(EtcdMessages.put(key, value))
                 .build());
-        return answered(new Answer.Changed(response.getSucceeded()), response.getHeader());
+        return responded(new Output.Changed(response.getSucceeded()), response.getHeader());
     }
 
     private static Compare isAbsent(Bytes key) {
-        return EtcdMessages.madeAt(key, 0);
+        return EtcdMessages.createdAt(key, 0);
     }
 
     private static Compare hasValue(Bytes key, Bytes value) {
@@ -215,14 +217,14 @@ public final class StoreClient implements KeyValueClient {
                 .getRevision();
     }
 
-    /** The checksum of the node's own state at a revision that it must have reached. */
+    /** The hash of the node's own state at a revision that it must have reached. */
     public long hash(long revision) {
         return Integer.toUnsignedLong(within(MaintenanceGrpc.newBlockingStub(channel), LONG)
                 .hashKV(HashKVRequest.newBuilder().setRevision(revision).build())
                 .getHash());
     }
 
-    /** The keys that begin with this, in their order. */
+    /** The keys with this prefix, in order. */
     public List<Bytes> keys(Bytes prefix) {
         RangeRequest request = RangeRequest.newBuilder()
                 .setKey(EtcdMessages.bytes(prefix))
@@ -246,8 +248,8 @@ public final class StoreClient implements KeyValueClient {
         return stub.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static Reply<Answer> answered(Answer answer, ResponseHeader header) {
-        return new Reply.Answered<>(answer, header.getRevision());
+    private static Reply<Output> responded(Output response, ResponseHeader header) {
+        return new Reply.Responded<>(response, header.getRevision());
     }
 
     private static <T> Reply<T> failed(StatusRuntimeException failure) {

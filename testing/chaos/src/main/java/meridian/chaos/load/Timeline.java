@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.stream.Stream;
 import meridian.base.Ticker;
 
-/** When answers came in a run, and when things went wrong. Any thread may tell it of an answer. */
+/** The times of a run's responses and faults. Any thread may record a response. */
 public final class Timeline {
-    /** What is shorter is no gap but the time between two writes. */
+    /** Anything shorter is the normal interval between two writes. */
     private static final Duration GAP_MIN = Duration.ofMillis(100);
 
     private final Ticker ticker;
     private final long begin;
     private final List<Latencies> seconds = new ArrayList<>();
     private final List<Stretch> gaps = new ArrayList<>();
-    private final List<Trouble> troubles = new ArrayList<>();
+    private final List<FaultPeriod> troubles = new ArrayList<>();
     private Duration lastWrite = Duration.ZERO;
 
     public Timeline(Ticker ticker) {
@@ -24,7 +24,7 @@ public final class Timeline {
         this.begin = ticker.nanos();
     }
 
-    /** A stretch of the run, by the time since its beginning. */
+    /** A period of the run, relative to its start. */
     public record Stretch(Duration begin, Duration end) {
         public Duration length() {
             return end.minus(begin);
@@ -35,18 +35,18 @@ public final class Timeline {
         }
     }
 
-    /** A fault, from the moment it was made until all was healed. */
-    public record Trouble(String name, Stretch stretch) {}
+    /** A fault, from its injection until recovery. */
+    public record FaultPeriod(String name, Stretch stretch) {}
 
     /**
-     * The answers of one second.
+     * The responses of one second.
      *
-     * @param median from question to answer; zero if there was none, as {@code high}
-     * @param high what 99 of 100 did not exceed
+     * @param median the median latency; zero without responses, like {@code high}
+     * @param high the 99th percentile
      */
-    public record Second(int answers, Duration median, Duration high) {}
+    public record Second(int responses, Duration median, Duration high) {}
 
-    /** How long the run has been going on. */
+    /** The elapsed time of the run. */
     public Duration now() {
         return ticker.since(begin);
     }
@@ -56,23 +56,23 @@ public final class Timeline {
         return ticker.nanos();
     }
 
-    /** What the ticker's count was at that time of the run. */
+    /** The ticker's value at that time of the run. */
     long nanosAt(Duration time) {
         return begin + time.toNanos();
     }
 
-    /** From here on there are writers again, and it means something when no write goes through. */
+    /** Writers are running from here on, so gaps count as outages. */
     public synchronized void beginWrites() {
         lastWrite = now();
     }
 
-    /** An answer came to what was asked at a count of the ticker. */
-    synchronized void answered(long asked, boolean write) {
+    /** Records a response to a request sent at that ticker value. */
+    synchronized void responded(long requested, boolean write) {
         Duration now = now();
         while (seconds.size() <= now.toSeconds()) {
             seconds.add(new Latencies());
         }
-        seconds.get((int) now.toSeconds()).add(ticker.since(asked).toNanos());
+        seconds.get((int) now.toSeconds()).add(ticker.since(requested).toNanos());
         if (write) {
             if (now.minus(lastWrite).compareTo(GAP_MIN) >= 0) {
                 gaps.add(new Stretch(lastWrite, now));
@@ -81,15 +81,15 @@ public final class Timeline {
         }
     }
 
-    public synchronized void wentWrong(Trouble error) {
+    public synchronized void wentWrong(FaultPeriod error) {
         troubles.add(error);
     }
 
-    public synchronized List<Trouble> troubles() {
+    public synchronized List<FaultPeriod> troubles() {
         return List.copyOf(troubles);
     }
 
-    /** The longest time without a write of which a part lies in the stretch. */
+    /** The longest write gap that overlaps the period. */
     public synchronized Duration longestGap(Stretch within) {
         Stretch open = new Stretch(lastWrite, now());
         return Stream.concat(gaps.stream(), Stream.of(open))
@@ -99,12 +99,12 @@ public final class Timeline {
                 .orElse(Duration.ZERO);
     }
 
-    /** All seconds of the run, those without answers too. */
+    /** All seconds of the run, including those without responses. */
     public synchronized List<Second> seconds() {
         return seconds.stream().map(Latencies::summary).toList();
     }
 
-    /** How long the answers of one second took. */
+    /** The latencies of one second. */
     private static final class Latencies {
         private static final double HIGH = 0.99;
         private static final int ROOM = 64;

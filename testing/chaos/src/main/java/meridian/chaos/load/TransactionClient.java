@@ -22,8 +22,8 @@ import meridian.testkit.ListAppend.Step;
 import meridian.testkit.SeededRandomness;
 
 /**
- * Appends to lists, moves money, and reads both. What depends on what is there is read first, at any node and maybe
- * stale, and then written on the condition that nobody changed it.
+ * Appends to lists, transfers money, and reads both. It reads first, on any node and possibly stale, and then writes on
+ * the condition that nothing has changed.
  */
 final class TransactionClient implements Runnable {
     private static final Duration TIMEOUT_MIN = Duration.ofMillis(500);
@@ -77,7 +77,7 @@ final class TransactionClient implements Runnable {
         return randomness.between(TIMEOUT_MIN, TIMEOUT_MAX);
     }
 
-    /** What is done with what was read. */
+    /** The transaction that follows a read. */
     @FunctionalInterface
     private interface Use {
         void of(List<KeyValue> found);
@@ -87,9 +87,9 @@ final class TransactionClient implements Runnable {
         RangeRequest request = EtcdMessages.all(prefix).toBuilder()
                 .setSerializable(randomness.chance(STALE))
                 .build();
-        long asked = timeline.nanos();
-        if (node.read(request, timeout()) instanceof Reply.Answered<RangeResponse>(RangeResponse found, long _)) {
-            timeline.answered(asked, false);
+        long requested = timeline.nanos();
+        if (node.read(request, timeout()) instanceof Reply.Responded<RangeResponse>(RangeResponse found, long _)) {
+            timeline.responded(requested, false);
             use.of(found.getKvsList());
         } else {
             node.retryNow();
@@ -103,12 +103,12 @@ final class TransactionClient implements Runnable {
         List<Step> steps = steps(TransactionHistory.lists(prefix));
         TxnRequest request = transaction(steps, found);
         History.Call<List<Step>, List<List<Long>>> call = notes.lists().invoke(name + "." + life, steps);
-        long asked = timeline.nanos();
+        long requested = timeline.nanos();
         switch (node.transact(request, timeout())) {
-            case Reply.Answered<TxnResponse>(TxnResponse response, long _) -> {
-                timeline.answered(asked, true);
+            case Reply.Responded<TxnResponse>(TxnResponse response, long _) -> {
+                timeline.responded(requested, true);
                 if (response.getSucceeded()) {
-                    call.answered(read(response));
+                    call.responded(read(response));
                     notes.listsAnswered();
                 } else {
                     call.neverHappened();
@@ -196,7 +196,8 @@ final class TransactionClient implements Runnable {
                             .addCompare(EtcdMessages.writtenAt(Bytes.utf8(from), writtenAt(from, found)))
                             .addCompare(EtcdMessages.writtenAt(Bytes.utf8(to), writtenAt(to, found)))
                             .addSuccess(EtcdMessages.put(Bytes.utf8(from), amount(available - amount)))
-                            .addSuccess(EtcdMessages.put(Bytes.utf8(to), amount(balances.getOrDefault(to, 0L) + amount)))
+                            .addSuccess(
+                                    EtcdMessages.put(Bytes.utf8(to), amount(balances.getOrDefault(to, 0L) + amount)))
                             .build());
         }
     }
@@ -205,7 +206,7 @@ final class TransactionClient implements Runnable {
         TxnRequest.Builder transaction = TxnRequest.newBuilder();
         for (String account : notes.accounts()) {
             transaction
-                    .addCompare(EtcdMessages.madeAt(Bytes.utf8(account), 0))
+                    .addCompare(EtcdMessages.createdAt(Bytes.utf8(account), 0))
                     .addSuccess(EtcdMessages.put(Bytes.utf8(account), amount(TransactionHistory.BALANCE)));
         }
         return transaction.build();
@@ -216,10 +217,10 @@ final class TransactionClient implements Runnable {
     }
 
     private void transfer(StoreClient node, TxnRequest request) {
-        long asked = timeline.nanos();
+        long requested = timeline.nanos();
         switch (node.transact(request, timeout())) {
-            case Reply.Answered<TxnResponse>(TxnResponse response, long _) -> {
-                timeline.answered(asked, true);
+            case Reply.Responded<TxnResponse>(TxnResponse response, long _) -> {
+                timeline.responded(requested, true);
                 if (response.getSucceeded()) {
                     notes.transferred();
                 }

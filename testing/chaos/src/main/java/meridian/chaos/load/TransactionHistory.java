@@ -15,7 +15,7 @@ import meridian.testkit.Bank;
 import meridian.testkit.History;
 import meridian.testkit.ListAppend.Step;
 
-/** Lists and accounts as keys of the store, and what those who use them were told. For all their threads. */
+/** The lists and accounts in the store, and their clients' history. Thread-safe. */
 final class TransactionHistory {
     static final long BALANCE = 100;
     private static final int LISTS = 4;
@@ -49,12 +49,12 @@ final class TransactionHistory {
         return Bytes.utf8(prefix + "account/");
     }
 
-    /** Lists that nobody has used yet take the place of those there are, which have become long. */
+    /** Replaces the lists, which have become long, with new ones. */
     void renewLists() {
         generation.incrementAndGet();
     }
 
-    /** What the keys of the lists begin with now. */
+    /** The current key prefix of the lists. */
     String listPrefix() {
         return prefix + "list" + generation.get() + "/";
     }
@@ -67,12 +67,12 @@ final class TransactionHistory {
         return lists;
     }
 
-    /** Never the same twice. */
+    /** A unique value. */
     long nextValue() {
         return values.incrementAndGet();
     }
 
-    /** All accounts were read at once; empty if they are not open yet. */
+    /** Records an atomic read of all accounts; empty if they do not exist yet. */
     Map<String, Long> audit(List<KeyValue> found) {
         Map<String, Long> balances = new TreeMap<>();
         found.forEach(it -> balances.put(
@@ -118,7 +118,7 @@ final class TransactionHistory {
 
     Workload.Count count() {
         long unknown =
-                lists.operations().stream().filter(it -> !it.isAnswered()).count();
+                lists.operations().stream().filter(it -> !it.hasResponse()).count();
         return new Workload.Count(
                 answeredLists.get() + transfers.get() + audits.get(), unknown + unknownTransfers.get());
     }

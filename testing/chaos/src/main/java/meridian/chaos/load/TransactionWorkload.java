@@ -8,10 +8,12 @@ import meridian.chaos.base.Folders;
 import meridian.testkit.History.Operation;
 import meridian.testkit.ListAppend;
 
-/** Clients that append to lists and move money in transactions, on any node. The checks believe no revisions. */
+/**
+ * Clients that append to lists and transfer money in transactions, on any node. The checks do not rely on revisions.
+ */
 public final class TransactionWorkload implements Workload {
     private static final int CLIENTS = 4;
-    /** So many transactions on lists, audits and transfers must be done each, or the round proves nothing. */
+    /** The minimum of list transactions, of audits and of transfers, or the round proves nothing. */
     private static final long DONE_MIN = 20;
 
     private final WorkloadContext stage;
@@ -62,7 +64,7 @@ public final class TransactionWorkload implements Workload {
     }
 
     @Override
-    public List<Finding> judge(FinalState truth) {
+    public List<Finding> verify(FinalState truth) {
         return List.of(
                 Finding.of("enough transactions", this::requireTraffic),
                 Finding.of(
@@ -73,7 +75,7 @@ public final class TransactionWorkload implements Workload {
 
     private void requireTraffic() {
         long lists = notes.lists().operations().stream()
-                .filter(Operation::isAnswered)
+                .filter(Operation::hasResponse)
                 .count();
         Finding.require(
                 lists >= DONE_MIN && notes.audits() >= DONE_MIN && notes.transfers() >= DONE_MIN,

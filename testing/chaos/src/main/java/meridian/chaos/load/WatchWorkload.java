@@ -12,16 +12,16 @@ import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.Folders;
-import meridian.testkit.WatchChecker;
+import meridian.testkit.check.WatchChecker;
 
 /**
- * A watch on each node for all keys of the round, whichever workload they are of, and writers of transactions that
- * change several keys at once, which a watch must tell together.
+ * A watch on each node for all keys of the round, and writers of multi-key transactions, which a watch must deliver
+ * atomically.
  */
 public final class WatchWorkload implements Workload {
     private static final int WRITERS = 3;
     private static final int KEYS = 6;
-    /** So many changes must be told, or the round proves nothing. */
+    /** The minimum of delivered changes, or the round proves nothing. */
     private static final int CHANGES_MIN = 100;
 
     private static final Duration HISTORY_MAX = Duration.ofSeconds(60);
@@ -30,7 +30,7 @@ public final class WatchWorkload implements Workload {
     private final List<StoreClient> connections;
     private final Map<NodeId, NodeWatcher> watchers = new LinkedHashMap<>();
     private final List<Thread> threads = new ArrayList<>();
-    private final AtomicLong answers = new AtomicLong();
+    private final AtomicLong responses = new AtomicLong();
     private final AtomicLong unknown = new AtomicLong();
     private final long start;
     private volatile boolean over;
@@ -62,11 +62,11 @@ public final class WatchWorkload implements Workload {
 
     private void write(WatchWriter writer) {
         while (!over) {
-            long asked = stage.timeline().nanos();
+            long requested = stage.timeline().nanos();
             switch (writer.step()) {
-                case Reply.Answered<?> _ -> {
-                    answers.incrementAndGet();
-                    stage.timeline().answered(asked, true);
+                case Reply.Responded<?> _ -> {
+                    responses.incrementAndGet();
+                    stage.timeline().responded(requested, true);
                 }
                 case Reply.Never<?> _ -> {}
                 case Reply.Unknown<?> _ -> unknown.incrementAndGet();
@@ -82,11 +82,11 @@ public final class WatchWorkload implements Workload {
 
     @Override
     public Count count() {
-        return new Count(answers.get(), unknown.get());
+        return new Count(responses.get(), unknown.get());
     }
 
     @Override
-    public List<Finding> judge(FinalState truth) {
+    public List<Finding> verify(FinalState truth) {
         return List.of(
                 Finding.of("enough was told", () -> requireTraffic(truth)),
                 Finding.of("watches told everything", () -> requireEverything(truth)));
@@ -105,7 +105,7 @@ public final class WatchWorkload implements Workload {
         watchers.forEach((node, watcher) -> {
             watcher.hearOut(truth.end(), HISTORY_MAX);
             try {
-                checker.require(start, watcher.told());
+                checker.require(start, watcher.reported());
             } catch (AssertionError e) {
                 throw new AssertionError("on " + node + ": " + e.getMessage(), e);
             }
@@ -115,7 +115,7 @@ public final class WatchWorkload implements Workload {
     @Override
     public void save(Path folder) {
         watchers.forEach((node, watcher) ->
-                Folders.write(folder.resolve(name() + "-" + node + ".txt"), Finding.lines(watcher.told())));
+                Folders.write(folder.resolve(name() + "-" + node + ".txt"), Finding.lines(watcher.reported())));
     }
 
     @Override

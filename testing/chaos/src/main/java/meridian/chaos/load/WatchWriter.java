@@ -9,7 +9,7 @@ import meridian.base.Bytes;
 import meridian.chaos.base.Await;
 import meridian.testkit.SeededRandomness;
 
-/** Changes several keys at once, again and again, on any node. */
+/** Repeatedly changes several keys atomically, on any node. */
 final class WatchWriter {
     private static final Duration TIMEOUT = Duration.ofMillis(1500);
     private static final Duration THINKING_MIN = Duration.ofMillis(50);
@@ -43,7 +43,9 @@ final class WatchWriter {
         for (int i = 0; i < KEYS_PER_WRITE; i++) {
             Bytes key = left.remove(randomness.nextInt(left.size()));
             transaction.addSuccess(
-                    randomness.chance(DELETES) ? EtcdMessages.delete(key) : EtcdMessages.put(key, Bytes.utf8(name + " " + values++)));
+                    randomness.chance(DELETES)
+                            ? EtcdMessages.delete(key)
+                            : EtcdMessages.put(key, Bytes.utf8(name + " " + values++)));
         }
         return transaction.build();
     }

@@ -11,12 +11,12 @@ import meridian.protocol.SpaceStatus;
 import meridian.protocol.SpacesGrpc;
 import meridian.protocol.SurveyRequest;
 
-/** Makes a space, and waits until it can bear the next fault. */
-record WholeSpace(List<Endpoint> endpoints, CreateSpaceRequest wanted) {
+/** Creates a space, and waits until it can tolerate the next fault. */
+public record WholeSpace(List<Endpoint> endpoints, CreateSpaceRequest wanted) {
     private static final Duration READY_MAX = Duration.ofMinutes(3);
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-    void await() {
+    public void await() {
         try (StoreClient client = new StoreClient(endpoints.getFirst())) {
             Await.until("space " + wanted.getName() + " is as it was asked for", READY_MAX, () -> isWhole(client));
         }

@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.testkit.KeyValueModel;
-import meridian.testkit.KeyValueModel.Answer;
+import meridian.testkit.KeyValueModel.Output;
 import meridian.testkit.Model;
 
-/** All keys together: what a replay in the order of revisions goes by. Keys that are not there have no entry. */
-final class WholeStore implements Model<Map<Bytes, Bytes>, NumberedRequest, Answer> {
+/** Model of all keys, for the replay in revision order. Absent keys have no entry. */
+final class WholeStore implements Model<Map<Bytes, Bytes>, NumberedRequest, Output> {
     private final KeyValueModel oneKey = new KeyValueModel();
 
     @Override
@@ -18,10 +18,10 @@ final class WholeStore implements Model<Map<Bytes, Bytes>, NumberedRequest, Answ
     }
 
     @Override
-    public Next<Map<Bytes, Bytes>, Answer> next(Map<Bytes, Bytes> state, NumberedRequest question) {
-        Bytes key = question.ask().key();
+    public Next<Map<Bytes, Bytes>, Output> next(Map<Bytes, Bytes> state, NumberedRequest question) {
+        Bytes key = question.request().key();
         Optional<Bytes> before = Optional.ofNullable(state.get(key));
-        Next<Optional<Bytes>, Answer> next = oneKey.next(before, question.ask());
+        Next<Optional<Bytes>, Output> next = oneKey.next(before, question.request());
         if (next.state().equals(before)) {
             return new Next<>(state, next.output());
         }
@@ -31,8 +31,8 @@ final class WholeStore implements Model<Map<Bytes, Bytes>, NumberedRequest, Answ
         return new Next<>(Map.copyOf(after), next.output());
     }
 
-    /** One key alone: what a search goes by. */
-    static final class OneKey implements Model<Optional<Bytes>, NumberedRequest, Answer> {
+    /** Model of a single key, for the search. */
+    static final class OneKey implements Model<Optional<Bytes>, NumberedRequest, Output> {
         private final KeyValueModel model = new KeyValueModel();
 
         @Override
@@ -41,8 +41,8 @@ final class WholeStore implements Model<Map<Bytes, Bytes>, NumberedRequest, Answ
         }
 
         @Override
-        public Next<Optional<Bytes>, Answer> next(Optional<Bytes> state, NumberedRequest question) {
-            return model.next(state, question.ask());
+        public Next<Optional<Bytes>, Output> next(Optional<Bytes> state, NumberedRequest question) {
+            return model.next(state, question.request());
         }
     }
 }

@@ -3,43 +3,43 @@ package meridian.chaos.load;
 import java.nio.file.Path;
 import java.util.List;
 
-/** What some clients do for as long as a round lasts, and what must be true of all that they were told. */
+/** A workload: the clients of a round, and the checks of their history. */
 public interface Workload extends AutoCloseable {
     String name();
 
     void start();
 
-    /** Goes on with keys that nobody has used: what one fault left open is no burden on the search for the next one. */
+    /** Switches to fresh keys, so that one fault's unknown outcomes do not burden the search for the next. */
     default void refresh() {}
 
-    /** Returns when there are enough copies of everything that the next fault may take one. */
-    default void awaitCopies() {}
+    /** Returns when everything has enough replicas to survive the next fault. */
+    default void awaitReplicas() {}
 
-    /** Reads that are on their way to a node when something happens to it. They end by themselves. */
+    /** Starts reads that are in flight to a node when a fault hits it. They terminate by themselves. */
     default List<Thread> race(Endpoint endpoint, String why) {
         return List.of();
     }
 
-    /** Returns when the last client has its last answer. All nodes must serve. */
+    /** Returns when the last client has its last response. All nodes must be serving. */
     void stop();
 
-    /** What was done so far. */
+    /** The operation counts so far. */
     Count count();
 
-    List<Finding> judge(FinalState truth);
+    List<Finding> verify(FinalState truth);
 
-    /** Writes down what clients were told, for whoever has to find out what went wrong. */
+    /** Saves the clients' history for debugging. */
     void save(Path folder);
 
-    /** Ends everything, whatever state it is in. */
+    /** Stops everything, in any state. */
     @Override
     void close();
 
     /**
-     * How much was going on.
+     * Operation counts.
      *
      * @param operations that were answered
-     * @param unknown that nobody knows the outcome of
+     * @param unknown with an unknown outcome
      */
     record Count(long operations, long unknown) {
         public static final Count NOTHING = new Count(0, 0);
@@ -51,7 +51,7 @@ public interface Workload extends AutoCloseable {
 
     /** Sets a workload up. */
     @FunctionalInterface
-    interface Maker {
-        Workload make(WorkloadContext stage);
+    interface Factory {
+        Workload create(WorkloadContext stage);
     }
 }

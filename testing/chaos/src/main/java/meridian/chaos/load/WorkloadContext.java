@@ -5,12 +5,12 @@ import meridian.base.Bytes;
 import meridian.testkit.SeededRandomness;
 
 /**
- * What a workload has to do with.
+ * The context of a workload.
  *
  * @param endpoints of all nodes
- * @param everything what all keys of the round begin with, whichever workload they are of
- * @param name what the workload's own keys begin with behind that
- * @param timeline is told of every answer
+ * @param everything the key prefix of the whole round
+ * @param name the workload's own prefix after that
+ * @param timeline records every response
  */
 public record WorkloadContext(
         List<Endpoint> endpoints, String everything, String name, Timeline timeline, SeededRandomness randomness) {
@@ -19,17 +19,17 @@ public record WorkloadContext(
         endpoints = List.copyOf(endpoints);
     }
 
-    /** What the workload's own keys begin with. */
-    String prefix() {
+    /** The workload's key prefix. */
+    public String prefix() {
         return everything + name + "/";
     }
 
-    Bytes own() {
+    public Bytes own() {
         return Bytes.utf8(prefix());
     }
 
     /** Connections of its own to all nodes. */
-    List<StoreClient> connect() {
+    public List<StoreClient> connect() {
         return endpoints.stream().map(StoreClient::new).toList();
     }
 }

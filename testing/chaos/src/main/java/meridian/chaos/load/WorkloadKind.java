@@ -5,14 +5,17 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import meridian.chaos.base.ChaosFailure;
+import meridian.chaos.load.cache.CacheWorkload;
+import meridian.chaos.load.files.FilesWorkload;
+import meridian.chaos.load.kafka.KafkaWorkload;
 
-/** The workloads there are, by the names that the command line has for them. */
+/** All workloads, by their command line names. */
 public enum WorkloadKind {
     KV("puts, gets, deletes and compare-and-sets of a few keys"),
     TXN("appends to lists and transfers of money, with reads of all of them"),
-    LOCK("users of one lock who write with their fences, and oversleep"),
-    WATCH("watches on every node, and transactions that they must tell whole"),
-    LEASE("keys on leases whose owners renew them, give them back or fall silent"),
+    LOCK("users of one lock that write with fencing tokens, and outlast their leases"),
+    WATCH("watches on every node, and transactions that they must deliver atomically"),
+    LEASE("keys on leases whose owners renew, revoke or abandon them"),
     SPACES("the same keys in two spaces with different homes, and reads of bounded age (only if named)"),
     PAXOS("the clients of kv in a Paxos space (only if named)"),
     FILES("the clients of kv, with objects of S3 as their values (only if named)"),
@@ -25,7 +28,7 @@ public enum WorkloadKind {
         this.meaning = meaning;
     }
 
-    /** What it is called on the command line; its keys begin with it. */
+    /** Its command line name, and its key prefix. */
     public String word() {
         return name().toLowerCase(Locale.ROOT);
     }
@@ -44,7 +47,7 @@ public enum WorkloadKind {
         };
     }
 
-    public Workload.Maker maker() {
+    public Workload.Factory maker() {
         return switch (this) {
             case KV -> KeyValueWorkload::new;
             case TXN -> TransactionWorkload::new;
@@ -54,7 +57,7 @@ public enum WorkloadKind {
             case SPACES -> SpacesWorkload::new;
             case PAXOS -> PaxosWorkload::new;
             case FILES -> FilesWorkload::new;
-            case LOG -> LogWorkload::new;
+            case LOG -> KafkaWorkload::new;
             case CACHE -> CacheWorkload::new;
         };
     }
@@ -67,7 +70,7 @@ public enum WorkloadKind {
                         + Arrays.stream(values()).map(WorkloadKind::word).toList()));
     }
 
-    /** As they come by default. Brokers would take most of a small machine. */
+    /** The default workloads. Brokers would take most of a small machine. */
     public static List<WorkloadKind> usual() {
         return Arrays.stream(values())
                 .filter(kind -> !Set.of(LOG, CACHE, SPACES, PAXOS, FILES).contains(kind))

@@ -1,7 +1,4 @@
-/**
- * What clients do while nodes are tormented, and the judgement of what they were told. It knows nodes by their addresses
- * only, and nothing of what is done to them.
- */
+/** Workloads and their checkers. They know nodes only by address, and nothing of the faults. */
 @NullMarked
 package meridian.chaos.load;
 

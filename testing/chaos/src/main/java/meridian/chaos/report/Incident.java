@@ -4,10 +4,10 @@ import java.time.Duration;
 import meridian.chaos.load.Timeline.Stretch;
 
 /**
- * A fault that was made and healed.
+ * An injected and healed fault.
  *
- * @param what was done to whom
- * @param outage the longest time without a write meanwhile
+ * @param what its description
+ * @param outage the longest write outage meanwhile
  */
 public record Incident(String fault, String what, Stretch stretch, Duration outage) {
     @Override

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 import meridian.chaos.load.Timeline;
+import meridian.chaos.load.Timeline.FaultPeriod;
 import meridian.chaos.load.Timeline.Second;
-import meridian.chaos.load.Timeline.Trouble;
 
 /**
- * Throughput and latency over the time of a run as an SVG, one above the other, with the faults as bands behind both.
- * Seconds that share a column of the picture are drawn as the worst of them: the fewest answers, the longest times.
+ * SVG chart of a run's throughput and latency, with faults as bands. Seconds that share a column are drawn as the worst
+ * of them: the fewest responses, the highest latencies.
  */
 final class Picture {
     private static final int WIDTH = 1200;
@@ -38,14 +38,14 @@ final class Picture {
             "#f032e6", "#469990", "#800000", "#bfa000", "#2f4f4f", "#6a5acd", "#d2691e", "#708090", "#b03060");
 
     private final List<Second> seconds;
-    private final List<Trouble> troubles;
+    private final List<FaultPeriod> troubles;
     private final Map<String, String> colors = new LinkedHashMap<>();
     private final StringBuilder svg = new StringBuilder();
 
     private Picture(Timeline timeline) {
         this.seconds = timeline.seconds();
         this.troubles = timeline.troubles();
-        for (Trouble error : troubles) {
+        for (FaultPeriod error : troubles) {
             colors.computeIfAbsent(error.name(), _ -> COLORS.get(colors.size() % COLORS.size()));
         }
     }
@@ -80,7 +80,7 @@ final class Picture {
     }
 
     private void bands(int top) {
-        for (Trouble error : troubles) {
+        for (FaultPeriod error : troubles) {
             double from = x(error.stretch().begin());
             String color = colors.getOrDefault(error.name(), COLORS.getFirst());
             double width = Math.max(1, x(error.stretch().end()) - from);
@@ -103,14 +103,15 @@ final class Picture {
     }
 
     private void throughput(int top) {
-        int most = Math.max(1, seconds.stream().mapToInt(Second::answers).max().orElse(1));
+        int most =
+                Math.max(1, seconds.stream().mapToInt(Second::responses).max().orElse(1));
         frame(top, "answers per second");
         for (int mark = 0; mark <= MARKS; mark++) {
             double y = top + PANEL - PANEL * mark / (double) MARKS;
             mark(y, Integer.toString(most * mark / MARKS));
         }
         line(
-                column -> column.stream().mapToInt(Second::answers).min().orElse(0),
+                column -> column.stream().mapToInt(Second::responses).min().orElse(0),
                 value -> top + PANEL * (1 - value / most),
                 "#1f4e9c");
     }
@@ -125,9 +126,9 @@ final class Picture {
         line(column -> worst(column, Second::high), value -> latencyY(top, value), "#c0392b");
     }
 
-    private static double worst(List<Second> column, Function<Second, Duration> figure) {
+    private static double worst(List<Second> column, Function<Second, Duration> metric) {
         return column.stream()
-                .map(figure)
+                .map(metric)
                 .mapToDouble(it -> it.toNanos() / NANOS_PER_MILLI)
                 .max()
                 .orElse(0);
@@ -148,13 +149,13 @@ final class Picture {
         add("<text x='%d' y='%.1f' text-anchor='end'>%s</text>", LEFT - 6, y + 4, text);
     }
 
-    private void line(ToDoubleFunction<List<Second>> figure, Function<Double, Double> y, String color) {
+    private void line(ToDoubleFunction<List<Second>> metric, Function<Double, Double> y, String color) {
         int perColumn = Math.max(1, (seconds.size() + COLUMNS_MAX - 1) / COLUMNS_MAX);
         List<String> points = new ArrayList<>();
         for (int i = 0; i < seconds.size(); i += perColumn) {
             List<Second> column = seconds.subList(i, Math.min(seconds.size(), i + perColumn));
             points.add(String.format(
-                    Locale.ROOT, "%.1f,%.1f", x(Duration.ofSeconds(i)), y.apply(figure.applyAsDouble(column))));
+                    Locale.ROOT, "%.1f,%.1f", x(Duration.ofSeconds(i)), y.apply(metric.applyAsDouble(column))));
         }
         add("<polyline fill='none' stroke='%s' stroke-width='1.2' points='%s'/>", color, String.join(" ", points));
     }

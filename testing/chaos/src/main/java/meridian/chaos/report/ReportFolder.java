@@ -7,11 +7,11 @@ import meridian.base.NodeId;
 import meridian.chaos.base.Folders;
 import meridian.chaos.load.Timeline;
 
-/** What is kept of a run, good or bad. */
+/** The report folder of a run. */
 public final class ReportFolder {
     private final Path folder;
 
-    /** Takes a folder that is not there yet, or is empty. */
+    /** The folder must be absent or empty. */
     public ReportFolder(Path folder) {
         this.folder = Folders.create(folder);
         Folders.create(histories());
@@ -22,7 +22,7 @@ public final class ReportFolder {
         return folder;
     }
 
-    /** Where what clients were told in the newest round is written down; what is there of an earlier one goes. */
+    /** The folder for the newest round's histories; earlier ones are deleted. */
     public Path clearHistories() {
         Folders.delete(histories());
         return Folders.create(histories());
@@ -36,12 +36,12 @@ public final class ReportFolder {
         return folder.resolve("nodes");
     }
 
-    /** A fault was made and healed. */
+    /** Records a healed fault. */
     public void add(Incident incident) {
         Folders.append(folder.resolve("faults.txt"), incident + "\n");
     }
 
-    /** Keeps what a node wrote into its logs. */
+    /** Saves a node's logs. */
     public void keepLogs(NodeId node, List<Path> logs) {
         Path target = Folders.create(nodes().resolve(node.name()));
         logs.forEach(log -> Folders.copy(log, target.resolve(String.valueOf(log.getFileName()))));
@@ -51,7 +51,7 @@ public final class ReportFolder {
         Folders.write(Folders.create(nodes().resolve(node.name())).resolve("metrics.txt"), metrics);
     }
 
-    /** @param head what the run was, line by line */
+    /** @param head the run's description, line by line */
     public void finish(List<String> head, Summary summary, Timeline timeline) {
         String text = head.stream().map(it -> it + "\n").collect(Collectors.joining());
         Folders.write(folder.resolve("summary.txt"), text + summary.text());

@@ -11,21 +11,21 @@ import meridian.chaos.load.Finding;
 import meridian.chaos.load.Workload.Count;
 import meridian.testkit.Table;
 
-/** All that came out of a run, round after round. */
+/** The results of all rounds of a run. */
 public final class Summary {
     private final Map<String, Count> workloads = new LinkedHashMap<>();
     private final Map<String, Suffered> faults = new TreeMap<>();
     private final Map<String, Verdict> verdicts = new LinkedHashMap<>();
     private int rounds;
 
-    /** What a fault did to the writers. */
+    /** A fault's effect on writes. */
     private record Suffered(long times, Duration longest) {
         Suffered plus(Suffered more) {
             return new Suffered(times + more.times, longest.compareTo(more.longest) > 0 ? longest : more.longest);
         }
     }
 
-    /** What a checker said, over all rounds. */
+    /** A checker's results over all rounds. */
     private record Verdict(long rounds, long violations) {
         Verdict plus(Verdict more) {
             return new Verdict(rounds + more.rounds, violations + more.violations);
@@ -47,13 +47,13 @@ public final class Summary {
         return verdicts.values().stream().mapToLong(Verdict::violations).sum();
     }
 
-    /** As the end of a run says it. */
+    /** For the console. */
     public String text() {
         return "\nrounds: %d, violations: %d\n\n".formatted(rounds, violations())
                 + tables().map(Table::text).collect(Collectors.joining("\n"));
     }
 
-    /** As the page of long runs keeps it. */
+    /** For the page of long runs. */
     public String markdown() {
         return "Rounds: %d, violations: **%d**.\n\n".formatted(rounds, violations())
                 + tables().map(Table::markdown).collect(Collectors.joining("\n"));

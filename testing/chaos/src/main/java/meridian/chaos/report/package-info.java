@@ -1,4 +1,4 @@
-/** What is left of a run for whoever reads about it: tables, a picture, a folder. */
+/** The report of a run: tables, a chart, a folder. */
 @NullMarked
 package meridian.chaos.report;
 

@@ -31,7 +31,7 @@ class FaultMenuTest {
     }
 
     @Test
-    void an_unknown_name_is_refused_with_those_there_are() {
+    void an_unknown_name_is_refused_with_the_known_ones() {
         assertThatThrownBy(() -> FaultMenu.of(List.of("kill", "earthquake"), ALL, WHOLE))
                 .isInstanceOf(ChaosFailure.class)
                 .hasMessage("There is no fault 'earthquake': choose from "
@@ -39,7 +39,7 @@ class FaultMenuTest {
     }
 
     @Test
-    void what_the_machine_cannot_do_is_left_out_with_the_reason() {
+    void unsupported_faults_are_skipped_with_the_reason() {
         FaultMenu menu = FaultMenu.possible(ALL, WITHOUT_RULES);
         assertThat(menu.chosen()).doesNotContain(Faults.LOSE_PACKETS).hasSize(ALL.size() - 1);
         assertThat(menu.needs()).containsExactly(Mechanism.CLOCKS);
@@ -58,7 +58,7 @@ class FaultMenuTest {
     }
 
     @Test
-    void what_was_asked_for_and_cannot_be_done_is_refused() {
+    void a_requested_unsupported_fault_is_refused() {
         assertThatThrownBy(() -> FaultMenu.of(List.of("kill", "loss"), ALL, WITHOUT_RULES))
                 .hasMessageStartingWith("Not possible here: loss: there is no nft");
     }

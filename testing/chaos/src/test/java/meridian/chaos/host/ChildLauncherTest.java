@@ -16,14 +16,14 @@ class ChildLauncherTest {
     private static final String THREAD = "short-lived";
 
     @Test
-    void a_process_outlives_the_thread_that_asked_for_it() {
+    void a_process_outlives_the_thread_that_requested_it() {
         CompletableFuture<Programs.Running> started = new CompletableFuture<>();
         Thread.ofPlatform().name(THREAD).start(() -> started.complete(Programs.start(List.of("cat"))));
         try (Programs.Running cat = started.join()) {
             Await.until(
                     "the thread has ended", Programs.TIMEOUT, () -> !threads().contains(THREAD));
-            cat.tell("still here");
-            assertThat(cat.hear()).isEqualTo("still here");
+            cat.report("still here");
+            assertThat(cat.receive()).isEqualTo("still here");
         }
     }
 

@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 
 class CommandTest {
     @Test
-    void it_tells_what_the_command_said() {
+    void it_returns_the_output() {
         assertThat(Command.of("tr", "a-z", "A-Z").withInput("well\n").run()).isEqualTo("WELL");
     }
 
     @Test
-    void a_failure_tells_the_command_its_code_and_all_that_it_said() {
+    void a_failure_reports_the_command_its_exit_code_and_its_output() {
         assertThatThrownBy(() -> Command.of("sh", "-c", "echo out; echo err >&2; exit 7")
                         .withInput("rules")
                         .run())
@@ -24,14 +24,14 @@ class CommandTest {
     }
 
     @Test
-    void a_command_that_is_not_there_is_a_failure() {
+    void a_missing_command_is_a_failure() {
         assertThatThrownBy(Command.of("no-such-command")::run)
                 .isInstanceOf(ChaosFailure.class)
                 .hasMessageContaining("Cannot run `no-such-command`");
     }
 
     @Test
-    void a_command_that_does_not_end_is_a_failure() {
+    void a_command_that_times_out_is_a_failure() {
         Command endless = new Command(List.of("sleep", "300"), "", Duration.ofMillis(100));
         assertThatThrownBy(endless::run)
                 .isInstanceOf(ChaosFailure.class)

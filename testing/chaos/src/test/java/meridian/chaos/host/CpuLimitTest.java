@@ -60,7 +60,7 @@ class CpuLimitTest {
     }
 
     @Test
-    void the_group_goes_with_it_and_so_does_what_runs_in_it() {
+    void closing_removes_the_group_and_kills_its_processes() {
         long pid = ProcessHandle.current().pid();
         CpuLimit limit = CpuLimit.create("gone");
         Programs.Running loop = busy(limit);

@@ -37,7 +37,7 @@ class IsolatedHostsTest {
         // Tests that run in the background ignore interrupts, and so would all that they start.
         line.addAll(0, List.of("env", "--default-signal=INT"));
         Programs.Running harness = Programs.start(line);
-        assertThat(harness.hear()).isEqualTo(Torment.READY);
+        assertThat(harness.receive()).isEqualTo(Torment.READY);
         return harness;
     }
 
@@ -70,7 +70,7 @@ class IsolatedHostsTest {
     }
 
     @Test
-    void a_harness_that_ends_puts_everything_away() {
+    void a_harness_that_exits_cleans_up() {
         Programs.Running harness = harness();
         long pid = harness.process().pid();
         harness.endInput();
@@ -92,7 +92,7 @@ class IsolatedHostsTest {
     }
 
     @Test
-    void what_was_not_wanted_is_not_there() {
+    void mechanisms_that_were_not_requested_are_absent() {
         try (IsolatedHosts hosts = IsolatedHosts.create(temporary.resolve("hosts"), Set.of())) {
             IsolatedHost host = hosts.add("n1", temporary.resolve("n1"));
             assertThatThrownBy(host::cpu)

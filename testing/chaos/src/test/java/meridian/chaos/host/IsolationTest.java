@@ -39,17 +39,18 @@ class IsolationTest {
     @Test
     void without_root_the_command_runs_as_it_is_and_is_told_why() {
         Needs.require(Set.of(Mechanism.HOSTS));
-        String said = Command.of(
+        String reported = Command.of(
                         "setpriv",
                         "--reuid",
                         "65534",
                         "--clear-groups",
                         "sh",
                         "-c",
-                        POLL_INTERVAL + "; cat \"$0\" | sh -s -- sh -c '" + POLL_INTERVAL + "; echo \"$MERIDIAN_NOT_ISOLATED\"'",
+                        POLL_INTERVAL + "; cat \"$0\" | sh -s -- sh -c '" + POLL_INTERVAL
+                                + "; echo \"$MERIDIAN_NOT_ISOLATED\"'",
                         ISOLATED)
                 .run();
-        String[] lines = said.split("\n", -1);
+        String[] lines = reported.split("\n", -1);
         assertThat(lines).hasSize(5);
         assertThat(lines[2]).isEqualTo(lines[0]);
         assertThat(lines[3]).isEqualTo(lines[1]);

@@ -49,7 +49,7 @@ class LoopDiskTest {
     }
 
     @Test
-    void what_was_synced_stays_through_a_power_loss_and_what_was_not_is_gone() throws IOException {
+    void a_power_loss_keeps_only_synced_data() throws IOException {
         try (LoopDisk disk = disk()) {
             Path log = disk.folder().resolve("log");
             Path note = disk.folder().resolve("note");
@@ -121,7 +121,7 @@ class LoopDiskTest {
     }
 
     @Test
-    void who_writes_stands_still_during_a_stall_and_goes_on_afterwards() throws IOException {
+    void writers_block_during_a_stall_and_continue_afterwards() throws IOException {
         try (LoopDisk disk = disk()) {
             Path log = disk.folder().resolve("log");
             long begin = TICKER.nanos();
@@ -161,7 +161,7 @@ class LoopDiskTest {
     }
 
     @Test
-    void a_stall_of_what_is_no_file_system_is_a_failure() {
+    void a_stall_of_a_plain_folder_is_a_failure() {
         assertThatThrownBy(() -> Stall.begin(temporary.resolve("nowhere"), SHORT))
                 .isInstanceOf(ChaosFailure.class)
                 .hasMessageContaining("Cannot freeze");

@@ -18,7 +18,7 @@ public final class Needs {
     private Needs() {}
 
     public static void require(Set<Mechanism> needed) {
-        MECHANISMS.missing(needed).ifPresent(Needs::giveUp);
+        MECHANISMS.missing(needed).ifPresent(Needs::abandon);
     }
 
     /** @param source the Debian package that has it */
@@ -26,11 +26,11 @@ public final class Needs {
         boolean isThere = Stream.of(System.getenv("PATH").split(File.pathSeparator))
                 .anyMatch(folder -> Files.isExecutable(Path.of(folder, name)));
         if (!isThere) {
-            giveUp("There is no " + name + " here: install Debian's package " + source);
+            abandon("There is no " + name + " here: install Debian's package " + source);
         }
     }
 
-    private static void giveUp(String reason) {
+    private static void abandon(String reason) {
         if (Optional.ofNullable(System.getenv("CI")).isPresent()) {
             fail(reason);
         }

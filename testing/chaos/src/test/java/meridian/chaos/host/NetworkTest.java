@@ -47,12 +47,12 @@ class NetworkTest {
             line.addAll(Programs.java(Postbox.class));
             Programs.Running postbox = Programs.start(line);
             running.add(postbox);
-            assertThat(postbox.hear()).isEqualTo(Postbox.READY);
+            assertThat(postbox.receive()).isEqualTo(Postbox.READY);
             return postbox;
         }
 
         void send(Programs.Running from, String to, String text) {
-            from.tell(network.address(to) + " " + text);
+            from.report(network.address(to) + " " + text);
         }
 
         @Override
@@ -63,22 +63,22 @@ class NetworkTest {
     }
 
     @Test
-    void what_is_cut_does_not_arrive_and_after_healing_it_does() {
+    void a_cut_link_drops_packets_until_it_is_healed() {
         try (World world = new World(temporary)) {
             world.send(world.a, "b", "1");
-            assertThat(world.b.hear()).isEqualTo("1");
+            assertThat(world.b.receive()).isEqualTo("1");
             world.network.cutBothWays("a", "b");
             world.send(world.a, "b", "2");
             world.send(world.b, "a", "3");
             world.send(world.harness, "a", "from outside");
             world.send(world.harness, "b", "from outside");
-            assertThat(world.a.hear()).isEqualTo("from outside");
-            assertThat(world.b.hear()).isEqualTo("from outside");
+            assertThat(world.a.receive()).isEqualTo("from outside");
+            assertThat(world.b.receive()).isEqualTo("from outside");
             world.network.heal();
             world.send(world.a, "b", "4");
             world.send(world.b, "a", "5");
-            assertThat(world.b.hear()).isEqualTo("4");
-            assertThat(world.a.hear()).isEqualTo("5");
+            assertThat(world.b.receive()).isEqualTo("4");
+            assertThat(world.a.receive()).isEqualTo("5");
         }
     }
 
@@ -88,10 +88,10 @@ class NetworkTest {
             world.network.cut("a", "b");
             world.send(world.a, "b", "1");
             world.send(world.b, "a", "2");
-            assertThat(world.a.hear()).isEqualTo("2");
+            assertThat(world.a.receive()).isEqualTo("2");
             world.network.heal();
             world.send(world.a, "b", "3");
-            assertThat(world.b.hear()).isEqualTo("3");
+            assertThat(world.b.receive()).isEqualTo("3");
         }
     }
 
@@ -102,22 +102,22 @@ class NetworkTest {
             world.send(world.harness, "a", "1");
             world.send(world.a, Network.HARNESS, "2");
             world.send(world.b, "a", "3");
-            assertThat(world.a.hear()).isEqualTo("3");
+            assertThat(world.a.receive()).isEqualTo("3");
             world.network.heal();
             world.send(world.a, Network.HARNESS, "4");
-            assertThat(world.harness.hear()).isEqualTo("4");
+            assertThat(world.harness.receive()).isEqualTo("4");
         }
     }
 
     @Test
-    void about_as_many_are_lost_as_was_said() {
+    void packet_loss_is_near_the_configured_rate() {
         try (World world = new World(temporary)) {
             world.network.lose("a", "b", 50);
             for (int i = 0; i < DATAGRAMS; i++) {
                 world.send(world.a, "b", "datagram");
             }
             world.send(world.a, Network.HARNESS, "all sent");
-            assertThat(world.harness.hear()).isEqualTo("all sent");
+            assertThat(world.harness.receive()).isEqualTo("all sent");
             world.network.lose("a", "b", 0);
             world.send(world.a, "b", "end");
             assertThat(world.b.hearUpTo("end")).hasSizeBetween(DATAGRAMS / 4, DATAGRAMS * 3 / 4);
@@ -136,7 +136,7 @@ class NetworkTest {
     }
 
     @Test
-    void a_host_that_is_not_there_is_a_failure() {
+    void an_unknown_host_is_a_failure() {
         try (Network network = Network.create(temporary)) {
             network.add("a");
             assertThatThrownBy(() -> network.cut("a", "z"))

@@ -8,7 +8,7 @@ import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 
-/** A program that says each datagram it gets, and for each line "ADDRESS TEXT" that it reads sends the text there. */
+/** A program that prints each datagram it receives, and sends one for each input line "ADDRESS TEXT". */
 final class Postbox {
     static final String READY = "ready";
     private static final int PORT = 9000;

@@ -3,7 +3,7 @@ package meridian.chaos.host;
 import java.nio.file.Path;
 import java.util.Set;
 
-/** A program that says what the machine has, and why not the rest. */
+/** A program that prints the available mechanisms, and why the others are missing. */
 final class Probing {
     private Probing() {}
 

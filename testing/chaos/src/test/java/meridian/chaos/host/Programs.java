@@ -45,7 +45,7 @@ final class Programs {
         }
     }
 
-    /** A program that runs until it is closed, and what it says. */
+    /** A program that runs until it is closed, and its output. */
     static final class Running implements AutoCloseable {
         private final Process process;
         private final PrintWriter input;
@@ -69,7 +69,7 @@ final class Programs {
             return process;
         }
 
-        void tell(String line) {
+        void report(String line) {
             input.println(line);
         }
 
@@ -77,8 +77,8 @@ final class Programs {
             input.close();
         }
 
-        /** The next thing that it says. */
-        String hear() {
+        /** Its next output line. */
+        String receive() {
             try {
                 String line = lines.poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                 assertThat(line).as("what %s says", process).isNotNull();
@@ -89,13 +89,13 @@ final class Programs {
             }
         }
 
-        /** All it says up to that. */
+        /** Its output up to that line. */
         List<String> hearUpTo(String last) {
-            List<String> heard = new ArrayList<>();
+            List<String> received = new ArrayList<>();
             do {
-                heard.add(hear());
-            } while (!heard.getLast().equals(last));
-            return heard;
+                received.add(receive());
+            } while (!received.getLast().equals(last));
+            return received;
         }
 
         @Override

@@ -6,8 +6,8 @@ import meridian.base.Machine;
 import meridian.base.Ticker;
 
 /**
- * A program that for each line that it reads says the time of day in milliseconds, what it measures intervals by, and how
- * often one of its threads has waited for a moment.
+ * A program that, for each input line, prints the wall clock in milliseconds, the monotonic clock, and the number of
+ * short waits that one of its threads has completed.
  */
 final class Timepieces {
     private static final AtomicLong WAITS = new AtomicLong();

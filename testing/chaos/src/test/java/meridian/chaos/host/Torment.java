@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A harness as a program: it makes two hosts, runs a program on each that writes to the host's disk, freezes a disk, and
- * then does nothing until somebody kills it or ends what it reads.
+ * A harness as a program: it creates two hosts, runs a disk writer on each, freezes a disk, and then idles until it is
+ * killed or its input ends.
  */
 final class Torment {
     static final String READY = "ready";

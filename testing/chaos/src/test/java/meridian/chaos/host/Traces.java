@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What shows of a run outside its folder: mounts, loop devices, processes, control groups. */
+/** Finds leftovers of a run outside its folder: mounts, loop devices, processes, cgroups. */
 final class Traces {
     private Traces() {}
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 class WrongClockTest {
     private static final Ticker TICKER = Machine.ticker();
 
-    /** Between two looks at clocks much may happen on a busy machine. */
+    /** Much time may pass between two clock reads on a busy machine. */
     private static final long BLUR_MILLIS = 20_000;
 
     private static final Duration HOUR = Duration.ofHours(1);
@@ -34,13 +34,13 @@ class WrongClockTest {
         Needs.require(Set.of(Mechanism.CLOCKS));
     }
 
-    /** How wrong the time of day is for a program, in milliseconds, what its interval clock says, and how often it waited. */
+    /** A program's clock offset in milliseconds, its monotonic clock, and its number of waits. */
     private record Look(long wrong, long interval, long waits) {
         static Look at(Programs.Running program) {
-            program.tell("");
-            String[] said = program.hear().split(" ", 3);
-            long wrong = Long.parseLong(said[0]) - Machine.clock().unixMillis();
-            return new Look(wrong, Long.parseLong(said[1]), Long.parseLong(said[2]));
+            program.report("");
+            String[] reported = program.receive().split(" ", 3);
+            long wrong = Long.parseLong(reported[0]) - Machine.clock().unixMillis();
+            return new Look(wrong, Long.parseLong(reported[1]), Long.parseLong(reported[2]));
         }
     }
 
@@ -74,7 +74,7 @@ class WrongClockTest {
     }
 
     @Test
-    void a_time_that_was_wrong_is_still_wrong_after_a_new_start() {
+    void a_clock_offset_survives_a_restart() {
         WrongClock clock = WrongClock.create(temporary.resolve("clock"), TICKER);
         clock.jump(HOUR);
         try (Programs.Running program = start(clock)) {
@@ -87,7 +87,7 @@ class WrongClockTest {
     }
 
     @Test
-    void time_that_drifts_leaves_from_where_it_was_and_goes_its_own_pace() {
+    void a_drifting_clock_continues_from_its_reading_at_its_own_rate() {
         WrongClock clock = WrongClock.create(temporary.resolve("clock"), TICKER);
         clock.jump(HOUR);
         try (Programs.Running program = start(clock)) {

@@ -15,10 +15,10 @@ import meridian.client.Operation;
 import meridian.client.OperationResult;
 import meridian.client.OutcomeUnknownException;
 import meridian.client.TransactionResult;
-import meridian.testkit.KeyValueModel.Answer;
-import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.KeyValueModel.Input;
+import meridian.testkit.KeyValueModel.Output;
 
-/** Asks through the Java client, which knows all nodes and tries again by itself what did not happen. */
+/** Sends requests through the Java client, which knows all nodes and retries unapplied requests. */
 public final class ClientAnswerer implements KeyValueClient {
     private static final Duration TIME_LIMIT = Duration.ofMillis(2500);
 
@@ -29,7 +29,7 @@ public final class ClientAnswerer implements KeyValueClient {
                 Meridian.builder(addresses(endpoints)).timeLimit(TIME_LIMIT).connect();
     }
 
-    /** Several clients, so that what one of them believes of the nodes does not decide for all. */
+    /** Several clients, so that one client's view of the nodes does not apply to all. */
     public static List<KeyValueClient> several(List<Endpoint> endpoints) {
         return endpoints.stream()
                 .<KeyValueClient>map(_ -> new ClientAnswerer(endpoints))
@@ -42,9 +42,9 @@ public final class ClientAnswerer implements KeyValueClient {
 
     /** The client's own limit is what counts, as it does for its users. */
     @Override
-    public Reply<Answer> ask(Ask ask, Duration timeout) {
+    public Reply<Output> request(Input request, Duration timeout) {
         try {
-            return answer(ask);
+            return respond(request);
         } catch (OutcomeUnknownException e) {
             return new Reply.Unknown<>(e.toString());
         } catch (MeridianException e) {
@@ -52,40 +52,40 @@ public final class ClientAnswerer implements KeyValueClient {
         }
     }
 
-    private Reply<Answer> answer(Ask ask) {
+    private Reply<Output> respond(Input request) {
         KeyValues kv = client.kv();
-        Bytes key = own(ask.key());
-        return switch (ask) {
-            case Ask.Get _ -> {
+        Bytes key = own(request.key());
+        return switch (request) {
+            case Input.Get _ -> {
                 Listing found = kv.list(KeyRange.key(key));
                 Optional<meridian.base.Bytes> value = found.entries().stream()
                         .findFirst()
                         .map(KeyValue::value)
                         .map(it -> meridian.base.Bytes.wrap(it.toByteArray()));
-                yield new Reply.Answered<>(new Answer.Value(value), found.revision());
+                yield new Reply.Responded<>(new Output.Value(value), found.revision());
             }
-            case Ask.Put put -> new Reply.Answered<>(new Answer.Changed(true), kv.put(key, own(put.value())));
-            case Ask.Delete _ -> {
+            case Input.Put put -> new Reply.Responded<>(new Output.Changed(true), kv.put(key, own(put.value())));
+            case Input.Delete _ -> {
                 TransactionResult result =
                         kv.txn().then(Operation.delete(KeyRange.key(key))).commit();
                 boolean deleted = !result.results().getFirst().equals(new OperationResult.Deleted(0));
-                yield new Reply.Answered<>(new Answer.Changed(deleted), result.revision());
+                yield new Reply.Responded<>(new Output.Changed(deleted), result.revision());
             }
-            case Ask.PutIfAbsent put ->
-                answered(kv.txn()
+            case Input.PutIfAbsent put ->
+                responded(kv.txn()
                         .ifAbsent(key)
                         .then(Operation.put(key, own(put.value())))
                         .commit());
-            case Ask.CompareAndSet swap ->
-                answered(kv.txn()
+            case Input.CompareAndSet swap ->
+                responded(kv.txn()
                         .ifValue(key, own(swap.expected()))
                         .then(Operation.put(key, own(swap.value())))
                         .commit());
         };
     }
 
-    private static Reply<Answer> answered(TransactionResult result) {
-        return new Reply.Answered<>(new Answer.Changed(result.succeeded()), result.revision());
+    private static Reply<Output> responded(TransactionResult result) {
+        return new Reply.Responded<>(new Output.Changed(result.succeeded()), result.revision());
     }
 
     static Bytes own(meridian.base.Bytes bytes) {

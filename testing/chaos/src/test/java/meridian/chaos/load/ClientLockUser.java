@@ -15,12 +15,12 @@ import meridian.client.Operation;
 import meridian.client.OutcomeUnknownException;
 import meridian.client.Session;
 import meridian.client.TransactionResult;
-import meridian.testkit.LockChecker;
 import meridian.testkit.SeededRandomness;
+import meridian.testkit.check.LockChecker;
 
 /**
- * As {@link LockUser}, through the Java client. Now and then it loses its session while it holds the lock, and goes on
- * writing as if it knew nothing of that.
+ * As {@link LockUser}, through the Java client. Occasionally it loses its session while it holds the lock, and keeps
+ * writing regardless.
  */
 public final class ClientLockUser implements Runnable {
     private static final Ticker TICKER = Machine.ticker();
@@ -76,15 +76,15 @@ public final class ClientLockUser implements Runnable {
 
     private void live(Session session) throws InterruptedException {
         Bytes lock = ClientAnswerer.own(task.lock());
-        long asked = TICKER.nanos();
+        long requested = TICKER.nanos();
         Optional<LockHold> got =
                 client.lock(lock, session).tryLock(randomness.between(LOCK_TIMEOUT_MIN, LOCK_TIMEOUT_MAX));
-        long answered = TICKER.nanos();
+        long responded = TICKER.nanos();
         if (got.isEmpty()) {
             return;
         }
         try (LockHold hold = got.get()) {
-            if (note(hold, asked, answered) && ++holds % LOSSES_EVERY == 2) {
+            if (note(hold, requested, responded) && ++holds % LOSSES_EVERY == 2) {
                 session.lease().close();
             }
             for (long left = randomness.between(1, WRITES_MAX); left > 0; left--) {
@@ -95,7 +95,7 @@ public final class ClientLockUser implements Runnable {
     }
 
     /** A transaction that finds the fence says at which revision it was held. */
-    private boolean note(LockHold hold, long asked, long answered) {
+    private boolean note(LockHold hold, long requested, long responded) {
         TransactionResult seen = client.kv().txn().ifHeld(hold).commit();
         if (seen.succeeded()) {
             task.notes()
@@ -104,27 +104,27 @@ public final class ClientLockUser implements Runnable {
                             meridian.base.Bytes.wrap(hold.key().toByteArray()),
                             hold.fence().number(),
                             seen.revision(),
-                            asked,
-                            answered));
+                            requested,
+                            responded));
         }
         return seen.succeeded();
     }
 
     private void write(LockHold hold) {
         meridian.base.Bytes value = meridian.base.Bytes.utf8(hold.fence().number() + " " + name + " " + writes++);
-        long asked = TICKER.nanos();
-        task.notes().add(new LockChecker.Write(hold.fence().number(), value, ending(hold, value)), asked);
+        long requested = TICKER.nanos();
+        task.notes().add(new LockChecker.Write(hold.fence().number(), value, ending(hold, value)), requested);
     }
 
-    private LockChecker.Ending ending(LockHold hold, meridian.base.Bytes value) {
+    private LockChecker.Completion ending(LockHold hold, meridian.base.Bytes value) {
         Operation put = Operation.put(ClientAnswerer.own(task.guarded()), ClientAnswerer.own(value));
         try {
             boolean done = client.kv().txn().ifHeld(hold).then(put).commit().succeeded();
-            return done ? LockChecker.Ending.DONE : LockChecker.Ending.REFUSED;
+            return done ? LockChecker.Completion.DONE : LockChecker.Completion.REFUSED;
         } catch (OutcomeUnknownException _) {
-            return LockChecker.Ending.UNKNOWN;
+            return LockChecker.Completion.UNKNOWN;
         } catch (MeridianException _) {
-            return LockChecker.Ending.REFUSED;
+            return LockChecker.Completion.REFUSED;
         }
     }
 }

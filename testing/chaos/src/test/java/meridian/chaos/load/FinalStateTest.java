@@ -25,7 +25,7 @@ class FinalStateTest {
     }
 
     @Test
-    void nodes_that_tell_the_same_and_are_in_the_same_state_agree() {
+    void nodes_with_the_same_history_and_state_agree() {
         assertThat(truth(List.of(ONE), List.of(ONE), 7).agreement().isGood()).isTrue();
     }
 

@@ -10,19 +10,19 @@ import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.testkit.History;
-import meridian.testkit.KeyValueModel.Answer;
-import meridian.testkit.KeyValueModel.Ask;
+import meridian.testkit.KeyValueModel.Input;
+import meridian.testkit.KeyValueModel.Output;
 import org.junit.jupiter.api.Test;
 
 class KeyValueCheckerTest {
     private static final NodeId N1 = new NodeId("n1");
     private static final Bytes KEY = Bytes.utf8("key");
-    private static final Answer CHANGED = new Answer.Changed(true);
+    private static final Output CHANGED = new Output.Changed(true);
     private static final Change PUT_A = new Change(11, KEY, Bytes.utf8("a"), 1);
     private static final Change PUT_B = new Change(12, KEY, Bytes.utf8("b"), 2);
     private static final Change DELETE = new Change(13, KEY, Bytes.EMPTY, 0);
 
-    private final History<NumberedRequest, Answer> history = new History<>();
+    private final History<NumberedRequest, Output> history = new History<>();
     private final Map<Long, Long> revisions = new HashMap<>();
     private final List<NumberedRequest> refused = new ArrayList<>();
     private List<Change> happened = List.of();
@@ -30,27 +30,27 @@ class KeyValueCheckerTest {
 
     @Test
     void a_good_run_has_nothing_wrong() {
-        answered(put("a"), CHANGED, 11);
+        responded(put("a"), CHANGED, 11);
         unknown(put("b"));
-        answered(new Ask.Get(KEY), value("b"), 12);
-        unknown(new Ask.Delete(KEY));
-        answered(new Ask.Get(KEY), new Answer.Value(Optional.empty()), 14);
+        responded(new Input.Get(KEY), value("b"), 12);
+        unknown(new Input.Delete(KEY));
+        responded(new Input.Get(KEY), new Output.Value(Optional.empty()), 14);
         happened(PUT_A, PUT_B, DELETE);
         assertThat(wrong()).isEmpty();
     }
 
     @Test
     void a_stale_read_is_found_by_search_and_by_replay() {
-        answered(put("a"), CHANGED, 11);
-        answered(put("b"), CHANGED, 12);
-        answered(new Ask.Get(KEY), value("a"), 11);
+        responded(put("a"), CHANGED, 11);
+        responded(put("b"), CHANGED, 12);
+        responded(new Input.Get(KEY), value("a"), 11);
         happened(PUT_A, PUT_B);
         assertThat(wrong()).containsExactly("linearizable, by search", "linearizable, by replay");
     }
 
     @Test
-    void a_lost_write_is_found_even_if_nobody_reads() {
-        answered(put("a"), CHANGED, 11);
+    void a_lost_write_is_found_even_without_reads() {
+        responded(put("a"), CHANGED, 11);
         happened();
         assertThat(wrong()).containsExactly("acknowledged writes are there");
     }
@@ -70,8 +70,8 @@ class KeyValueCheckerTest {
     }
 
     @Test
-    void a_delete_that_nobody_asked_for_is_found() {
-        answered(put("a"), CHANGED, 11);
+    void an_unrequested_delete_is_found() {
+        responded(put("a"), CHANGED, 11);
         happened(PUT_A, DELETE);
         assertThat(wrong()).containsExactly("nothing else happened");
     }
@@ -79,25 +79,25 @@ class KeyValueCheckerTest {
     @Test
     void a_run_without_traffic_proves_nothing() {
         happened();
-        assertThat(judge(1)).containsExactly("enough puts and gets");
+        assertThat(check(1)).containsExactly("enough puts and gets");
     }
 
-    private static Ask put(String value) {
-        return new Ask.Put(KEY, Bytes.utf8(value));
+    private static Input put(String value) {
+        return new Input.Put(KEY, Bytes.utf8(value));
     }
 
-    private static Answer value(String value) {
-        return new Answer.Value(Optional.of(Bytes.utf8(value)));
+    private static Output value(String value) {
+        return new Output.Value(Optional.of(Bytes.utf8(value)));
     }
 
-    private void answered(Ask ask, Answer answer, long revision) {
-        NumberedRequest question = new NumberedRequest(++questions, ask);
-        history.invoke("client", question).answered(answer);
+    private void responded(Input request, Output response, long revision) {
+        NumberedRequest question = new NumberedRequest(++questions, request);
+        history.invoke("client", question).responded(response);
         revisions.put(question.number(), revision);
     }
 
-    private void unknown(Ask ask) {
-        history.invoke("client" + questions, new NumberedRequest(++questions, ask));
+    private void unknown(Input request) {
+        history.invoke("client" + questions, new NumberedRequest(++questions, request));
     }
 
     private void happened(Change... changes) {
@@ -105,13 +105,13 @@ class KeyValueCheckerTest {
     }
 
     private List<String> wrong() {
-        return judge(0);
+        return check(0);
     }
 
-    private List<String> judge(long answersMin) {
+    private List<String> check(long responsesMin) {
         KeyValueEvidence evidence = new KeyValueEvidence(history.operations(), revisions, refused);
         return new KeyValueChecker(evidence, happened, N1)
-                .judge(answersMin).stream()
+                .check(responsesMin).stream()
                         .filter(finding -> !finding.isGood())
                         .map(Finding::checker)
                         .toList();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.base.Bytes;
-import meridian.testkit.LockChecker;
-import meridian.testkit.LockChecker.Ending;
+import meridian.testkit.check.LockChecker;
+import meridian.testkit.check.LockChecker.Completion;
 import org.junit.jupiter.api.Test;
 
 class LockHistoryCheckerTest {
@@ -27,11 +27,11 @@ class LockHistoryCheckerTest {
         history.add(new Change(revision, key, Bytes.EMPTY, 0));
     }
 
-    private void told(Bytes key, long fence, long revision) {
+    private void reported(Bytes key, long fence, long revision) {
         notes.add(new LockChecker.Held(key.toUtf8(), key, fence, revision, clock++, clock++));
     }
 
-    private void wrote(long fence, String text, Ending ending) {
+    private void wrote(long fence, String text, Completion ending) {
         notes.add(new LockChecker.Write(fence, Bytes.utf8(fence + " " + text), ending), 0);
     }
 
@@ -41,7 +41,7 @@ class LockHistoryCheckerTest {
 
     private List<String> wrong() {
         return new LockHistoryChecker(notes, history, LINE, GUARDED)
-                .judge(1).stream()
+                .check(1).stream()
                         .filter(finding -> !finding.isGood())
                         .map(Finding::checker)
                         .toList();
@@ -51,14 +51,14 @@ class LockHistoryCheckerTest {
     private void goodRun() {
         comes(ADA, 10);
         comes(BOB, 11);
-        told(ADA, 10, 10);
+        reported(ADA, 10, 10);
         written(10, "a", 12);
-        wrote(10, "a", Ending.DONE);
+        wrote(10, "a", Completion.DONE);
         goes(ADA, 15);
-        told(BOB, 11, 15);
-        wrote(10, "stale", Ending.REFUSED);
+        reported(BOB, 11, 15);
+        wrote(10, "stale", Completion.REFUSED);
         written(11, "b", 17);
-        wrote(11, "b", Ending.DONE);
+        wrote(11, "b", Completion.DONE);
     }
 
     @Test
@@ -70,27 +70,27 @@ class LockHistoryCheckerTest {
     @Test
     void a_smaller_fence_than_an_earlier_one_is_found() {
         goodRun();
-        told(ADA, 10, 12);
+        reported(ADA, 10, 12);
         assertThat(wrong()).containsExactly("fences grow");
     }
 
     @Test
-    void a_lock_that_was_given_to_somebody_who_had_left_is_found() {
+    void a_lock_granted_to_a_departed_waiter_is_found() {
         goodRun();
         comes(Bytes.utf8("job/eve"), 18);
         goes(Bytes.utf8("job/eve"), 19);
-        told(Bytes.utf8("job/eve"), 18, 20);
+        reported(Bytes.utf8("job/eve"), 18, 20);
         assertThat(wrong()).containsExactly("who was told to hold did");
     }
 
     @Test
-    void a_lock_that_was_given_to_somebody_who_still_waited_is_found() {
+    void a_lock_granted_out_of_turn_is_found() {
         comes(ADA, 10);
         comes(BOB, 11);
-        told(BOB, 11, 12);
+        reported(BOB, 11, 12);
         written(11, "b", 13);
-        wrote(11, "b", Ending.DONE);
-        wrote(7, "stale", Ending.REFUSED);
+        wrote(11, "b", Completion.DONE);
+        wrote(7, "stale", Completion.REFUSED);
         assertThat(wrong()).containsExactly("who was told to hold did", "only the holder writes");
     }
 
@@ -98,16 +98,16 @@ class LockHistoryCheckerTest {
     void a_stale_holders_write_is_found() {
         goodRun();
         written(10, "late", 20);
-        wrote(10, "late", Ending.UNKNOWN);
+        wrote(10, "late", Completion.UNKNOWN);
         assertThat(wrong()).containsExactly("only the holder writes");
     }
 
     @Test
-    void writes_that_did_not_end_as_told_are_found() {
+    void writes_that_contradict_their_reported_outcome_are_found() {
         goodRun();
-        wrote(11, "lost", Ending.DONE);
+        wrote(11, "lost", Completion.DONE);
         assertThat(wrong()).containsExactly("writes ended as told");
-        notes.add(new LockChecker.Write(11, Bytes.utf8("11 b"), Ending.REFUSED), 0);
+        notes.add(new LockChecker.Write(11, Bytes.utf8("11 b"), Completion.REFUSED), 0);
         assertThat(wrong()).containsExactly("writes ended as told");
     }
 

@@ -11,9 +11,9 @@ class TimelineTest {
     private long nanos;
     private final Timeline timeline = new Timeline(() -> nanos);
 
-    private void answer(double second, double latency, boolean write) {
+    private void respond(double second, double latency, boolean write) {
         nanos = Math.round(second * 1e9);
-        timeline.answered(Math.round((second - latency) * 1e9), write);
+        timeline.responded(Math.round((second - latency) * 1e9), write);
     }
 
     private static Duration seconds(double seconds) {
@@ -26,10 +26,10 @@ class TimelineTest {
 
     @Test
     void the_answers_of_each_second_are_counted_and_measured() {
-        answer(0.5, 0.01, true);
-        answer(0.6, 0.02, false);
-        answer(0.7, 0.3, false);
-        answer(2.1, 0.05, true);
+        respond(0.5, 0.01, true);
+        respond(0.6, 0.02, false);
+        respond(0.7, 0.3, false);
+        respond(2.1, 0.05, true);
         assertThat(timeline.seconds())
                 .containsExactly(
                         new Second(3, seconds(0.02), seconds(0.3)),
@@ -39,11 +39,11 @@ class TimelineTest {
 
     @Test
     void the_longest_time_without_a_write_counts_where_it_begins_or_ends() {
-        answer(1, 0.01, true);
-        answer(2, 0.01, false);
-        answer(4, 0.01, true);
-        answer(4.2, 0.01, true);
-        answer(5, 0.01, true);
+        respond(1, 0.01, true);
+        respond(2, 0.01, false);
+        respond(4, 0.01, true);
+        respond(4.2, 0.01, true);
+        respond(5, 0.01, true);
         assertThat(timeline.longestGap(stretch(3.5, 4.1))).isEqualTo(seconds(3));
         assertThat(timeline.longestGap(stretch(4.1, 10))).isEqualTo(seconds(0.8));
         assertThat(timeline.longestGap(stretch(6, 10))).isZero();
@@ -51,10 +51,10 @@ class TimelineTest {
 
     @Test
     void time_without_writers_is_no_gap() {
-        answer(1, 0.01, true);
+        respond(1, 0.01, true);
         nanos = 60_000_000_000L;
         timeline.beginWrites();
-        answer(60.5, 0.01, true);
+        respond(60.5, 0.01, true);
         assertThat(timeline.longestGap(stretch(0, 100))).isEqualTo(seconds(1));
     }
 }

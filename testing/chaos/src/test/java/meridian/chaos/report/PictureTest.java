@@ -7,8 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import javax.xml.parsers.DocumentBuilderFactory;
 import meridian.chaos.load.Timeline;
+import meridian.chaos.load.Timeline.FaultPeriod;
 import meridian.chaos.load.Timeline.Stretch;
-import meridian.chaos.load.Timeline.Trouble;
 import org.junit.jupiter.api.Test;
 import org.w3c.dom.Document;
 import org.w3c.dom.Element;
@@ -23,8 +23,8 @@ class PictureTest {
     private static Timeline timeline() {
         Timeline timeline = new Timeline(() -> 0);
         Stretch stretch = new Stretch(Duration.ofSeconds(1), Duration.ofSeconds(2));
-        timeline.wentWrong(new Trouble("kill-leader", stretch));
-        timeline.wentWrong(new Trouble("cut-pair", stretch));
+        timeline.wentWrong(new FaultPeriod("kill-leader", stretch));
+        timeline.wentWrong(new FaultPeriod("cut-pair", stretch));
         return timeline;
     }
 

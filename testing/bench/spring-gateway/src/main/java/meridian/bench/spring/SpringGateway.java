@@ -4,7 +4,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.annotation.Configuration;
 
-/** A Spring Cloud Gateway as it comes. Its routes are in the file that the command line names. */
+/** An unmodified Spring Cloud Gateway. Its routes are in the file named on the command line. */
 @Configuration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 public class SpringGateway {

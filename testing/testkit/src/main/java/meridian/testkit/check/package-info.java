@@ -1,0 +1,5 @@
+/** Checkers of recorded histories. */
+@NullMarked
+package meridian.testkit.check;
+
+import org.jspecify.annotations.NullMarked;
