@@ -63,5 +63,5 @@ export function send<T>(method: "POST" | "PUT" | "DELETE", path: string, body: o
 
 export function may(what: string): boolean {
   const who = session.value;
-  return typeof who === "object" && (!who.accessControl || who.root || who.may.includes(what));
+  return typeof who === "object" && who.may.includes(what);
 }

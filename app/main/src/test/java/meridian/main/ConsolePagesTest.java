@@ -92,6 +92,10 @@ class ConsolePagesTest {
     void operators_see_the_cluster_change_and_change_its_keys() throws IOException, InterruptedException {
         browser.open("http://127.0.0.1:" + cluster.port(0, "metrics") + "/");
         browser.awaitText("3 of 3 up");
+        assertThat(browser.evaluate("document.body.innerText").asText())
+                .as("only the pages of this node's components")
+                .contains("Coordination")
+                .doesNotContain("Greetings");
 
         writesAKey();
         followsWhatOthersWrite();
