@@ -56,7 +56,7 @@ public final class StatusCommand implements Callable<Integer> {
     @Option(
             names = "--wait",
             paramLabel = "SECONDS",
-            description = "Wait up to this long for that, and for all data to be fully replicated.")
+            description = "Wait up to this long until the cluster is healthy and fully replicated.")
     private int waitSeconds;
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")

@@ -29,9 +29,9 @@ import picocli.CommandLine.Option;
             "  meridian up                        three nodes, client ports 2379, 2389 and 2399",
             "  meridian up --nodes 1              one node",
             "  meridian up --regions eu,us,ap     three nodes, one per region",
-            "  meridian up --secure               three nodes that talk TLS only",
-            "  meridian up --fresh                forget all data first",
-            "  meridian up --rejoin n2            n2 forgets its data and gets the others'",
+            "  meridian up --secure               three nodes that accept only TLS",
+            "  meridian up --fresh                delete all data first",
+            "  meridian up --rejoin n2            delete n2's data and resync it",
             "  meridian up --config /etc/meridian.yaml --foreground",
             "                                     the node that the file describes, as this process"
         })

@@ -17,7 +17,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "ui",
         description = "Opens the web console of a local node.",
-        footer = {"", "Examples:", "  meridian ui", "  meridian ui --no-open      only print where it is"})
+        footer = {"", "Examples:", "  meridian ui", "  meridian ui --no-open      only print the URL"})
 public final class UiCommand implements Callable<Integer> {
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(2);
 
