@@ -8,4 +8,4 @@ test "$(kcat -b 127.0.0.1:9112 -C -t orders -e -q | sort -n | uniq | wc -l)" = 1
 echo "1001" | kcat -b 127.0.0.1:9102 -P -t orders
 test "$(./meridian topic consume orders --group ci | wc -l)" = 1001
 ./meridian group describe ci
-./meridian status | grep "kafka *healthy"
+./meridian status | grep "kafka *ready"
