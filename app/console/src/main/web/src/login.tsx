@@ -4,7 +4,7 @@ import { type RequestError, send, session } from "./node";
 import { focus, Notice } from "./pieces/pieces";
 
 export function Login() {
-  const [trouble, setTrouble] = useState<string>();
+  const [failure, setFailure] = useState<string>();
   const [busy, setBusy] = useState(false);
   document.title = "Log in · Meridian";
 
@@ -12,12 +12,12 @@ export function Login() {
     event.preventDefault();
     const said = new FormData(event.currentTarget as HTMLFormElement);
     setBusy(true);
-    setTrouble(undefined);
+    setFailure(undefined);
     try {
       session.value = await send<Session>("POST", "session", Object.fromEntries(said));
     } catch (e) {
       const refusal = e as RequestError;
-      setTrouble(refusal.status === 401 ? "Invalid user name or password." : refusal.message);
+      setFailure(refusal.status === 401 ? "Invalid user name or password." : refusal.message);
       setBusy(false);
     }
   }
@@ -26,7 +26,7 @@ export function Login() {
       <form onSubmit={submit}>
         <h1>Meridian</h1>
         <p>Log in as one of the cluster's users.</p>
-        {trouble && <Notice state="bad">{trouble}</Notice>}
+        {failure && <Notice state="bad">{failure}</Notice>}
         <label>
           User
           <input class="field" name="user" autocomplete="username" autocapitalize="off" required ref={focus} />

@@ -51,7 +51,7 @@ export function Confirmations() {
 function Dialog({ question }: { question: Confirmation }) {
   const dialog = useRef<HTMLDialogElement>(null);
   const [busy, setBusy] = useState(false);
-  const [trouble, setTrouble] = useState<string>();
+  const [failure, setFailure] = useState<string>();
   useEffect(() => dialog.current?.showModal(), []);
 
   function close(): void {
@@ -64,7 +64,7 @@ function Dialog({ question }: { question: Confirmation }) {
       close();
       tell(said);
     } catch (e) {
-      setTrouble((e as RequestError).message);
+      setFailure((e as RequestError).message);
       setBusy(false);
     }
   }
@@ -73,7 +73,7 @@ function Dialog({ question }: { question: Confirmation }) {
       <h2 id="question">{question.title}</h2>
       <p>{question.children}</p>
       <Command text={question.command} />
-      {trouble && <Notice state="bad">{trouble}</Notice>}
+      {failure && <Notice state="bad">{failure}</Notice>}
       <footer>
         <button type="button" class="btn" autofocus onClick={close}>
           Cancel
