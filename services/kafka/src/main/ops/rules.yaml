@@ -7,14 +7,14 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} Kafka partitions led by {{ $labels.instance }} are below their minimum ISR"
-          description: "They reject writes with acks=all. Bring back the missing nodes: `./meridian status`, `./meridian topic describe TOPIC`."
+          description: "They reject writes with acks=all. Bring back the missing nodes: `./meridian status`, `./meridian kafka topic describe TOPIC`."
       - alert: MeridianKafkaUnderReplicated
         expr: meridian_kafka_partitions_under_replicated > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $value }} Kafka partitions led by {{ $labels.instance }} are under-replicated"
-          description: "A node is down or cannot keep up. `./meridian topic describe TOPIC` shows which."
+          description: "A node is down or cannot keep up. `./meridian kafka topic describe TOPIC` shows which."
       - alert: MeridianKafkaBrokerMissing
         expr: meridian_kafka_running == 0 and on (cluster) max by (cluster) (meridian_kafka_running) == 1
         for: 5m
@@ -28,4 +28,4 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The consumer group {{ $labels.group }} has a growing lag of {{ $value }} messages"
-          description: "`./meridian group describe {{ $labels.group }}` shows in which partitions. Add consumers, up to one for each partition, or make them faster."
+          description: "`./meridian kafka group describe {{ $labels.group }}` shows in which partitions. Add consumers, up to one for each partition, or make them faster."

@@ -52,7 +52,7 @@ function Details({ group }: { group: Group }) {
         id={(each) => `${each.topic} ${each.partition}`}
         empty={<p class="dim">No committed offsets.</p>}
       />
-      <Command text={`meridian group describe ${shell(group.name)}`} />
+      <Command text={`meridian kafka group describe ${shell(group.name)}`} />
     </>
   );
 }
@@ -61,7 +61,7 @@ function Details({ group }: { group: Group }) {
 export function Groups() {
   const requested = useRequest<{ groups: Group[] }>("kafka/groups", {}, REFRESH);
   const none = (
-    <Empty title="No consumer groups yet" command="meridian topic consume orders --group billing">
+    <Empty title="No consumer groups yet" command="meridian kafka topic consume orders --group billing">
       Members of a group share the messages of a topic:
     </Empty>
   );

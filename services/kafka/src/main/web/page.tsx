@@ -87,7 +87,7 @@ function Details({ topic }: { topic: Topic }) {
         id={(each) => String(each.partition)}
       />
       <Facts facts={(requested.value?.settings ?? []).map(({ key, value }) => [key, <code>{value}</code>] as const)} />
-      <Command text={`meridian topic consume ${shell(topic.name)} --count 10`} />
+      <Command text={`meridian kafka topic consume ${shell(topic.name)} --count 10`} />
     </>
   );
 }
@@ -106,7 +106,7 @@ function AllTopics() {
   // Kafka starts with its first client; opening this page does not start it.
   if (requested.error?.status === 404) {
     return (
-      <Empty title="Kafka is not in use yet" command="meridian topic create orders">
+      <Empty title="Kafka is not in use yet" command="meridian kafka topic create orders">
         It starts when a client connects. Create the first topic:
       </Empty>
     );
@@ -121,7 +121,7 @@ function AllTopics() {
         id={(topic) => topic.name}
         more={(topic) => <Details topic={topic} />}
         empty={
-          <Empty title="No topics yet" command="meridian topic create orders">
+          <Empty title="No topics yet" command="meridian kafka topic create orders">
             Create the first one:
           </Empty>
         }

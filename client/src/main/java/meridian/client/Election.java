@@ -50,7 +50,7 @@ public final class Election {
      */
     public Leadership campaign(Bytes value) throws InterruptedException {
         return campaign(value, Deadline.none())
-                .orElseThrow(() -> new IllegalStateException("a hundred years have passed"));
+                .orElseThrow(() -> new IllegalStateException("an unbounded wait timed out"));
     }
 
     /** As {@link #campaign(Bytes)}. */

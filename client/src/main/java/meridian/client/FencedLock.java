@@ -51,7 +51,7 @@ public final class FencedLock {
      *     session and has not closed that hold yet
      */
     public LockHold lock() throws InterruptedException {
-        return take(Deadline.none()).orElseThrow(() -> new IllegalStateException("a hundred years have passed"));
+        return take(Deadline.none()).orElseThrow(() -> new IllegalStateException("an unbounded wait timed out"));
     }
 
     /** Acquires the lock if it is free. */
@@ -120,8 +120,8 @@ public final class FencedLock {
      */
     public void unlock() {
         LockHold last = lastOf(Thread.currentThread())
-                .orElseThrow(() -> new IllegalMonitorStateException(
-                        "this thread does not hold the lock " + name + ": only the one that took it may unlock it"));
+                .orElseThrow(() -> new IllegalMonitorStateException("this thread does not hold the lock " + name
+                        + ": only the thread that locked it may unlock it"));
         boolean wasHeld = last.isHeld();
         last.close();
         if (!wasHeld) {

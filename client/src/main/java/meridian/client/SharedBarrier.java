@@ -47,7 +47,7 @@ public final class SharedBarrier {
      * is then not counted, unless its round was already full.
      */
     public int await() throws InterruptedException {
-        return await(Deadline.none()).orElseThrow(() -> new IllegalStateException("a hundred years have passed"));
+        return await(Deadline.none()).orElseThrow(() -> new IllegalStateException("an unbounded wait timed out"));
     }
 
     /** As {@link #await()}, with a timeout. Empty on timeout; this party is then not counted. */

@@ -96,7 +96,7 @@ public final class SharedSemaphore {
     /** Waits until the permits are held. An interrupt cancels the wait, and leaves nothing in the queue. */
     public PermitHold acquire(int permits) throws InterruptedException {
         return acquire(permits, Deadline.none())
-                .orElseThrow(() -> new IllegalStateException("a hundred years have passed"));
+                .orElseThrow(() -> new IllegalStateException("an unbounded wait timed out"));
     }
 
     /** Acquires the permits if they are available and there are no waiters. */

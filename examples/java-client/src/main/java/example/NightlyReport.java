@@ -25,7 +25,7 @@ public final class NightlyReport {
                     return;
                 }
                 String report = "all is well";
-                // Whoever was paused so long that it lost the lock writes nothing.
+                // A holder that lost the lock during a pause writes nothing.
                 boolean written = client.kv()
                         .txn()
                         .ifHeld(held)

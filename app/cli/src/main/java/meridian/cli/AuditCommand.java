@@ -112,7 +112,7 @@ final class AuditCommand implements Callable<Integer> {
     /** The newest entries of one node; reads from the oldest file on. */
     private Stream<ObjectNode> entries(LocalNode node, Optional<Instant> begin) {
         Path data = node.config().node().data();
-        return Stream.of(AuditLog.FILE, AuditLog.STRANGERS_FILE)
+        return Stream.of(AuditLog.FILE, AuditLog.UNAUTHENTICATED_FILE)
                 .flatMap(name -> entries(node, files(data, name), begin));
     }
 

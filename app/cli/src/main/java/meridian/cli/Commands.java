@@ -275,8 +275,7 @@ final class Commands implements CommandContext {
     private CommandLine add(CommandLine parent, int depth, List<CommandEntry> entries) {
         Optional<CommandEntry> called = called(depth, entries);
         called.map(List::of).orElse(entries).forEach(entry -> {
-            Object command = entry.command().get();
-            CommandLine line = command instanceof CommandLine built ? built : new CommandLine(command);
+            CommandLine line = entry.build();
             parent.addSubcommand(
                     entry.name(), add(line, depth + 1, entry.below().get()));
         });

@@ -83,7 +83,7 @@ final class Attempt<Q, R> extends ClientCall.Listener<R> {
         if (status.isOk() && complete != null) {
             ending.complete(new Completion.Responded<>(complete));
         } else {
-            Status failure = status.isOk() ? Status.INTERNAL.withDescription("there was no answer") : status;
+            Status failure = status.isOk() ? Status.INTERNAL.withDescription("no response was received") : status;
             ending.complete(new Completion.Failed<>(RetryDecision.of(failure, trailers, sent, responded), failure));
         }
     }

@@ -72,7 +72,7 @@ public final class Failures {
     static Throwable withoutLogin(String request, Throwable error, boolean inDoubt) {
         if (inDoubt) {
             return new OutcomeUnknownException(
-                    request + " may have happened or not, and there is no login to ask again", error);
+                    request + " has an unknown outcome, and cannot be retried without a login", error);
         }
         return error instanceof TimeoutException
                 ? new NotAppliedException(request + " did not happen: there was no login in time", error)

@@ -111,8 +111,8 @@ class LoginTest {
     @Test
     void a_client_without_a_login_gets_an_error() throws Exception {
         enable();
-        try (Meridian stranger = served.client()) {
-            assertThatThrownBy(() -> stranger.kv().get("job-1"))
+        try (Meridian outsider = served.client()) {
+            assertThatThrownBy(() -> outsider.kv().get("job-1"))
                     .isInstanceOf(AccessException.class)
                     .hasMessageContaining("needs a login");
         }

@@ -16,18 +16,18 @@ import org.slf4j.LoggerFactory;
  */
 public final class AuditLog implements AuditTrail, AutoCloseable {
     public static final String FILE = "audit.jsonl";
-    public static final String STRANGERS_FILE = "audit-strangers.jsonl";
+    public static final String UNAUTHENTICATED_FILE = "audit-strangers.jsonl";
 
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);
 
     private final LineLog<Taken> users;
-    private final LineLog<Taken> strangers;
+    private final LineLog<Taken> unauthenticated;
     private final AuditConfig config;
     private final Clock clock;
 
-    private AuditLog(LineLog<Taken> users, LineLog<Taken> strangers, AuditConfig config, Clock clock) {
+    private AuditLog(LineLog<Taken> users, LineLog<Taken> unauthenticated, AuditConfig config, Clock clock) {
         this.users = users;
-        this.strangers = strangers;
+        this.unauthenticated = unauthenticated;
         this.config = config;
         this.clock = clock;
     }
@@ -37,7 +37,7 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
     public static AuditLog open(Path folder, AuditConfig config, Disk disk, Clock clock) {
         return new AuditLog(
                 lines(folder.resolve(FILE), config, disk, clock),
-                lines(folder.resolve(STRANGERS_FILE), config, disk, clock),
+                lines(folder.resolve(UNAUTHENTICATED_FILE), config, disk, clock),
                 config,
                 clock);
     }
@@ -53,7 +53,7 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
 
     @Override
     public void record(AuditEntry entry) {
-        (entry.isUnauthenticated() ? strangers : users).write(new Taken(clock.unixMillis(), entry));
+        (entry.isUnauthenticated() ? unauthenticated : users).write(new Taken(clock.unixMillis(), entry));
     }
 
     @Override
@@ -100,6 +100,6 @@ public final class AuditLog implements AuditTrail, AutoCloseable {
     @Override
     public void close() {
         users.close();
-        strangers.close();
+        unauthenticated.close();
     }
 }

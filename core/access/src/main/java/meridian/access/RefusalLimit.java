@@ -5,8 +5,8 @@ import java.util.function.BooleanSupplier;
 import meridian.base.Ticker;
 
 /**
- * Limits the rate of refusals in the audit log. A client can cause any number of them, which must neither fill the disk nor
- * displace the other entries. The next refusal that is recorded says how many were dropped.
+ * Limits the rate of refusals in the audit log. A client can cause any number of them, which must neither fill the disk
+ * nor displace the other entries. The next recorded refusal includes the number of dropped ones.
  */
 public final class RefusalLimit implements AuditTrail {
     static final int BURST = 1_000;

@@ -64,8 +64,11 @@ class AuditLogTest {
             write(small, new AuditEntry("", "10.0.0.9", "KV/Put", "k", AuditEntry.Outcome.REFUSED, "no login"));
         }
         assertThat(lines(AuditLog.FILE)).singleElement().asString().contains("anna");
-        assertThat(lines(AuditLog.STRANGERS_FILE)).singleElement().asString().contains("no login");
-        assertThat(lines(AuditLog.STRANGERS_FILE + ".1"))
+        assertThat(lines(AuditLog.UNAUTHENTICATED_FILE))
+                .singleElement()
+                .asString()
+                .contains("no login");
+        assertThat(lines(AuditLog.UNAUTHENTICATED_FILE + ".1"))
                 .singleElement()
                 .asString()
                 .contains("Auth/Authenticate")

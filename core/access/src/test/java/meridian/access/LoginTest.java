@@ -53,7 +53,7 @@ class LoginTest {
 
     /** Users imported from an etcd snapshot. */
     @Test
-    void a_hash_that_etcd_made_is_understood() throws Exception {
+    void a_password_hash_from_etcd_is_accepted() throws Exception {
         String bcrypt = "$2a$10$VWWzekBV6T2GDD77GuZfQ.Ch3iG6ymZBUfXar7GcvI/msAy4plkw.";
         try (Passwords passwords = new Passwords(AccessConfig.DEFAULT, Machine.randomness())) {
             assertThat(matches(passwords, "secret", bcrypt)).isTrue();

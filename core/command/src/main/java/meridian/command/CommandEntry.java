@@ -2,6 +2,7 @@ package meridian.command;
 
 import java.util.List;
 import java.util.function.Supplier;
+import picocli.CommandLine;
 
 /**
  * A named command, built lazily because building all takes longer than most of them run.
@@ -17,5 +18,23 @@ public record CommandEntry(String name, Supplier<Object> command, Supplier<List<
     /** A command that only groups others. */
     public static CommandEntry group(String name, String description, Supplier<List<CommandEntry>> below) {
         return new CommandEntry(name, () -> Group.of(name, description), below);
+    }
+
+    /** The same command at a place where an earlier release had it. It works, but help does not list it. */
+    public CommandEntry hidden() {
+        return new CommandEntry(
+                name,
+                () -> {
+                    CommandLine line = build();
+                    line.getCommandSpec().usageMessage().hidden(true);
+                    return line;
+                },
+                below);
+    }
+
+    /** Builds the command without its subcommands. */
+    public CommandLine build() {
+        Object built = command.get();
+        return built instanceof CommandLine line ? line : new CommandLine(built);
     }
 }

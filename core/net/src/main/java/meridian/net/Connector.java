@@ -99,7 +99,7 @@ final class Connector {
             return;
         }
         if (retired) {
-            offer.refuse("this node has forgotten it");
+            offer.refuse("the peer was removed");
         } else if (isCut()
                 || (current == null && dial != null && context.config().self().compareTo(link.peer()) < 0)) {
             refuseHeld("it has reconnected");
@@ -114,7 +114,7 @@ final class Connector {
     void lost(Connection gone, String reason) {
         if (gone == connection) {
             connection = null;
-            LOG.info("lost the connection to {}: {}", link.peer(), reason);
+            LOG.info("Lost the connection to {}: {}", link.peer(), reason);
             link.interrupt("the connection was lost: " + reason);
             dialAfterPause();
             context.disconnectListeners().forEach(Runnable::run);
@@ -169,7 +169,7 @@ final class Connector {
         connection = established;
         channel.pipeline().replace(handshake, Connection.class.getSimpleName(), established);
         link.traffic().connected();
-        LOG.info("connected to {}", link.peer());
+        LOG.info("Connected to {}", link.peer());
         link.wake();
     }
 

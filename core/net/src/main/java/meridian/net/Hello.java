@@ -37,7 +37,7 @@ record Hello(String cluster, NodeId node, NodeId to, long incarnation, long late
         try {
             ByteReader reader = new ByteReader(payload);
             if (reader.u64() != MAGIC) {
-                throw new ProtocolViolation("its hello is not that of a Meridian node");
+                throw new ProtocolViolation("its handshake is not that of a Meridian node");
             }
             long version = reader.varint();
             if (version != VERSION) {

@@ -148,7 +148,7 @@ final class InboundHandshake extends SimpleChannelInboundHandler<Message> {
         byte[] its = Arrays.copyOfRange(given, ClusterSecret.NONCE_BYTES, given.length);
         try {
             if (!secret.isProof(its, ClusterSecret.Side.DIALLED, reported, requested, nonce)) {
-                throw new ProtocolViolation("it does not know the secret of the cluster");
+                throw new ProtocolViolation("it failed to authenticate with the cluster secret");
             }
             proof = secret.proof(ClusterSecret.Side.ACCEPTED, reported, requested, nonce);
             admit(reported);

@@ -106,7 +106,7 @@ final class Link {
             String reason = "the peer handled it, but could not queue its reply: " + refusal.get();
             respond(connection, message.failure(new Failure(Delivery.UNKNOWN, reason)));
         } else {
-            connection.close("the peer does not read what it is sent: " + refusal.get());
+            connection.close("the send queue to the peer is full: " + refusal.get());
         }
     }
 
@@ -135,7 +135,7 @@ final class Link {
         try {
             loop.execute(task);
         } catch (RejectedExecutionException e) {
-            LOG.debug("link to {} has ended", peer, e);
+            LOG.debug("Closed the link to {}", peer, e);
         }
     }
 

@@ -76,7 +76,7 @@ public final class NettyTransport implements Transport {
         try {
             NettyTransport transport = new NettyTransport(config, ticker, randomness, wire);
             LOG.info(
-                    "node {} of cluster '{}' listens for its peers on {}{}",
+                    "Node {} of cluster '{}' is listening for peers on {}{}",
                     config.self(),
                     config.cluster(),
                     transport.address,

@@ -158,7 +158,7 @@ final class OutboundHandshake extends SimpleChannelInboundHandler<Message> {
     private void receive(Channel open, Hello peer) {
         Optional<String> rejection = context.rejectionFor(peer)
                 .or(this::unproven)
-                .or(() -> stranger(peer))
+                .or(() -> unexpectedPeer(peer))
                 .or(() -> context.wire().misnamed(open, peer.node()));
         if (rejection.isPresent()) {
             fail(rejection.get());
@@ -175,10 +175,10 @@ final class OutboundHandshake extends SimpleChannelInboundHandler<Message> {
     private Optional<String> unproven() {
         return proven || context.secret().isEmpty()
                 ? Optional.empty()
-                : Optional.of("the listener there does not know the secret of the cluster");
+                : Optional.of("the remote listener failed to authenticate with the cluster secret");
     }
 
-    private Optional<String> stranger(Hello peer) {
+    private Optional<String> unexpectedPeer(Hello peer) {
         return peer.node().equals(link.peer())
                 ? Optional.empty()
                 : Optional.of("the node at this address calls itself " + peer.node());

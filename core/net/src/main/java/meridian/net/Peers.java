@@ -41,8 +41,8 @@ final class Peers {
     Optional<Link> offered(NodeId peer) {
         if (links.size() >= context.limits().peersMax()) {
             links.values().stream()
-                    .filter(this::isGoneStranger)
-                    .forEach(link -> forget(link.peer(), "it was never met"));
+                    .filter(this::isDisconnectedNonMember)
+                    .forEach(link -> forget(link.peer(), "it is not a known peer"));
         }
         if (links.size() >= context.limits().peersMax()) {
             return find(peer);
@@ -60,7 +60,7 @@ final class Peers {
         return List.copyOf(statuses);
     }
 
-    private boolean isGoneStranger(Link link) {
+    private boolean isDisconnectedNonMember(Link link) {
         return !addresses.containsKey(link.peer()) && !link.connector().isConnected();
     }
 }

@@ -71,12 +71,12 @@ class ClusterSecretTest {
 
     @Test
     void a_hello_gets_a_challenge() {
-        try (RawPeer stranger = RawPeer.dial(a.address())) {
-            stranger.send(RawPeer.hello("b", "a").encode());
-            assertThat(stranger.read().orElseThrow().kind()).isEqualTo(Kind.CHALLENGE);
-            stranger.send(Message.handshake(Kind.PROOF, new byte[ClusterSecret.NONCE_BYTES + 32]));
-            assertThat(stranger.read().orElseThrow().kind()).isEqualTo(Kind.REFUSAL);
-            stranger.awaitEnd();
+        try (RawPeer outsider = RawPeer.dial(a.address())) {
+            outsider.send(RawPeer.hello("b", "a").encode());
+            assertThat(outsider.read().orElseThrow().kind()).isEqualTo(Kind.CHALLENGE);
+            outsider.send(Message.handshake(Kind.PROOF, new byte[ClusterSecret.NONCE_BYTES + 32]));
+            assertThat(outsider.read().orElseThrow().kind()).isEqualTo(Kind.REFUSAL);
+            outsider.awaitEnd();
         }
     }
 

@@ -152,8 +152,8 @@ class TransportTest {
         NettyTransport b = nodes.start("b");
         introduce(a, b);
         assertThat(failure(a.call(b.self(), URGENT, bytes(), LONG)).delivery()).isEqualTo(Delivery.NONE);
-        NodeId stranger = new NodeId("stranger");
-        assertThat(failure(a.call(stranger, URGENT, bytes(), LONG)).delivery()).isEqualTo(Delivery.NONE);
+        NodeId outsider = new NodeId("outsider");
+        assertThat(failure(a.call(outsider, URGENT, bytes(), LONG)).delivery()).isEqualTo(Delivery.NONE);
     }
 
     @Test

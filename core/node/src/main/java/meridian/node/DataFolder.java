@@ -119,7 +119,7 @@ public final class DataFolder implements AutoCloseable {
         return name.equals(FolderLock.NAME)
                 || name.startsWith(LOG)
                 || name.startsWith(AuditLog.FILE)
-                || name.startsWith(AuditLog.STRANGERS_FILE)
+                || name.startsWith(AuditLog.UNAUTHENTICATED_FILE)
                 || name.startsWith(IDENTITY);
     }
 

@@ -214,7 +214,7 @@ public final class Proposer {
                 // It may have been found on a minority, so this round has to end first.
                 accept(ballot, state, earlier.get());
             } else if (!attempts.isEmpty() && !attempts.firstKey().isAbove(state.since())) {
-                end(Outcome.unknown("the key no longer tells whether an earlier attempt took effect"));
+                end(Outcome.unknown("the outcome of an earlier attempt can no longer be determined"));
             } else {
                 List<Change.Applied> results = results(state.content());
                 Content next = results.getLast().after();

@@ -143,13 +143,13 @@ final class ClusterBootstrap {
     List<Member> decide() throws InterruptedException {
         return switch (verdict()) {
             case Verdict.Found(List<Member> all) -> {
-                LOG.info("bootstrapping the cluster with {}", all);
+                LOG.info("Bootstrapping the cluster with {}", all);
                 disk.replace(founders, encode(all));
                 belongsTo(all);
                 yield all;
             }
             case Verdict.Join(Introduction host) -> {
-                LOG.info("the cluster runs without this node, or without its data: joining it");
+                LOG.info("The cluster is already running; joining it");
                 yield beginToJoin(host.members());
             }
         };

@@ -130,7 +130,7 @@ final class LeaderCalls {
             if (waiting.fromHere()) {
                 local.add(waiting);
             } else {
-                waiting.outcome().complete(Outcome.notApplied(Refusal.LEADER_CHANGED, "this node does not lead"));
+                waiting.outcome().complete(Outcome.notApplied(Refusal.LEADER_CHANGED, "this node is not the leader"));
             }
         }
         return local;

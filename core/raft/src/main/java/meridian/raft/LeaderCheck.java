@@ -138,7 +138,7 @@ final class LeaderCheck {
 
         private void settled() {
             if (open.decrementAndGet() == 0) {
-                confirmed.completeExceptionally(new Replicator.Unavailable("no majority confirms this leader"));
+                confirmed.completeExceptionally(new Replicator.Unavailable("no quorum confirmed the leadership"));
             }
         }
     }

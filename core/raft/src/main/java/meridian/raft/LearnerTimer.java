@@ -27,7 +27,7 @@ final class LearnerTimer {
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while a learner's election timer ends");
+            throw new InterruptedIOException("interrupted while stopping a learner's election timer");
         }
     }
 

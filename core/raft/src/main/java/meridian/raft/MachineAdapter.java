@@ -190,7 +190,7 @@ final class MachineAdapter extends BaseStateMachine {
         // To continue right before its first entry, the leader would have to name an entry that it no longer has.
         long first = firstAvailable.getIndex();
         if (first == 0 || first <= applied.position().index()) {
-            LOG.info("the leader's log reaches back to {}, no snapshot is needed", first);
+            LOG.info("The leader's log starts at {}; no snapshot is needed", first);
             return CompletableFuture.completedFuture(null);
         }
         NodeId leader = Peers.node(RaftPeerId.valueOf(

@@ -253,7 +253,7 @@ final class PipelinedAppender extends LogAppenderBase {
         try {
             errorsInARow++;
             if (errorsInARow == 1) {
-                LOG.info("an append to {} was lost: {}", getFollowerId(), failure.getMessage());
+                LOG.info("An append to {} was lost: {}", getFollowerId(), failure.getMessage());
             }
             if (request.getEntriesCount() > 0 && sentInRun == run) {
                 // A new leader has no match index yet: retry this append, and let the follower report if it lacks more.
@@ -285,7 +285,7 @@ final class PipelinedAppender extends LogAppenderBase {
             }
             getLeaderState().onAppendEntriesReply(this, reply);
         } catch (RuntimeException e) {
-            LOG.error("could not handle the append reply of {}", getFollowerId(), e);
+            LOG.error("Failed to handle the append reply of {}", getFollowerId(), e);
         }
     }
 
@@ -364,7 +364,7 @@ final class PipelinedAppender extends LogAppenderBase {
             case NOT_LEADER -> onFollowerTerm(reply.getTerm());
             case IN_PROGRESS, SNAPSHOT_EXPIRED -> {}
             case CONF_MISMATCH, UNRECOGNIZED ->
-                LOG.warn("{} cannot take a snapshot: {}", getFollowerId(), reply.getResult());
+                LOG.warn("{} failed to install a snapshot: {}", getFollowerId(), reply.getResult());
         }
     }
 
@@ -378,7 +378,7 @@ final class PipelinedAppender extends LogAppenderBase {
     }
 
     private void continueBehind(long index) {
-        LOG.info("{} has the state up to index {}", getFollowerId(), index);
+        LOG.info("{} installed a snapshot at index {}", getFollowerId(), index);
         stateEnd = index;
         lock.lock();
         try {
@@ -435,7 +435,7 @@ final class PipelinedAppender extends LogAppenderBase {
             bringNews();
             return true;
         } catch (IOException | RuntimeException e) {
-            LOG.debug("{} could not be sent entries at once", getFollowerId(), e);
+            LOG.debug("Failed to send entries to {}", getFollowerId(), e);
             return false;
         } finally {
             lock.unlock();

@@ -57,7 +57,7 @@ final class RaftSettings {
         RaftServerConfigKeys.Rpc.setFirstElectionTimeoutMax(
                 properties, time(timeouts.electionMax().dividedBy(2)));
         RaftServerConfigKeys.Rpc.setRequestTimeout(properties, time(timeouts.request()));
-        // A leader that lost the majority stands again as soon as it hears from the others.
+        // A leader that lost the quorum campaigns again as soon as the others are reachable.
         RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, time(timeouts.electionMax()));
         RaftServerConfigKeys.setStagingTimeout(properties, time(timeouts.staging()));
         // By default a pause of the process longer than this shuts the server down for good.

@@ -57,7 +57,7 @@ final class RaftStart {
 
     static DamagedLog explain(RaftConfig config, Exception failure) {
         Path folder = config.logFolder();
-        LOG.error("the log in {} cannot be used", folder, failure);
+        LOG.error("The log in {} is unusable", folder, failure);
         return new DamagedLog("the log in " + folder + " cannot be used: " + Failures.message(failure), failure);
     }
 }

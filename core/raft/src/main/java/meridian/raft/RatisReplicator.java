@@ -433,7 +433,7 @@ public final class RatisReplicator implements Replicator {
     /** While stopping, errors from closed resources are not failures. */
     private void fail(String what, Throwable cause) {
         if (closing) {
-            LOG.info("while stopping: {}", what, cause);
+            LOG.info("Error during shutdown: {}", what, cause);
         } else {
             fatal.accept(what, cause);
         }
@@ -450,7 +450,7 @@ public final class RatisReplicator implements Replicator {
             awaitClosed();
             new LogCheck(disk, config.groupFolder()).afterStop();
         } catch (IOException | RuntimeException e) {
-            LOG.warn("the log did not close cleanly: it is scanned at the next start", e);
+            LOG.warn("The log did not close cleanly; it will be scanned at the next start", e);
         }
         serve.close();
         fetch.close();

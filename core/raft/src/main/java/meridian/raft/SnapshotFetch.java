@@ -54,7 +54,7 @@ final class SnapshotFetch implements AutoCloseable {
     }
 
     private Received pull(NodeId from) {
-        LOG.info("pulling a snapshot from {}", from);
+        LOG.info("Fetching a snapshot from {}", from);
         ByteReader listing = new ByteReader(call(from, RaftServices.SNAPSHOT_OPEN, new byte[0], OPEN_TIMEOUT));
         Remote remote = new Remote(from, listing.varint());
         try {
@@ -66,7 +66,7 @@ final class SnapshotFetch implements AutoCloseable {
             disk.delete(complete);
             disk.rename(gathering, complete);
             disk.forceFolder(complete.resolveSibling("."));
-            LOG.info("pulled a snapshot at index {} from {}: {} bytes", position.index(), from, bytes);
+            LOG.info("Fetched a snapshot at index {} from {}: {} bytes", position.index(), from, bytes);
             return new Received(complete, position);
         } finally {
             transport.call(from, RaftServices.SNAPSHOT_CLOSE, id(remote).toArray(), PIECE_TIMEOUT);

@@ -70,10 +70,7 @@ final class SnapshotServe implements AutoCloseable {
         Open opened = new Open(snapshot, disk.list(snapshot.folder()));
         opened.lastUsedNanos = ticker.nanos();
         open.put(++lastId, opened);
-        LOG.info(
-                "snapshot {} at index {} is being read",
-                lastId,
-                snapshot.position().index());
+        LOG.info("Serving snapshot {} at index {}", lastId, snapshot.position().index());
         ByteWriter out = new ByteWriter(256)
                 .varint(lastId)
                 .varint(snapshot.position().term())

@@ -67,11 +67,11 @@ class MembershipTest {
     void a_node_that_was_not_added_or_reuses_a_member_name_cannot_join() {
         try (Cluster cluster = Cluster.started(folder, 1)) {
             Node leader = cluster.leader();
-            Member stranger = cluster.start("n2").member;
-            assertThat(Cluster.get(leader.replicator.change(new Replicator.MemberChange.Join(stranger))))
+            Member outsider = cluster.start("n2").member;
+            assertThat(Cluster.get(leader.replicator.change(new Replicator.MemberChange.Join(outsider))))
                     .isEqualTo(Outcome.notApplied(
                             Outcome.Refusal.INVALID, "no member was added at 127.0.0.1:2: add it first"));
-            Member impostor = new Member(leader.member.node(), 7, stranger.peer(), "", "", false);
+            Member impostor = new Member(leader.member.node(), 7, outsider.peer(), "", "", false);
             assertThat(Cluster.get(leader.replicator.change(new Replicator.MemberChange.Join(impostor))))
                     .isInstanceOf(Outcome.NotApplied.class);
             assertThat(leader.replicator.status().members()).containsExactly(leader.member);

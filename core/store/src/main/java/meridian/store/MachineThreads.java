@@ -55,7 +55,7 @@ final class MachineThreads implements Threads {
         try {
             action.run();
         } catch (RuntimeException e) {
-            LOG.error("a delayed task failed", e);
+            LOG.error("A delayed task failed", e);
         }
     }
 

@@ -138,7 +138,7 @@ public final class Submitter implements AutoCloseable {
         }
         sessions.expired(write.session());
         if (write.isDoubtful()) {
-            abort(write, Refusal.SESSION_EXPIRED, "the session ended before the fate of an attempt was known");
+            abort(write, Refusal.SESSION_EXPIRED, "the session expired before the outcome of an attempt was known");
         } else {
             again(write, "the session is not known any more");
         }

@@ -7,7 +7,7 @@ import meridian.store.ClientRecords.Renewal;
 final class LeaseCheck {
     private LeaseCheck() {}
 
-    static void require(Truth truth, ClientRecords records) {
+    static void require(GroundTruth truth, ClientRecords records) {
         truth.ended().forEach((lease, ended) -> {
             if (!records.revoked().contains(lease)) {
                 requireFullTime(lease, ended, truth.grantedAt(lease), truth.timeToLive(lease));
@@ -16,7 +16,7 @@ final class LeaseCheck {
         records.renewals().forEach(renewal -> check(renewal, truth, records));
     }
 
-    private static void check(Renewal renewal, Truth truth, ClientRecords records) {
+    private static void check(Renewal renewal, GroundTruth truth, ClientRecords records) {
         Duration ended = truth.ended().get(renewal.lease());
         if (renewal.alive() && ended != null && !records.revoked().contains(renewal.lease())) {
             requireFullTime(renewal.lease(), ended, renewal.requested(), truth.timeToLive(renewal.lease()));

@@ -119,7 +119,7 @@ final class SimulatedWatch implements StoreWorld.CrashListener {
     }
 
     /** Whether it has received every matching event. */
-    boolean isUpToDate(Truth truth) {
+    boolean isUpToDate(GroundTruth truth) {
         List<WatchEvent> wanted = wanted(truth);
         return wanted.isEmpty() || hasReached(wanted.getLast().revision());
     }
@@ -134,14 +134,14 @@ final class SimulatedWatch implements StoreWorld.CrashListener {
     }
 
     /** Throws unless it received exactly the expected events. */
-    void check(Truth truth) {
+    void check(GroundTruth truth) {
         WatchChecker<WatchEvent> checker = new WatchChecker<>(WatchEvent::revision, wanted(truth));
         for (Part part : parts) {
             checker.require(part.start, part.batches);
         }
     }
 
-    private List<WatchEvent> wanted(Truth truth) {
+    private List<WatchEvent> wanted(GroundTruth truth) {
         return truth.events().stream()
                 .filter(it -> template.range().contains(it.keyValue().key()))
                 .filter(it -> it.kind() == WatchEvent.Kind.PUT ? template.withPuts() : template.withDeletes())

@@ -24,7 +24,7 @@ import meridian.testkit.WitnessReplay.Witnessed;
  * model.
  */
 final class StoreCheck {
-    private final Truth truth;
+    private final GroundTruth truth;
     private final List<History.Operation<Ask, Given>> operations;
     private final Map<Bytes, History.Operation<Ask, Given>> byValue = new HashMap<>();
     private final Deque<History.Operation<Ask, Given>> unknownDeletes = new ArrayDeque<>();
@@ -32,7 +32,7 @@ final class StoreCheck {
     private final List<Witnessed<Step, Object>> steps = new ArrayList<>();
     private final List<Witnessed<Step, Object>> inRealTime = new ArrayList<>();
 
-    StoreCheck(Truth truth, ClientRecords records) {
+    StoreCheck(GroundTruth truth, ClientRecords records) {
         this.truth = truth;
         this.operations = records.all().operations();
     }

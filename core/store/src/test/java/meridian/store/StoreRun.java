@@ -34,7 +34,7 @@ final class StoreRun implements Scenario.Run {
     private int services;
     private final List<SimulatedWatch> watches = new ArrayList<>();
 
-    StoreRun(long seed, Path folder, Flaws flaws) {
+    StoreRun(long seed, Path folder, InjectedBugs flaws) {
         this.world = new StoreWorld(seed, folder, flaws);
         this.clients = IntStream.range(0, CLIENTS)
                 .mapToObj(i -> new SimulatedClient(world, records, "c" + i, THINK_MAX))

@@ -8,20 +8,20 @@ import meridian.testkit.SimulatedGroup;
 /** Fault scenarios for three nodes with the whole store, and the bugs that they must find. */
 public final class StoreScenarios {
     /** Clients that use every operation; every change must be explained. */
-    public static final Scenario STORE = store("store", Flaws.NONE);
+    public static final Scenario STORE = store("store", InjectedBugs.NONE);
 
     /** Transactions over several keys, judged by what their clients saw alone. */
-    public static final Scenario TRANSACTIONS = transactions("transactions", Flaws.NONE);
+    public static final Scenario TRANSACTIONS = transactions("transactions", InjectedBugs.NONE);
 
     private static final int SEEDS_MAX = 10;
 
     private StoreScenarios() {}
 
-    private static Scenario store(String name, Flaws flaws) {
+    private static Scenario store(String name, InjectedBugs flaws) {
         return new Scenario(name, (seed, folder) -> new StoreRun(seed, folder, flaws));
     }
 
-    private static Scenario transactions(String name, Flaws flaws) {
+    private static Scenario transactions(String name, InjectedBugs flaws) {
         return new Scenario(name, (seed, folder) -> new TransactionRun(seed, folder, flaws));
     }
 
@@ -31,7 +31,7 @@ public final class StoreScenarios {
                 canary(
                         store(
                                 "store-acknowledge-before-fsync",
-                                Flaws.of(SimulatedGroup.InjectedBug.ACKNOWLEDGE_BEFORE_FSYNC)),
+                                InjectedBugs.of(SimulatedGroup.InjectedBug.ACKNOWLEDGE_BEFORE_FSYNC)),
                         "replicas differ",
                         "acknowledged and not there",
                         "which was never written",
@@ -39,20 +39,20 @@ public final class StoreScenarios {
                 canary(
                         store(
                                 "store-snapshot-without-the-last-batch",
-                                Flaws.of(SimulatedGroup.InjectedBug.SNAPSHOT_WITHOUT_THE_LAST_BATCH)),
+                                InjectedBugs.of(SimulatedGroup.InjectedBug.SNAPSHOT_WITHOUT_THE_LAST_BATCH)),
                         "replicas differ"),
                 canary(
                         store(
                                 "store-retry-with-a-new-number",
-                                Flaws.of(FaultyReplicator.Mistake.RETRY_WITH_A_NEW_NUMBER)),
+                                InjectedBugs.of(FaultyReplicator.Mistake.RETRY_WITH_A_NEW_NUMBER)),
                         "done twice"),
                 canary(
                         store(
                                 "store-read-without-confirming-the-leader",
-                                Flaws.of(FaultyReplicator.Mistake.READ_WITHOUT_CONFIRMING_THE_LEADER)),
+                                InjectedBugs.of(FaultyReplicator.Mistake.READ_WITHOUT_CONFIRMING_THE_LEADER)),
                         "had been reached before this began"),
                 canary(
-                        store("store-expire-by-own-clock", Flaws.OWN_CLOCK),
+                        store("store-expire-by-own-clock", InjectedBugs.OWN_CLOCK),
                         "ended at",
                         "the end of all leases did not happen"));
     }
@@ -62,7 +62,7 @@ public final class StoreScenarios {
         return List.of(canary(
                 transactions(
                         "transactions-read-without-confirming-the-leader",
-                        Flaws.of(FaultyReplicator.Mistake.READ_WITHOUT_CONFIRMING_THE_LEADER)),
+                        InjectedBugs.of(FaultyReplicator.Mistake.READ_WITHOUT_CONFIRMING_THE_LEADER)),
                 "not strictly serializable"));
     }
 

@@ -27,17 +27,17 @@ final class StoreWorld implements AutoCloseable {
 
     private final Simulation simulation;
     private final SimulatedGroup group;
-    private final Truth truth;
-    private final Flaws flaws;
+    private final GroundTruth truth;
+    private final InjectedBugs flaws;
     private final StoreConfig config;
     private final SeededRandomness randomness;
     private final Map<NodeId, Node> running = new TreeMap<>();
     private final List<CrashListener> crashListeners = new ArrayList<>();
     private boolean peace;
 
-    StoreWorld(long seed, Path folder, Flaws flaws) {
+    StoreWorld(long seed, Path folder, InjectedBugs flaws) {
         this.simulation = new Simulation(seed);
-        this.truth = new Truth(simulation);
+        this.truth = new GroundTruth(simulation);
         this.flaws = flaws;
         this.group = new SimulatedGroup(simulation, new StoreHost(folder, truth::follow), NODES, flaws.group());
         this.randomness = simulation.fork();
@@ -75,7 +75,7 @@ final class StoreWorld implements AutoCloseable {
         return group;
     }
 
-    Truth truth() {
+    GroundTruth truth() {
         return truth;
     }
 

@@ -32,7 +32,7 @@ final class TransactionRun implements Scenario.Run {
     private final List<TransactionClient> clients;
     private final Liveness liveness;
 
-    TransactionRun(long seed, Path folder, Flaws flaws) {
+    TransactionRun(long seed, Path folder, InjectedBugs flaws) {
         world = new StoreWorld(seed, folder, flaws);
         clients = IntStream.range(0, CLIENTS)
                 .mapToObj(i -> new TransactionClient(world, records, "c" + i, THINK_MAX))

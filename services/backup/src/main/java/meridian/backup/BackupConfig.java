@@ -13,12 +13,12 @@ public record BackupConfig(Optional<StorageLocation> to, Duration every, int kee
                 fields.optionalGroup(
                         "to",
                         StorageLocation::read,
-                        "Backup destination, exclusive to this cluster. If unset, no backups are made."),
+                        "Backup destination, exclusive to this cluster. If unset, backups are disabled."),
                 fields.value(
                         "every",
                         Kinds.PERIOD_OR_NONE,
                         "6h",
-                        "A backup is made when the newest one reaches this age. 0s: only by `meridian backup now`."),
+                        "A backup starts when the newest one reaches this age. 0s: only by `meridian backup now`."),
                 fields.value(
                         "keep",
                         Kinds.COUNT,

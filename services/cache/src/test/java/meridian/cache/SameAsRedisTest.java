@@ -75,7 +75,7 @@ class SameAsRedisTest {
     }
 
     @Test
-    void it_answers_as_redis_does() {
+    void replies_match_those_of_redis() {
         long seed = Seeds.requested().orElse(1L);
         RandomCommands commands = new RandomCommands(new SeededRandomness(seed));
         List<String> different = new ArrayList<>();
@@ -205,7 +205,7 @@ class SameAsRedisTest {
     }
 
     @Test
-    void the_guide_tells_what_is_missing() throws Exception {
+    void the_guide_lists_the_unsupported_commands() throws Exception {
         Set<String> missing = new TreeSet<>();
         try (RespClient remote = new RespClient(redis.port())) {
             for (Object each : (List<?>) remote.request("command", "list")) {

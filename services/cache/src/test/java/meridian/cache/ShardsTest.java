@@ -68,7 +68,7 @@ class ShardsTest {
     }
 
     @Test
-    void in_plain_mode_each_node_answers_for_all_keys() throws Exception {
+    void in_plain_mode_each_node_serves_all_keys() throws Exception {
         start("plain");
         clusterClientsFindTheirKeys();
         for (int i = 0; i < NODES; i++) {

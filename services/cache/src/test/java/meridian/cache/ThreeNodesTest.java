@@ -24,7 +24,7 @@ class ThreeNodesTest {
     private final ClusterCommands commands = nodes.commands();
 
     @Test
-    void any_node_answers() {
+    void any_node_serves_requests() {
         try (RespClient first = nodes.client(0);
                 RespClient last = nodes.client(2)) {
             assertThat(first.request("set", "shared", "v")).isEqualTo("+OK");

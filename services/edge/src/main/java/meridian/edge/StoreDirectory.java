@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
-import meridian.edge.balance.Place;
+import meridian.edge.balance.EndpointInfo;
 import meridian.edge.service.EndpointResolver;
 import meridian.store.KeyValue;
 import meridian.store.Store;
@@ -21,17 +21,17 @@ record StoreDirectory(Store store) implements EndpointResolver {
     private static final Logger LOG = LoggerFactory.getLogger(StoreDirectory.class);
 
     @Override
-    public Watch watch(String name, Consumer<List<Place>> listener) {
+    public Watch watch(String name, Consumer<List<EndpointInfo>> listener) {
         KeyRange below = KeyRange.prefix(Bytes.utf8(name.endsWith("/") ? name : name + "/"));
         KeyRangeWatcher keys = KeyRangeWatcher.follow(store, below, found -> listener.accept(places(found)));
         return keys::close;
     }
 
-    private static List<Place> places(List<KeyValue> found) {
-        List<Place> places = new ArrayList<>();
+    private static List<EndpointInfo> places(List<KeyValue> found) {
+        List<EndpointInfo> places = new ArrayList<>();
         for (KeyValue each : found) {
             try {
-                places.add(Place.parse(each.value().toUtf8()));
+                places.add(EndpointInfo.parse(each.value().toUtf8()));
             } catch (IllegalArgumentException e) {
                 LOG.warn(
                         "Ignoring key {}, which is not a valid endpoint: {}",

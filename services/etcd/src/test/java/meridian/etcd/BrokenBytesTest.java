@@ -43,11 +43,11 @@ class BrokenBytesTest {
 
     private static final int TOO_LARGE_TO_READ = 3 << 20;
 
-    private FaceFixture fixture;
+    private EtcdFixture fixture;
 
     @BeforeAll
     void start(@TempDir Path folder) {
-        fixture = new FaceFixture(folder);
+        fixture = new EtcdFixture(folder);
     }
 
     @AfterAll

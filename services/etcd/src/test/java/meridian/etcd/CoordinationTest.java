@@ -57,12 +57,12 @@ class CoordinationTest {
     @TempDir
     Path folder;
 
-    private FaceFixture fixture;
+    private EtcdFixture fixture;
     private CoordinationBlockingStub client;
 
     @BeforeEach
     void start() {
-        fixture = new FaceFixture(folder);
+        fixture = new EtcdFixture(folder);
         client = CoordinationGrpc.newBlockingStub(fixture.channel());
     }
 

@@ -426,7 +426,7 @@ public record ErrorContract(String mistake, Request request, Code code, String t
 
     private static List<ErrorContract> ofElections() {
         String noLeaderNamed = "\"leader\" field must be provided";
-        LeaderKey stranger = LeaderKey.newBuilder()
+        LeaderKey outsider = LeaderKey.newBuilder()
                 .setName(bytes("chair"))
                 .setKey(bytes("chair/1"))
                 .setRev(7)
@@ -469,7 +469,7 @@ public record ErrorContract(String mistake, Request request, Code code, String t
                         "election: not leader",
                         client -> client.election()
                                 .proclaim(ProclaimRequest.newBuilder()
-                                        .setLeader(stranger)
+                                        .setLeader(outsider)
                                         .build())),
                 on(
                         "a resignation by nobody",

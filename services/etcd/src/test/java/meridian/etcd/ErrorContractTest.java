@@ -18,11 +18,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("node")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ErrorContractTest {
-    private FaceFixture fixture;
+    private EtcdFixture fixture;
 
     @BeforeAll
     void start(@TempDir Path folder) {
-        fixture = new FaceFixture(folder);
+        fixture = new EtcdFixture(folder);
     }
 
     @AfterAll

@@ -31,16 +31,16 @@ class JetcdAuthTest {
     @TempDir
     Path folder;
 
-    private FaceFixture fixture;
-    private Client stranger;
+    private EtcdFixture fixture;
+    private Client outsider;
     private Client root;
     private Client anna;
 
     @BeforeEach
     void start() throws Exception {
-        fixture = new FaceFixture(folder);
-        stranger = client("", "");
-        Auth auth = stranger.getAuthClient();
+        fixture = new EtcdFixture(folder);
+        outsider = client("", "");
+        Auth auth = outsider.getAuthClient();
         await(auth.userAdd(text("root"), text("secret")));
         await(auth.roleAdd(text("root")));
         await(auth.userGrantRole(text("root"), text("root")));
@@ -57,7 +57,7 @@ class JetcdAuthTest {
     void stop() {
         anna.close();
         root.close();
-        stranger.close();
+        outsider.close();
         fixture.close();
     }
 
@@ -67,7 +67,7 @@ class JetcdAuthTest {
         assertThat(await(anna.getKVClient().get(text("a1"))).getCount()).isEqualTo(1);
         refused("permission denied", anna.getKVClient().put(text("a1"), text("w")));
         refused("permission denied", anna.getKVClient().get(text("b")));
-        refused("user name is empty", stranger.getKVClient().get(text("a1")));
+        refused("user name is empty", outsider.getKVClient().get(text("a1")));
     }
 
     @Test
@@ -125,7 +125,7 @@ class JetcdAuthTest {
     @Test
     void disabling_access_control_allows_everything_again() throws Exception {
         await(root.getAuthClient().authDisable());
-        await(stranger.getKVClient().put(text("k"), text("v")));
+        await(outsider.getKVClient().put(text("k"), text("v")));
         assertThat(await(root.getKVClient().get(text("k"))).getCount()).isEqualTo(1);
     }
 

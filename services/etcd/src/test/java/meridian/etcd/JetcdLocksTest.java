@@ -36,14 +36,14 @@ class JetcdLocksTest {
     private static final int TIMEOUT_SECONDS = 20;
     private static final long LEASE_SECONDS = 3_600;
 
-    private FaceFixture fixture;
+    private EtcdFixture fixture;
     private Client client;
     private Lock locks;
     private Election elections;
 
     @BeforeAll
     void start(@TempDir Path folder) {
-        fixture = new FaceFixture(folder);
+        fixture = new EtcdFixture(folder);
         client = Client.builder()
                 .endpoints("http://127.0.0.1:" + fixture.etcdServer().port())
                 .build();

@@ -56,13 +56,13 @@ import org.junit.jupiter.api.io.TempDir;
 class JetcdTest {
     private static final int TIMEOUT_SECONDS = 20;
 
-    private FaceFixture fixture;
+    private EtcdFixture fixture;
     private Client client;
     private KV kv;
 
     @BeforeAll
     void start(@TempDir Path folder) {
-        fixture = new FaceFixture(folder);
+        fixture = new EtcdFixture(folder);
         client = Client.builder()
                 .endpoints("http://127.0.0.1:" + fixture.etcdServer().port())
                 .build();

@@ -40,7 +40,7 @@ class JsonConnectionTest {
 
     @BeforeEach
     void start() {
-        etcdServer = start(FaceFixture.CONFIG.with(FaceFixture.impatient()));
+        etcdServer = start(EtcdFixture.CONFIG.with(EtcdFixture.impatient()));
         store.answerReads(CompletableFuture.completedFuture(
                 new Reply.Done<>(new Result.Read(List.of(), 3, false), new Reply.Header(1, 1))));
     }
@@ -48,7 +48,7 @@ class JsonConnectionTest {
     private EtcdServer start(EtcdConfig config) {
         RequestObserver observer = method -> code -> calls.add(method + " " + code);
         return EtcdServer.start(
-                Sockets.alone(), config, "test", store, FaceFixture.coordination(store), observer, AuditTrail.NONE);
+                Sockets.alone(), config, "test", store, EtcdFixture.coordination(store), observer, AuditTrail.NONE);
     }
 
     @AfterEach
@@ -214,7 +214,7 @@ class JsonConnectionTest {
     @Test
     void silent_connections_are_closed_and_served_ones_are_not() {
         etcdServer.close();
-        etcdServer = start(FaceFixture.CONFIG.with(new HttpLimits(16, Duration.ofMillis(300))));
+        etcdServer = start(EtcdFixture.CONFIG.with(new HttpLimits(16, Duration.ofMillis(300))));
         CompletableFuture<Reply<Result.Read>> later = new CompletableFuture<>();
         store.answerReads(later);
         try (RawConnection silent = new RawConnection(etcdServer.port());
@@ -264,7 +264,7 @@ class JsonConnectionTest {
                 usual.blockingThreads());
         KeyValue large = new KeyValue(Bytes.utf8("k"), Bytes.wrap(new byte[responseBytes]), 1, 1, 1, 0);
         String get = "{\"key\":\"aw==\"}";
-        try (EtcdServer narrow = start(FaceFixture.CONFIG.with(limits))) {
+        try (EtcdServer narrow = start(EtcdFixture.CONFIG.with(limits))) {
             HttpClients client = HttpClients.plain(narrow.port());
             store.answerReads(respond(List.of(large)));
             try (RawConnection idle = new RawConnection(narrow.port())) {

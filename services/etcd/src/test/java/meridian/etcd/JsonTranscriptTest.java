@@ -30,7 +30,7 @@ class JsonTranscriptTest {
     @Test
     void responses_match_etcd(@TempDir Path folder) {
         String transcript = transcript();
-        try (FaceFixture fixture = new FaceFixture(folder)) {
+        try (EtcdFixture fixture = new EtcdFixture(folder)) {
             HttpClients client = HttpClients.plain(fixture.etcdServer().port());
             String played = Stream.of(transcript.split("\n\n", -1))
                     .map(scene -> scene.lines().findFirst().orElseThrow())

@@ -34,12 +34,12 @@ class LockTest {
     @TempDir
     Path folder;
 
-    private FaceFixture fixture;
+    private EtcdFixture fixture;
     private ErrorContract.Client client;
 
     @BeforeEach
     void start() {
-        fixture = new FaceFixture(folder);
+        fixture = new EtcdFixture(folder);
         client = fixture.client();
     }
 

@@ -64,14 +64,14 @@ class NoPermissionNoEffectTest {
 
     private final Queue<AuditEntry> trail = new ConcurrentLinkedQueue<>();
     private final AtomicLong passedMillis = new AtomicLong();
-    private FaceFixture fixture;
+    private EtcdFixture fixture;
     private String annasToken = "";
     private String expiredToken = "";
 
     @BeforeAll
     void start(@TempDir Path folder) throws Exception {
-        fixture = new FaceFixture(
-                folder, FaceFixture.CONFIG, () -> Machine.clock().unixMillis() + passedMillis.get(), trail::add);
+        fixture = new EtcdFixture(
+                folder, EtcdFixture.CONFIG, () -> Machine.clock().unixMillis() + passedMillis.get(), trail::add);
         Store store = fixture.store();
         get(store.grantLease(AccessContract.LEASE, Duration.ofDays(1)));
         get(store.transact(Transaction.of(new Operation.Put(
@@ -181,7 +181,7 @@ class NoPermissionNoEffectTest {
 
     @Test
     void root_is_never_refused(@TempDir Path folder) throws Exception {
-        try (FaceFixture other = new FaceFixture(folder)) {
+        try (EtcdFixture other = new EtcdFixture(folder)) {
             Accounts accounts = other.store().accounts();
             done(accounts.addUser("root", ROOTS_PASSWORD));
             done(accounts.change(new AccessChange.GrantRole("root", "root")));

@@ -39,8 +39,8 @@ class OutcomeTest {
 
     @BeforeEach
     void start() {
-        etcdServer = EtcdServer.start(FaceFixture.CONFIG, "test", store, FaceFixture.coordination(store));
-        channel = FaceFixture.channelTo(etcdServer);
+        etcdServer = EtcdServer.start(EtcdFixture.CONFIG, "test", store, EtcdFixture.coordination(store));
+        channel = EtcdFixture.channelTo(etcdServer);
         client = ErrorContract.Client.of(channel);
     }
 

@@ -44,12 +44,12 @@ class RevokedRightsTest {
     private static final String PASSWORD = "known to both";
     private static final String NAME = "shared/name";
 
-    private FaceFixture fixture;
+    private EtcdFixture fixture;
     private Accounts accounts;
 
     @BeforeEach
     void start(@TempDir Path folder) throws Exception {
-        fixture = new FaceFixture(folder);
+        fixture = new EtcdFixture(folder);
         accounts = fixture.store().accounts();
         await(fixture.store().grantLease(1, Duration.ofDays(1)));
         await(fixture.store().grantLease(2, Duration.ofDays(1)));

@@ -56,12 +56,12 @@ import org.junit.jupiter.api.io.TempDir;
 /** Details that client libraries hide: headers, IDs, and messages newer than the stubs. */
 @Tag("node")
 class ServicesTest {
-    private FaceFixture fixture;
+    private EtcdFixture fixture;
     private ErrorContract.Client client;
 
     @BeforeEach
     void start(@TempDir Path folder) {
-        fixture = new FaceFixture(folder);
+        fixture = new EtcdFixture(folder);
         client = fixture.client();
     }
 
@@ -282,7 +282,7 @@ class ServicesTest {
     @Test
     void more_snapshots_at_a_time_than_allowed_are_refused(@TempDir Path folder) {
         EtcdLimits one = new EtcdLimits(1 << 20, 1 << 20, 1 << 20, 1_000, 1_000, 10, 10, 1 << 10, 8, 1, 1);
-        try (FaceFixture strict = new FaceFixture(folder, FaceFixture.CONFIG.with(one))) {
+        try (EtcdFixture strict = new EtcdFixture(folder, EtcdFixture.CONFIG.with(one))) {
             Random random = new Random(1);
             for (int i = 0; i < 8; i++) {
                 byte[] value = new byte[900_000];

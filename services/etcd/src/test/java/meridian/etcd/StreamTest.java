@@ -46,8 +46,8 @@ class StreamTest {
     @BeforeEach
     void start() {
         etcdServer = EtcdServer.start(
-                FaceFixture.CONFIG.with(FaceFixture.impatient()), "test", store, FaceFixture.coordination(store));
-        channel = FaceFixture.channelTo(etcdServer);
+                EtcdFixture.CONFIG.with(EtcdFixture.impatient()), "test", store, EtcdFixture.coordination(store));
+        channel = EtcdFixture.channelTo(etcdServer);
         store.answerReads(CompletableFuture.completedFuture(
                 new Reply.Done<>(new Result.Read(List.of(), 0, false), new Reply.Header(1, 1))));
     }

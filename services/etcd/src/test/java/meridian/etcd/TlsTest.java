@@ -100,7 +100,7 @@ class TlsTest {
     @Test
     void clients_talk_over_tls() throws Exception {
         TlsFiles tls = new TlsFiles(node.certificate(), node.key(), Optional.empty());
-        try (EtcdServer etcdServer = EtcdServer.start(config(tls), "test", store, FaceFixture.coordination(store))) {
+        try (EtcdServer etcdServer = EtcdServer.start(config(tls), "test", store, EtcdFixture.coordination(store))) {
             ChannelCredentials trusting = TlsChannelCredentials.newBuilder()
                     .trustManager(client.authority().toFile())
                     .build();
@@ -118,7 +118,7 @@ class TlsTest {
         assumeThat(elsewhere).as("an address that is not loopback").isPresent();
         TlsFiles tls = new TlsFiles(node.certificate(), node.key(), Optional.empty());
         EtcdConfig everywhere = config(new Address("0.0.0.0", 0), tls);
-        try (EtcdServer etcdServer = EtcdServer.start(everywhere, "test", store, FaceFixture.coordination(store))) {
+        try (EtcdServer etcdServer = EtcdServer.start(everywhere, "test", store, EtcdFixture.coordination(store))) {
             ChannelCredentials trusting = TlsChannelCredentials.newBuilder()
                     .trustManager(client.authority().toFile())
                     .build();
@@ -132,7 +132,7 @@ class TlsTest {
     @Test
     void only_clients_with_a_certificate_are_served_if_it_is_so_configured() throws Exception {
         TlsFiles tls = new TlsFiles(node.certificate(), node.key(), Optional.of(node.authority()));
-        try (EtcdServer etcdServer = EtcdServer.start(config(tls), "test", store, FaceFixture.coordination(store))) {
+        try (EtcdServer etcdServer = EtcdServer.start(config(tls), "test", store, EtcdFixture.coordination(store))) {
             TlsChannelCredentials.Builder trusting = TlsChannelCredentials.newBuilder()
                     .trustManager(client.authority().toFile());
             assertThat(request(etcdServer, trusting.build())).isEqualTo(Code.UNAVAILABLE);
@@ -153,7 +153,7 @@ class TlsTest {
                 config(tls),
                 "test",
                 store,
-                FaceFixture.coordination(store),
+                EtcdFixture.coordination(store),
                 RequestObserver.NONE,
                 trail::add)) {
             ChannelCredentials trusting = TlsChannelCredentials.newBuilder()
@@ -170,7 +170,7 @@ class TlsTest {
     @Test
     void json_uses_the_same_port_and_client_certificates() throws Exception {
         TlsFiles tls = new TlsFiles(node.certificate(), node.key(), Optional.of(node.authority()));
-        try (EtcdServer etcdServer = EtcdServer.start(config(tls), "test", store, FaceFixture.coordination(store))) {
+        try (EtcdServer etcdServer = EtcdServer.start(config(tls), "test", store, EtcdFixture.coordination(store))) {
             AdvancedTlsX509KeyManager key = new AdvancedTlsX509KeyManager();
             key.updateIdentityCredentials(
                     client.certificate().toFile(), client.key().toFile());
@@ -203,7 +203,7 @@ class TlsTest {
     void certificates_are_read_again_when_they_change() throws Exception {
         TlsFiles tls = new TlsFiles(node.certificate(), node.key(), Optional.of(node.authority()));
         ChannelCredentials old = credentials();
-        try (EtcdServer etcdServer = EtcdServer.start(config(tls), "test", store, FaceFixture.coordination(store))) {
+        try (EtcdServer etcdServer = EtcdServer.start(config(tls), "test", store, EtcdFixture.coordination(store))) {
             assertThat(request(etcdServer, old)).isEqualTo(Code.OK);
             issue();
             ChannelCredentials fresh = credentials();
@@ -245,7 +245,7 @@ class TlsTest {
     @Test
     void files_that_do_not_belong_together_are_named() {
         TlsFiles tls = new TlsFiles(node.certificate(), folder.resolve("absent.key"), Optional.empty());
-        assertThatThrownBy(() -> EtcdServer.start(config(tls), "test", store, FaceFixture.coordination(store)))
+        assertThatThrownBy(() -> EtcdServer.start(config(tls), "test", store, EtcdFixture.coordination(store)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("client.tls")
                 .hasMessageContaining("absent.key");
@@ -266,10 +266,10 @@ class TlsTest {
     @Test
     void a_port_that_is_taken_is_named() {
         EtcdConfig any = EtcdConfig.of(LOOPBACK);
-        try (EtcdServer first = EtcdServer.start(any, "test", store, FaceFixture.coordination(store))) {
+        try (EtcdServer first = EtcdServer.start(any, "test", store, EtcdFixture.coordination(store))) {
             Address taken = new Address("127.0.0.1", first.port());
             assertThatThrownBy(() ->
-                            EtcdServer.start(EtcdConfig.of(taken), "test", store, FaceFixture.coordination(store)))
+                            EtcdServer.start(EtcdConfig.of(taken), "test", store, EtcdFixture.coordination(store)))
                     .hasMessageContaining(taken.toString())
                     .hasMessageContaining("client.listen");
         }

@@ -23,7 +23,7 @@ record PtpSource(TrueTime time, Optional<Duration> accuracy) implements Measurem
 
     @Override
     public void follows(Announce master) {
-        log.info("PTP follows the clock {}, whose time comes from {}", master.sender(), master.grandmasterText());
+        log.info("PTP is following the clock {} with grandmaster {}", master.sender(), master.grandmasterText());
         time.ptp().ifPresent(source -> time.forget(source));
     }
 

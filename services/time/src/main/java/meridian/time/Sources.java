@@ -133,18 +133,18 @@ final class Sources {
     String agreement(TimeInterval truth) {
         long responding = responding(truth.tick());
         return responding == 1
-                ? "the one " + noun() + " that answers is believed"
-                : agreeing(truth).size() + " of " + responding + " " + noun() + "s that answer agree";
+                ? "1 of 1 responding " + noun() + "s"
+                : agreeing(truth).size() + " of " + responding + " responding " + noun() + "s agree";
     }
 
     String disagreement(long tick) {
         long responding = responding(tick);
         if (responding == 0) {
-            return "no " + noun() + " answers";
+            return "no " + noun() + " responds";
         }
         return responding < quorum
-                ? "only " + responding + " of the " + quorum + " servers that have to agree answer"
-                : "of " + responding + " " + noun() + "s that answer too few agree";
+                ? "only " + responding + " of the " + quorum + " required servers respond"
+                : "too few of " + responding + " responding " + noun() + "s agree";
     }
 
     private long responding(long tick) {

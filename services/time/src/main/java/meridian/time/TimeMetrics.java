@@ -19,7 +19,7 @@ final class TimeMetrics {
                         now -> now.now().bound().map(TimeMetrics::seconds).orElse(Double.NaN))
                 .gauge(
                         "meridian.time.synchronised",
-                        "1 while servers agree on the time",
+                        "1 while the time sources agree",
                         now -> now.now().state() == Now.State.SYNCHRONISED ? 1 : 0)
                 .gauge(
                         "meridian.time.sources",

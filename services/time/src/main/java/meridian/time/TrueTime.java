@@ -106,7 +106,7 @@ public final class TrueTime {
         }
         StampClock.Reading reading = clocks.read();
         double seconds = (reading.distance() - known.reading().distance()) / 1e9;
-        String reason = String.format("the machine slept, or its clock was set: it moved by %+.3f s", seconds);
+        String reason = String.format("the machine was suspended, or its clock was stepped by %+.3f s", seconds);
         log.atLevel(known.truth() == null ? Level.INFO : Level.WARN)
                 .log("The time is unknown until a server or a majority of nodes provides it: {}", reason);
         sources.forget();

@@ -32,7 +32,7 @@ class ClockDisciplineTest {
     }
 
     @Test
-    void far_behind_it_steps_and_far_ahead_it_waits() {
+    void the_clock_steps_forward_when_far_behind_and_holds_when_far_ahead() {
         ClockDiscipline behind = ClockDiscipline.from(0, 0)
                 .steered(new TimeInterval(0, 3_600 * SECOND, 3_601 * SECOND), 3_600 * SECOND, 0);
         assertThat(behind.at(0)).isEqualTo(3_600 * SECOND);

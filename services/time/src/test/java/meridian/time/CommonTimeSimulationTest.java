@@ -85,7 +85,7 @@ class CommonTimeSimulationTest {
             world.setClock(Duration.ofNanos(world.truth() + off - wall));
         }
 
-        /** Not to where a wrong one is: together the two could be most nodes. */
+        /** Not to the time of a falseticker: together the two could form a majority. */
         void setClock() {
             long wall = world.clock().unixNanos();
             long moved;

@@ -24,7 +24,7 @@ class CommonTimeTest {
     }
 
     @Test
-    void most_of_all_nodes_have_to_agree() {
+    void a_majority_of_all_nodes_must_agree() {
         common.met(Set.of(N2, N3));
         common.received(clock(N2, 0, 100));
         CommonTime.Agreement agreement = common.agreed(own(0, 0)).orElseThrow();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Two ports of PTP on this machine's loopback, over real sockets. */
+/** Two PTP ports on loopback, over real sockets. */
 @Execution(ExecutionMode.CONCURRENT)
 class PtpLinkTest {
     private static final int EVENTS = 21319;
@@ -101,7 +101,7 @@ class PtpLinkTest {
         return World.withPtp(requesting, new TimeConfig.Ptp(card, settings, Optional.empty()));
     }
 
-    /** A server that says what the machine's clock does. */
+    /** A server that reports the system clock. */
     private static void respond(TrueTime time) {
         long requested = Machine.ticker().nanos();
         long reported = Machine.clock().unixNanos();

@@ -46,7 +46,7 @@ class PtpSimulationTest {
 
     @Test
     @Tag("long")
-    void machines_that_come_and_go_and_sleep() {
+    void machines_that_join_leave_and_suspend() {
         Property.forAll(WORLDS, PtpSimulationTest::world, world -> {
             for (int i = 0; i < 20; i++) {
                 world.live(world.randomness.between(Duration.ZERO, Duration.ofSeconds(10)));
@@ -70,7 +70,7 @@ class PtpSimulationTest {
         return world;
     }
 
-    /** Clocks get better as they hear more of their servers, and change places a few times until they know enough. */
+    /** Clock quality improves with more samples, so the master changes a few times before it settles. */
     private static void settle(PtpWorld world) {
         world.loss = 0;
         world.live(CALM);

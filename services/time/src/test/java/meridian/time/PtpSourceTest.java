@@ -44,7 +44,7 @@ class PtpSourceTest {
         TimeStatus.SourceStatus status = status().sources().getFirst();
         assertThat(status.server()).isEqualTo("ptp eth0");
         assertThat(status.mark()).isEqualTo(TimeStatus.Mark.CHOSEN);
-        assertThat(status().reason()).isEqualTo("the one source that answers is believed");
+        assertThat(status().reason()).isEqualTo("1 of 1 responding sources");
     }
 
     @Test
@@ -72,7 +72,7 @@ class PtpSourceTest {
         report(WITHIN_A_MICROSECOND, 5 * SECOND + 2 * MILLI);
         long middle = time.now().earliest() / 2 + time.now().latest() / 2;
         assertThat(middle).isCloseTo(World.BEGIN + machine.tick + 5 * SECOND + 2 * MILLI, within(MILLI));
-        assertThat(status().reason()).isEqualTo("2 of 2 sources that answer agree");
+        assertThat(status().reason()).isEqualTo("2 of 2 responding sources agree");
     }
 
     @Test
@@ -86,11 +86,11 @@ class PtpSourceTest {
         assertThat(now.earliest())
                 .isBetween(World.BEGIN + machine.tick + 4 * SECOND, World.BEGIN + machine.tick + 6 * SECOND);
         assertThat(status().sources().getLast().mark()).isEqualTo(TimeStatus.Mark.LIES);
-        assertThat(status().reason()).isEqualTo("2 of 3 sources that answer agree");
+        assertThat(status().reason()).isEqualTo("2 of 3 responding sources agree");
     }
 
     @Test
-    void one_server_against_a_clock_leaves_the_time_unknown() {
+    void one_server_that_contradicts_a_ptp_clock_leaves_the_time_unknown() {
         time = time(1);
         port = port();
         report(WITHIN_A_MICROSECOND, 9 * SECOND);
@@ -108,7 +108,7 @@ class PtpSourceTest {
         assertThat(time.now().state()).isEqualTo(Now.State.HOLDOVER);
         respond(0, 5 * SECOND);
         assertThat(time.now().state()).isEqualTo(Now.State.SYNCHRONISED);
-        assertThat(status().reason()).isEqualTo("the one source that answers is believed");
+        assertThat(status().reason()).isEqualTo("1 of 1 responding sources");
     }
 
     private TimeStatus status() {
@@ -152,7 +152,7 @@ class PtpSourceTest {
                 time.servers().get(server), InetAddress.getLoopbackAddress(), new Reply.Response(exchange, false));
     }
 
-    /** Announces, Sync, Follow_Up, and the answer to what the port then asks; each way takes 50 µs. */
+    /** Sends Announce, Sync, Follow_Up, and the Delay_Resp to the port's request; each direction takes 50 µs. */
     private void report(int accuracy, long off) {
         machine.tick++;
         for (int i = 0; i < 2; i++) {
@@ -187,7 +187,7 @@ class PtpSourceTest {
         port.onMessage(ByteBuffer.wrap(packet), InetAddress.getLoopbackAddress(), new Stamp(machine.tick, 0, true));
     }
 
-    /** Whose two clocks run as the true time does. */
+    /** A machine whose two clocks have no drift. */
     private static final class Machine implements Clock, PtpTransport {
         private long tick = 1;
 
@@ -208,7 +208,7 @@ class PtpSourceTest {
 
         @Override
         public void send(byte[] packet, InetAddress to) {
-            // Nobody else is there.
+            // There are no other clocks.
         }
     }
 }

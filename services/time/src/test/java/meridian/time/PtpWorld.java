@@ -82,7 +82,7 @@ final class PtpWorld {
 
     private record Event(long at, Runnable what) {}
 
-    /** With clocks that run a little wrong, and a port on the network. */
+    /** A machine with drifting clocks and a PTP port. */
     final class Machine implements PtpTransport {
         private final double drift = DRIFT_MAX * (2 * randomness.nextDouble() - 1);
         private final long tickAtBegin = randomness.between(0, 1_000_000_000_000L);
@@ -118,7 +118,7 @@ final class PtpWorld {
                     tick());
         }
 
-        /** One by one the first two are asked, who are the ones that may know the time. */
+        /** Unicast requests go to the first two machines, which are the possible masters. */
         private PtpSettings settings(int number, boolean transmits) {
             List<InetAddress> masters = reach == Reach.ALL
                     ? List.of()
@@ -198,7 +198,7 @@ final class PtpWorld {
             }
         }
 
-        /** Stamps are wrong by no more than they say, or too early for what leaves, or too late for what comes. */
+        /** Timestamps are within their stated error, or early for sent packets, or late for received ones. */
         private Stamp stamp(int direction) {
             long error = kernelStamps ? 1_000 : 0;
             long off = kernelStamps ? randomness.between(-error, error) : direction * randomness.between(0, 200_000);

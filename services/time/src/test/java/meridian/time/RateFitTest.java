@@ -61,7 +61,7 @@ class RateFitTest {
         }
     }
 
-    /** A span around where a clock of this rate has the true time, its middle a little off. */
+    /** An interval around the true time of a clock with this rate, slightly off centre. */
     private TimeInterval noisy(long tick, double rate, long noise) {
         long middle = tick + Math.round(tick * rate) + (noise == 0 ? 0 : randomness.between(-noise, noise));
         return new TimeInterval(tick, middle - 200_000, middle + 200_000);

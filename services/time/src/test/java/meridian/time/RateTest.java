@@ -32,7 +32,7 @@ class RateTest {
     }
 
     @Test
-    void after_a_long_while_nothing_is_known_of_the_rate() {
+    void the_rate_estimate_expires() {
         Rate rate = Rate.between(span(0), span(20 * SECOND));
         TimeInterval now = span(20 * SECOND);
         long later = 20_000 * SECOND;

@@ -36,14 +36,14 @@ class SelectionTest {
     }
 
     @Test
-    void fewer_than_asked_for_are_too_few() {
+    void fewer_sources_than_required_do_not_agree() {
         assertThat(Selection.agreed(List.of(span(0, 10)), 1)).contains(span(0, 10));
         assertThat(Selection.agreed(List.of(span(0, 10)), 2)).isEmpty();
         assertThat(Selection.agreed(List.of(span(0, 10), span(5, 20)), 2)).contains(span(5, 10));
     }
 
     @Test
-    void spans_that_only_touch_agree() {
+    void adjacent_intervals_agree() {
         assertThat(Selection.agreed(List.of(span(0, 10), span(10, 20)), 1)).contains(span(10, 10));
     }
 

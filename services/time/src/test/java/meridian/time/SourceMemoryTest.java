@@ -10,7 +10,7 @@ class SourceMemoryTest {
     private final SourceMemory memory = new SourceMemory();
 
     @Test
-    void a_quick_answer_is_worth_more_than_later_slow_ones() {
+    void a_sample_with_low_delay_is_preferred_to_later_ones_with_high_delay() {
         memory.add(exchange(0, 1_000, 0));
         memory.add(exchange(SECOND, 50_000_000, 20_000_000));
         long width = memory.span().orElseThrow().width();
@@ -28,7 +28,7 @@ class SourceMemoryTest {
     }
 
     @Test
-    void jitter_is_how_much_answers_differ() {
+    void jitter_is_the_variation_of_the_samples() {
         memory.add(exchange(0, 1_000, 0));
         memory.add(exchange(SECOND, 100_000, 40_000));
         memory.add(exchange(2 * SECOND, 1_000, 0));
@@ -44,7 +44,7 @@ class SourceMemoryTest {
         assertThat(memory.leastDelay()).isEmpty();
     }
 
-    /** With a server whose clock shows the tick, and so much more. */
+    /** A sample from a server whose clock is ahead of the ticker by the offset. */
     private static Exchange exchange(long tick, long delay, long ahead) {
         Exchange.Upstream exact = new Exchange.Upstream(1, Leap.NONE, 0, 0, -30, 0);
         long responded = tick + delay / 2 + ahead;

@@ -9,7 +9,7 @@ class TimeIntervalTest {
     private static final long PPM_50 = 50_000;
 
     @Test
-    void it_grows_by_what_the_clock_may_drift() {
+    void the_interval_grows_by_the_maximum_drift() {
         TimeInterval later = new TimeInterval(0, 100, 200).at(SECOND);
         assertThat(later).isEqualTo(new TimeInterval(SECOND, 100 + SECOND - PPM_50, 200 + SECOND + PPM_50));
     }

@@ -50,7 +50,7 @@ class TimekeeperTest {
             assertThat(now.bound().orElseThrow()).isLessThan(Duration.ofSeconds(1));
             assertThat(Duration.ofNanos(hourAhead - keeper.clock().unixNanos()).abs())
                     .isLessThan(Duration.ofSeconds(10));
-            assertThat(status.reason()).isEqualTo("the one server that answers is believed");
+            assertThat(status.reason()).isEqualTo("1 of 1 responding servers");
             TimeStatus.SourceStatus source = status.sources().getFirst();
             assertThat(source.mark()).isEqualTo(TimeStatus.Mark.CHOSEN);
             assertThat(source.stratum()).isEqualTo(1);
@@ -104,7 +104,7 @@ class TimekeeperTest {
                         open(config(List.of(liar.address(), one.address(), other.address()), Optional.empty()))) {
             TimeStatus status =
                     await(keeper, known -> known.sources().getFirst().mark() == TimeStatus.Mark.LIES);
-            assertThat(status.reason()).isEqualTo("2 of 3 servers that answer agree");
+            assertThat(status.reason()).isEqualTo("2 of 3 responding servers agree");
             assertThat(keeper.now().earliest())
                     .isLessThanOrEqualTo(Machine.clock().unixNanos());
         }
@@ -223,7 +223,7 @@ class TimekeeperTest {
             await(keeper, TimekeeperTest::isSynchronised);
             TimeStatus status = await(keeper, known -> !isSynchronised(known));
             assertThat(status.now().state()).isEqualTo(Now.State.HOLDOVER);
-            assertThat(status.reason()).isEqualTo("no server answers");
+            assertThat(status.reason()).isEqualTo("no server responds");
         }
     }
 

@@ -47,7 +47,7 @@ class TrueTimeSimulationTest {
     }
 
     @Test
-    void a_rate_that_is_measured_on_a_machine_that_sleeps_too_shortly_to_be_noticed() {
+    void a_measured_rate_on_a_machine_with_undetectably_short_suspends() {
         Property.forAll(WORLDS, TrueTimeSimulationTest::nearServer, world -> {
             World.Watch watch = new World.Watch(world);
             for (int i = 0; i < 8; i++) {

@@ -52,7 +52,7 @@ class TrueTimeThreadsTest {
         return reads;
     }
 
-    /** To and fro by so much that the clock hurries one time and waits the next. */
+    /** Alternating offsets, so that the clock slews forward and holds in turn. */
     private void steer(int number) {
         long tick = Machine.ticker().nanos();
         long reported = Machine.clock().unixNanos() + (number % 2 == 0 ? APART : -APART);

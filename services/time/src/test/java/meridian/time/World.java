@@ -28,7 +28,7 @@ public final class World {
 
     private static final double DRIFT_MAX = 49e-6;
 
-    /** By how much a quartz that nobody steers changes its rate in a nanosecond. */
+    /** The frequency wander of an undisciplined oscillator, per nanosecond. */
     private static final double WANDER_MAX = 0.019e-15;
 
     private static final long POLL = 16;
@@ -81,13 +81,13 @@ public final class World {
         }
     }
 
-    /** For a machine that asks one server. */
+    /** For a machine with one server. */
     public static TimeConfig askingOne() {
         return TimeConfig.requesting(
                 List.of(TimeConfig.Server.parse("192.0.2.1")), TimeConfig.off().polling());
     }
 
-    /** The same, on a network of PTP. */
+    /** The same, on a PTP network. */
     static TimeConfig withPtp(TimeConfig requesting, TimeConfig.Ptp ptp) {
         return new TimeConfig(
                 requesting.servers(),
@@ -99,7 +99,7 @@ public final class World {
                 requesting.serving());
     }
 
-    /** Servers of which a minority lies. */
+    /** Servers of which a minority are falsetickers. */
     static List<Server> servers(SeededRandomness randomness, int count) {
         List<Server> servers = new ArrayList<>();
         int liars = randomness.nextInt((count - 1) / 2 + 1);
@@ -127,12 +127,12 @@ public final class World {
         return () -> (long) tick;
     }
 
-    /** What clocks that are right show: they leap. */
+    /** The reading of a correct clock, including leap seconds. */
     long truth() {
         return truth - (truth >= leapAt ? leapt : 0);
     }
 
-    /** At the end of the day there is a second more, which clocks show twice, or one less. */
+    /** At the end of the day a leap second is inserted, which repeats a second, or deleted. */
     void announce(Leap leap) {
         long day = Duration.ofDays(1).toNanos();
         announced = leap;
@@ -166,7 +166,7 @@ public final class World {
         wallAhead += by.toNanos();
     }
 
-    /** At once where somebody steers the clock, else slowly. */
+    /** Immediately if the clock is disciplined, else gradually. */
     void changeDrift() {
         driftLater = someDrift();
         drift = isSteered ? driftLater : drift;
@@ -286,12 +286,14 @@ public final class World {
         }
     }
 
-    /** Answers with its time, which is {@code off} the true one, where it says that it is off by no more than {@code dispersion}. */
+    /**
+     * A server whose time is {@code off} from the true time, and which claims an error of at most {@code dispersion}.
+     */
     static final class Server {
         private long off;
         private final long dispersion;
 
-        /** How long a packet takes one way, at least. */
+        /** The minimum one-way delay. */
         private final long wayLeast;
 
         private final long jitter;
@@ -314,13 +316,13 @@ public final class World {
             return on(randomness.between(-dispersion, dispersion), dispersion, randomness);
         }
 
-        /** On the next machine, and as wrong as it says. */
+        /** A server on the local network, with the error that it claims. */
         static Server near(SeededRandomness randomness) {
             long dispersion = randomness.between(1_000, 5_000);
             return new Server(randomness.chance(0.5) ? dispersion : -dispersion, dispersion, 1_000, 20_000, 0.1, true);
         }
 
-        /** Somewhere in the same country, and a good one. */
+        /** An accurate server in the same country. */
         static Server distant(SeededRandomness randomness) {
             long off = randomness.between(-300_000, 300_000);
             return new Server(off, 500_000, randomness.between(2_000_000, 8_000_000), 1_000_000, 0.01, true);

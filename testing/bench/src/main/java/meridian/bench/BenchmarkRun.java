@@ -89,7 +89,7 @@ final class BenchmarkRun {
             if (!warm) {
                 awaitStart(contender, round, stay);
             }
-            samples.addAll(new Turn(plan, contender, stay.running(), round, warm, progress, ticker).measure());
+            samples.addAll(new SystemRound(plan, contender, stay.running(), round, warm, progress, ticker).measure());
         } catch (BenchFailure e) {
             Folders.copyLogs(stay.folder(), plan.logFolder());
             progress.print("The logs of the nodes are kept in %s", plan.logFolder());

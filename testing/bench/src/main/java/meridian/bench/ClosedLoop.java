@@ -78,7 +78,7 @@ public final class ClosedLoop implements AutoCloseable {
         open = false;
         try {
             if (!unfinished.await(LAST_RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                throw new BenchFailure(unfinished.getCount() + " clients got no answer within "
+                throw new BenchFailure(unfinished.getCount() + " clients got no response within "
                         + LAST_RESPONSE_TIMEOUT.toSeconds() + " s: see the logs of the nodes.");
             }
         } catch (InterruptedException e) {

@@ -26,7 +26,7 @@ public final class FirstWrite {
         while (problem.isPresent()) {
             if (ticker.since(begun).compareTo(WAIT_MAX) > 0) {
                 throw new BenchFailure("No write succeeded at " + requested + " within " + WAIT_MAX.toSeconds()
-                        + " s; the last answer was: " + problem.get());
+                        + " s; the last response was: " + problem.get());
             }
             running.requireAlive();
             LockSupport.parkNanos(PAUSE.toNanos());

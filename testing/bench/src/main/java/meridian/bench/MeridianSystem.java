@@ -134,7 +134,7 @@ public final class MeridianSystem implements SystemUnderTest {
                     .map(endpoint -> processId(nodes, endpoint))
                     .toList();
         } catch (JsonProcessingException e) {
-            throw new BenchFailure("meridian status did not answer in JSON: " + status, e);
+            throw new BenchFailure("meridian status did not print JSON: " + status, e);
         }
     }
 

@@ -26,7 +26,7 @@ public final class RunOptions {
     @Option(
             names = "--rounds",
             defaultValue = "3",
-            description = "how many turns each system gets (default: ${DEFAULT-VALUE})")
+            description = "number of rounds per system (default: ${DEFAULT-VALUE})")
     private int rounds;
 
     @Option(
@@ -53,7 +53,7 @@ public final class RunOptions {
             description = "the nodes that clients use: leader or all (default: all)")
     private Target target = Target.ALL;
 
-    @Option(names = "--only", split = ",", description = "take these measures only")
+    @Option(names = "--only", split = ",", description = "run only these workloads")
     private List<String> only = List.of();
 
     @Option(names = "--against", split = ",", description = "compare with these systems only (default: all)")
@@ -77,10 +77,10 @@ public final class RunOptions {
     @Option(
             names = "--work",
             defaultValue = "${sys:java.io.tmpdir}",
-            description = "where the data of the nodes goes (default: ${DEFAULT-VALUE})")
+            description = "data folder of the nodes (default: ${DEFAULT-VALUE})")
     private Path work = Path.of("");
 
-    @Option(names = "--report", description = "where the report goes (default: a new folder in testing/bench/target)")
+    @Option(names = "--report", description = "report folder (default: a new folder in testing/bench/target)")
     private Path report = Path.of("");
 
     Schedule schedule() {

@@ -28,9 +28,7 @@ public interface Suite {
 
     /** For the report: the arrival process, which determines what the latencies mean. */
     default String arrivals() {
-        return "Latencies come from a closed loop: every client waits for its answer before it asks again, so a stall is"
-                + " seen once per client and not by requests that were never sent (coordinated omission); they compare"
-                + " the systems and promise nothing to an open world.";
+        return "Latencies come from a closed loop: every client waits for a response before it sends the next request, so a stall is seen once per client and not by requests that were never sent (coordinated omission). They compare the systems and do not predict latencies under open-loop load.";
     }
 
     /**

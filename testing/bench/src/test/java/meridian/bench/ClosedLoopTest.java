@@ -41,7 +41,7 @@ class ClosedLoopTest {
     }
 
     @Test
-    void clients_are_spread_over_all_endpoints_and_write_values_of_the_size_asked_for() {
+    void clients_are_spread_over_all_endpoints_and_write_values_of_the_requested_size() {
         Window window = run(Kind.PUT, 8, 200, first.address(), second.address());
 
         assertThat(first.requests.get()).isPositive();
@@ -90,7 +90,7 @@ class ClosedLoopTest {
         Window window = run(Kind.SERIALIZABLE_GET, 1, 2, first.address());
 
         assertThat(window.operations()).isZero();
-        assertThat(window.errors()).containsOnlyKeys("a key that was written before is missing or cut short");
+        assertThat(window.errors()).containsOnlyKeys("a previously written key is missing or truncated");
     }
 
     @Test
@@ -128,7 +128,7 @@ class ClosedLoopTest {
     }
 
     @Test
-    void a_load_repeats_a_refused_batch_and_says_so() {
+    void a_load_retries_a_refused_batch_and_reports_it() {
         first.refusals.set(2);
 
         Load.Outcome written = load(first, 300).write();

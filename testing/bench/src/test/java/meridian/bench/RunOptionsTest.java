@@ -43,7 +43,7 @@ class RunOptionsTest {
     }
 
     @Test
-    void an_unknown_name_is_answered_with_the_known_ones() {
+    void an_unknown_name_is_refused_with_the_known_ones() {
         assertThatThrownBy(() -> parsed("--only", "pus").measuresOf(List.of("puts", "gets")))
                 .isInstanceOf(BenchFailure.class)
                 .hasMessage("--only: there is no pus; there are puts, gets.");

@@ -138,7 +138,7 @@ final class AttackRun implements AutoCloseable {
             problems.add(attack.word() + " made the nodes write " + (logBytes - before) + " bytes to their logs");
         }
         if (!isFirstDeedKnown()) {
-            problems.add(attack.word() + " took from the audit log who made the first user");
+            problems.add(attack.word() + " evicted the creation of the first user from the audit log");
         }
         return problems;
     }

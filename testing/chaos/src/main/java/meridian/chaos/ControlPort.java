@@ -67,7 +67,7 @@ final class ControlPort {
                         .timeout(ORDER_MAX)
                         .POST(BodyPublishers.ofString(order.toString()))
                         .build())
-                .orElseThrow(() -> new ChaosFailure("The node behind " + address + " does not answer."));
+                .orElseThrow(() -> new ChaosFailure("The node behind " + address + " does not respond."));
         if (response.statusCode() / 100 != OK / 100) {
             throw new ChaosFailure("The node behind " + address + " does not take " + order + ": "
                     + response.statusCode() + " " + response.body());

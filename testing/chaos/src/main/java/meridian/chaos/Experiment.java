@@ -44,7 +44,7 @@ record Experiment(String name, long seed, int nodes, String settings, Set<Mechan
             throw new ChaosFailure(
                     name + " failed: "
                             + Optional.ofNullable(failure.getMessage()).orElse(failure.toString())
-                            + "\nWhat is left of it: " + folder + "\nTo replay: " + replay,
+                            + "\nIts files are in " + folder + "\nTo replay: " + replay,
                     failure);
         }
         Folders.delete(folder);

@@ -52,7 +52,7 @@ public record FaultContext(ProcessCluster cluster, List<Workload> workloads, See
 
     /** Returns a description once a write succeeds on one of these. */
     public String awaitWrite(List<NodeProcess> among) {
-        return "a write went through after " + Outage.measure(among).toMillis() + " ms";
+        return "a write succeeded after " + Outage.measure(among).toMillis() + " ms";
     }
 
     /** Starts reads that are in flight to a node when a fault hits it. */

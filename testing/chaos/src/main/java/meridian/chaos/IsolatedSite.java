@@ -44,8 +44,8 @@ final class IsolatedSite implements Site {
     }
 
     @Override
-    public List<Place> places(int count, Path parent) {
-        List<Place> places = new ArrayList<>();
+    public List<NodeLayout> places(int count, Path parent) {
+        List<NodeLayout> places = new ArrayList<>();
         for (int i = 1; i <= count; i++) {
             places.add(place(new NodeId("n" + i), parent));
         }
@@ -53,22 +53,22 @@ final class IsolatedSite implements Site {
         return List.copyOf(places);
     }
 
-    private Place place(NodeId node, Path parent) {
+    private NodeLayout place(NodeId node, Path parent) {
         Path own = parent.resolve(node.name());
-        IsolatedHost host = hosts.add(node.name(), Place.disk(own));
+        IsolatedHost host = hosts.add(node.name(), NodeLayout.disk(own));
         byNode.put(node, host);
-        return new Place(
+        return new NodeLayout(
                 node,
                 new Address(host.address(), CLIENT_PORT),
                 new Address(host.address(), PEER_PORT),
                 new Address(host.address(), METRICS_PORT),
-                Place.declaredPorts(port -> new Address(host.address(), port.usual())),
+                NodeLayout.declaredPorts(port -> new Address(host.address(), port.usual())),
                 Optional.of(folder.resolve("certs")),
                 own);
     }
 
     /** Nodes that are not on loopback talk to each other by TLS only. */
-    private void certify(List<Place> places) {
+    private void certify(List<NodeLayout> places) {
         List<String> line = new ArrayList<>(List.of("cert", "init", "--data", folder.toString(), "--nodes"));
         line.add(places.stream().map(place -> place.id().name()).collect(Collectors.joining(",")));
         line.add("--hosts");
@@ -77,7 +77,7 @@ final class IsolatedSite implements Site {
     }
 
     @Override
-    public IsolatedHost host(Place place) {
+    public IsolatedHost host(NodeLayout place) {
         return Optional.ofNullable(byNode.get(place.id()))
                 .orElseThrow(() -> new ChaosFailure("There is no host for " + place.id()));
     }
@@ -89,16 +89,16 @@ final class IsolatedSite implements Site {
     }
 
     @Override
-    public List<String> command(Place place, List<String> node) {
+    public List<String> command(NodeLayout place, List<String> node) {
         return host(place).command(node);
     }
 
     @Override
-    public String peerSettings(Place place) {
+    public String peerSettings(NodeLayout place) {
         return tls(place, certificate("nodes-authority.crt"));
     }
 
-    private String tls(Place place, Path authorities) {
+    private String tls(NodeLayout place, Path authorities) {
         return "  tls: {certificate: '%s', key: '%s', authorities: '%s'}\n"
                 .formatted(certificate(place.id() + ".crt"), certificate(place.id() + ".key"), authorities);
     }
@@ -114,7 +114,7 @@ final class IsolatedSite implements Site {
     }
 
     @Override
-    public void wipe(Place place) {
+    public void wipe(NodeLayout place) {
         host(place).disk().replace();
     }
 

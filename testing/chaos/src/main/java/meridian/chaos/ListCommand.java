@@ -11,7 +11,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 
 /** Lists the available faults and workloads. */
-@Command(name = "list", description = "Lists the faults and the workloads, and what is missing here.")
+@Command(name = "list", description = "Lists the faults and the workloads, and which of them this machine cannot run.")
 final class ListCommand implements Callable<Integer> {
     private static final String LINE = "  %-18s %-18s %6s  %s%n";
 

@@ -11,17 +11,17 @@ import meridian.chaos.host.Network;
 /** This machine without isolation: ports on loopback, folders on its disk. */
 record Loopback() implements Site {
     @Override
-    public List<Place> places(int count, Path folder) {
-        return Place.find(count, folder);
+    public List<NodeLayout> places(int count, Path folder) {
+        return NodeLayout.find(count, folder);
     }
 
     @Override
-    public List<String> command(Place place, List<String> node) {
+    public List<String> command(NodeLayout place, List<String> node) {
         return node;
     }
 
     @Override
-    public String peerSettings(Place place) {
+    public String peerSettings(NodeLayout place) {
         return "";
     }
 
@@ -31,7 +31,7 @@ record Loopback() implements Site {
     }
 
     @Override
-    public IsolatedHost host(Place place) {
+    public IsolatedHost host(NodeLayout place) {
         throw new ChaosFailure(place.id() + " has no host of its own: all nodes are on this machine");
     }
 
@@ -41,7 +41,7 @@ record Loopback() implements Site {
     }
 
     @Override
-    public void wipe(Place place) {
+    public void wipe(NodeLayout place) {
         Folders.delete(place.data());
     }
 

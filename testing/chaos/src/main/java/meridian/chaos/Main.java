@@ -38,8 +38,8 @@ import picocli.CommandLine.Option;
             "                                        some faults, some clients",
             "  meridian chaos --workload log         Kafka producers and consumers",
             "  meridian chaos list                   the available faults and workloads",
-            "  meridian chaos failover               how long it takes to replace a killed leader",
-            "  meridian chaos strangers              attacks without a login, beside ordinary clients"
+            " meridian chaos failover               failover time after the leader is killed",
+            "  meridian chaos attacks                attacks without a login, beside ordinary clients"
         })
 public final class Main implements Callable<Integer> {
     private static final List<Integer> SIZES = List.of(3, 5, 6);
@@ -78,7 +78,7 @@ public final class Main implements Callable<Integer> {
     @Option(
             names = "--report",
             paramLabel = "FOLDER",
-            description = "Where the report goes (default: below testing/chaos/target/reports).")
+            description = "Report folder (default: below testing/chaos/target/reports).")
     private @Nullable Path report;
 
     @Option(names = "--record", description = "Add the run's tables to docs/reliability.md.")
@@ -96,7 +96,7 @@ public final class Main implements Callable<Integer> {
     static int execute(PrintWriter out, PrintWriter errors, String... arguments) {
         CommandLine command = new CommandLine(new Main());
         command.addSubcommand(new FailoverBench());
-        command.addSubcommand(new StrangersCommand());
+        command.addSubcommand(new AttacksCommand());
         command.addSubcommand(new ListCommand(out));
         explainItself(command);
         command.getSubcommands().values().forEach(Main::explainItself);
@@ -156,7 +156,7 @@ public final class Main implements Callable<Integer> {
             return ChaosRun.defaultReport("chaos", chosen);
         }
         if (Folders.isInUse(report)) {
-            throw new ChaosFailure("--report " + report + ": there is something in it; name a folder that is empty");
+            throw new ChaosFailure("--report " + report + "is not empty; name an empty folder");
         }
         return report;
     }

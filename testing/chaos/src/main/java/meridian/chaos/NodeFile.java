@@ -30,7 +30,7 @@ final class NodeFile {
     private NodeFile() {}
 
     /** @param settings extra configuration, the same for all nodes */
-    static String write(String cluster, Place place, List<Place> all, Site site, String settings) {
+    static String write(String cluster, NodeLayout place, List<NodeLayout> all, Site site, String settings) {
         String members = all.stream()
                 .map(it -> "    - {id: %s, peer: '%s', client: 'http://%s', metrics: 'http://%s'}\n"
                         .formatted(it.id(), it.peer(), it.client(), it.metrics()))
@@ -66,7 +66,7 @@ final class NodeFile {
     }
 
     /** Adds the declared ports, and what the workloads need. */
-    private static String withComponents(Place place, String yaml) {
+    private static String withComponents(NodeLayout place, String yaml) {
         try {
             ObjectNode file = YAML.createObjectNode();
             for (WorkloadKind kind : WorkloadKind.values()) {
@@ -85,7 +85,7 @@ final class NodeFile {
         }
     }
 
-    private static void secure(ObjectNode tls, Path folder, Place place, PortSpec port) {
+    private static void secure(ObjectNode tls, Path folder, NodeLayout place, PortSpec port) {
         tls.put("certificate", folder.resolve(place.id() + ".crt").toString())
                 .put("key", folder.resolve(place.id() + ".key").toString());
         if (port.clientCertificates()) {

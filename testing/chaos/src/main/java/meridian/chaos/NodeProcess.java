@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
 public final class NodeProcess {
     private static final Duration EXIT_MAX = Duration.ofSeconds(30);
 
-    private final Place place;
+    private final NodeLayout place;
     private final Product product;
     private final Site site;
     private @Nullable Process process;
     private boolean paused;
     private boolean reported;
 
-    NodeProcess(Place place, Product product, Site site) {
+    NodeProcess(NodeLayout place, Product product, Site site) {
         this.place = place;
         this.product = product;
         this.site = site;
@@ -35,7 +35,7 @@ public final class NodeProcess {
         return place.id();
     }
 
-    public Place place() {
+    public NodeLayout place() {
         return place;
     }
 
@@ -68,8 +68,8 @@ public final class NodeProcess {
     /** Throws if the node exited without being stopped by us. */
     public synchronized void requireNoCrash() {
         if (process != null && !process.isAlive() && !reported) {
-            throw new ChaosFailure(
-                    id() + " ended by itself with code " + process.exitValue() + "; it said last: " + lastWords());
+            throw new ChaosFailure(id() + " exited unexpectedly with code " + process.exitValue()
+                    + "; its last output was: " + lastWords());
         }
     }
 

@@ -42,7 +42,7 @@ public final class Operator implements AutoCloseable {
     }
 
     /** Adds a learner, whether it is running yet or not. */
-    public void add(Place place) {
+    public void add(NodeLayout place) {
         String url = "http://" + place.peer();
         MemberAddRequest request = MemberAddRequest.newBuilder()
                 .addPeerURLs(url)

@@ -17,7 +17,7 @@ final class PreloadedData {
     private PreloadedData() {}
 
     /** About a megabyte of incompressible data per transaction. */
-    static void load(Place place, int transactions, SeededRandomness randomness) {
+    static void load(NodeLayout place, int transactions, SeededRandomness randomness) {
         try (StoreClient client = new StoreClient(place.endpoint())) {
             KVBlockingStub stub = KVGrpc.newBlockingStub(client.channel());
             for (int i = 0; i < transactions; i++) {

@@ -46,9 +46,9 @@ public final class ProcessCluster implements AutoCloseable {
         }
     }
 
-    private void prepare(List<Place> places, String settings) {
+    private void prepare(List<NodeLayout> places, String settings) {
         Product product = Product.installed();
-        for (Place place : places) {
+        for (NodeLayout place : places) {
             Folders.create(place.folder());
             Folders.write(place.configuration(), NodeFile.write("chaos", place, places, site, settings));
             NodeProcess node = new NodeProcess(place, product, site);
@@ -127,7 +127,7 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** The network between the nodes. Throws if it cannot drop packets. */
     public Network network() {
-        return site.network().orElseThrow(() -> new ChaosFailure("Packets arrive on this machine, whatever we do"));
+        return site.network().orElseThrow(() -> new ChaosFailure("Loopback traffic cannot be blocked"));
     }
 
     /** Where clients find the nodes. */
@@ -162,7 +162,7 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     private void awaitResponse(NodeProcess node) {
-        Await.until(node.id() + " answers on its metrics port", READY_MAX, () -> {
+        Await.until(node.id() + " responds on its metrics port", READY_MAX, () -> {
             node.requireNoCrash();
             return standing(node).isPresent();
         });

@@ -34,7 +34,7 @@ final class Recovery {
         for (Workload workload : workloads) {
             long before = workload.count().operations();
             Await.until(
-                    workload.name() + " gets on with its work",
+                    workload.name() + " makes progress",
                     PROGRESS_MAX,
                     () -> workload.count().operations() >= before + PROGRESS);
         }

@@ -70,7 +70,7 @@ final class Round {
         try (AvailabilityProbe _ = new AvailabilityProbe(cluster.endpoints(), timeline)) {
             findings.add(Finding.of("every fault was healed", () -> torment(workloads)));
             findings.add(Finding.of(
-                    "all was well again in time", () -> new Recovery(cluster, workloads, timeline).require()));
+                    "the cluster recovered in time", () -> new Recovery(cluster, workloads, timeline).require()));
         }
         if (findings.stream().allMatch(Finding::isGood)) {
             workloads.forEach(Workload::stop);

@@ -20,25 +20,25 @@ sealed interface Site extends AutoCloseable permits Loopback, IsolatedSite {
     }
 
     /** Empty places for this many nodes. */
-    List<Place> places(int count, Path folder);
+    List<NodeLayout> places(int count, Path folder);
 
     /** The command that starts a node at a place; called for each start. */
-    List<String> command(Place place, List<String> node);
+    List<String> command(NodeLayout place, List<String> node);
 
     /** Extra configuration lines for the peer port. */
-    String peerSettings(Place place);
+    String peerSettings(NodeLayout place);
 
     /** The same for the client port. */
     String clientSettings();
 
     /** The machine that a place is on. Throws if it has none of its own. */
-    IsolatedHost host(Place place);
+    IsolatedHost host(NodeLayout place);
 
     /** The network between the machines, if it can drop packets. */
     Optional<Network> network();
 
     /** Deletes all data of a node, like a lost disk. */
-    void wipe(Place place);
+    void wipe(NodeLayout place);
 
     /** To be called when no node runs there any more. */
     @Override

@@ -5,8 +5,8 @@ import java.util.Map;
 import meridian.chaos.Round.Plan;
 import meridian.chaos.fault.Fault;
 import meridian.chaos.fault.Faults;
-import meridian.chaos.load.ClientAnswerer;
 import meridian.chaos.load.ClientLockUser;
+import meridian.chaos.load.JavaKeyValueClient;
 import meridian.chaos.load.KeyValueWorkload;
 import meridian.chaos.load.LockWorkload;
 import meridian.chaos.load.Workload;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 @Tag("process")
 class ClientFaultsTest {
     private static final Map<String, Workload.Factory> WORKLOADS = Map.of(
-            "kv", stage -> new KeyValueWorkload(stage, ClientAnswerer::several),
+            "kv", stage -> new KeyValueWorkload(stage, JavaKeyValueClient::several),
             "lock", stage -> new LockWorkload(stage, ClientLockUser::all));
 
     /** The order is the seed's. */

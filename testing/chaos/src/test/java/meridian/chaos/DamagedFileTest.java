@@ -20,7 +20,7 @@ class DamagedFileTest {
     private static final String TABLE = "\\d+\\.sst";
 
     @Test
-    void a_node_with_a_damaged_file_refuses_to_start_and_rejoins_empty_when_told() {
+    void a_node_with_a_damaged_file_refuses_to_start_and_rejoins_empty_on_request() {
         Experiment.run("damaged", NodeFile.SMALL, setting -> {
             setting.cluster().start();
             PreloadedData.load(setting.cluster().nodes().getFirst().place(), BULK_TRANSACTIONS, setting.randomness());

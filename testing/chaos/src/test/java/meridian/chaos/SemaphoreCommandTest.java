@@ -25,7 +25,7 @@ class SemaphoreCommandTest {
     void commands_run_while_they_hold_permits() {
         Experiment.run("semaphore-command", "", setting -> {
             setting.cluster().start();
-            without_a_number_it_says_what_to_do(setting);
+            without_a_number_it_prints_a_hint(setting);
             the_command_gets_its_fence_and_its_exit_code_is_passed_on(setting);
             as_many_run_as_there_are_permits(setting);
             the_number_is_shown_and_set(setting);
@@ -42,7 +42,7 @@ class SemaphoreCommandTest {
                 .toList();
     }
 
-    private static void without_a_number_it_says_what_to_do(Setting setting) {
+    private static void without_a_number_it_prints_a_hint(Setting setting) {
         Command command = run(setting, "nobody", "semaphore", "pool", "--", "true");
         assertThat(command.awaitExit()).isEqualTo(1);
         assertThat(command.output()).contains("the number of permits is not set");

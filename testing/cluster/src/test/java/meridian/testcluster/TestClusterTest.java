@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.util.List;
 import meridian.base.Bytes;
+import meridian.base.KeyRange;
+import meridian.store.KeyValue;
 import meridian.store.Operation;
 import meridian.store.Reply;
 import meridian.store.Transaction;
@@ -25,20 +28,17 @@ class TestClusterTest {
     void a_cut_node_misses_writes_until_it_is_healed_and_keeps_them_after_a_restart() {
         try (TestCluster cluster = TestCluster.start(3)) {
             cluster.cut(0);
-            assertThat(cluster.node(1)
-                            .store()
-                            .transact(Transaction.of(Operation.Put.of(KEY, KEY)))
-                            .join())
-                    .isInstanceOf(Reply.Done.class);
-            long revision = cluster.node(1).store().status().revision();
-            assertThat(cluster.node(0).store().status().revision()).isLessThan(revision);
+            Transaction put = Transaction.of(Operation.Put.of(KEY, KEY));
+            assertThat(cluster.node(1).store().transact(put).join()).isInstanceOf(Reply.Done.class);
+            List<KeyValue> written = localRead(cluster, 1);
+            assertThat(written).hasSize(1);
+            assertThat(localRead(cluster, 0)).isEmpty();
 
-            // After healing the node may write its own system state, which raises the revision further.
             cluster.heal(0);
-            assertThat(cluster.node(0).store().status().revision()).isGreaterThanOrEqualTo(revision);
+            assertThat(localRead(cluster, 0)).isEqualTo(written);
 
             cluster.restart(0);
-            assertThat(cluster.node(0).store().status().revision()).isGreaterThanOrEqualTo(revision);
+            assertThat(localRead(cluster, 0)).isEqualTo(written);
         }
     }
 
@@ -58,5 +58,12 @@ class TestClusterTest {
 
             assertThatThrownBy(builder::start).hasMessageContaining("peer.listen");
         }
+    }
+
+    /** The key with its revisions, in the node's own replica. */
+    private static List<KeyValue> localRead(TestCluster cluster, int node) {
+        Reply<List<KeyValue>> reply =
+                cluster.node(node).store().scan(KeyRange.prefix(KEY), 1).join();
+        return ((Reply.Done<List<KeyValue>>) reply).value();
     }
 }

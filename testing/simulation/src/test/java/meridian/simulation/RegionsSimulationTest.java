@@ -19,7 +19,7 @@ class RegionsSimulationTest {
 
     @Test
     @Tag("long")
-    void each_space_is_linearizable_no_older_than_it_says_and_in_one_group() {
+    void each_space_is_linearizable_within_its_staleness_bound_and_in_one_group() {
         Trial.Report report = Seeds.of(3).stream()
                 .map(trial(SpacesScenarios.REGIONS)::run)
                 .reduce(Trial.Report.NOTHING, Trial.Report::plus);

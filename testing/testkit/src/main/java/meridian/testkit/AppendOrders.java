@@ -248,7 +248,7 @@ final class AppendOrders {
             } else {
                 endedBefore.put(moment.number, Set.copyOf(newestEnded));
                 newestEnded.forEach(
-                        it -> dependencies.add(it, moment.number, Kind.RT, "it had ended when the next began"));
+                        it -> dependencies.add(it, moment.number, Kind.RT, "it had completed when the next began"));
             }
         }
     }

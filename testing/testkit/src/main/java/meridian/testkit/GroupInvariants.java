@@ -37,7 +37,7 @@ final class GroupInvariants {
         Reached before = reached.put(replica.self(), new Reached(replica, applied));
         Invariant.check(
                 before == null || before.life != replica || before.applied.index() <= applied.index(),
-                "%s went back to %s from %s",
+                "%s regressed to %s from %s",
                 replica.self(),
                 applied,
                 before);

@@ -38,7 +38,7 @@ final class ImmediateReplicator implements Replicator {
     private final ExecutorService thread = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().daemon().name("immediate-replicator").factory());
     private volatile Responder answerer =
-            _ -> CompletableFuture.failedFuture(new Unavailable("nobody answers questions yet"));
+            _ -> CompletableFuture.failedFuture(new Unavailable("no query handler is registered yet"));
     private volatile Roster roster = Roster.of(1);
 
     ImmediateReplicator(StateMachine machine, Clock clock) {

@@ -38,7 +38,8 @@ final class Replica {
     private final HybridClock clock;
     private final Deque<Request> waiting = new ArrayDeque<>();
     private final List<Waiter> waiters = new ArrayList<>();
-    private Responder answerer = _ -> CompletableFuture.failedFuture(new Unavailable("nobody answers questions yet"));
+    private Responder answerer =
+            _ -> CompletableFuture.failedFuture(new Unavailable("no query handler is registered yet"));
     private @Nullable NodeId leader;
     private Role role;
     private long term;
@@ -253,7 +254,7 @@ final class Replica {
     private void checkApplied(Position position) {
         Invariant.check(
                 machine.applied().equals(position),
-                "%s says that it applied %s after %s",
+                "%s reports that it applied %s after %s",
                 self,
                 machine.applied(),
                 position);

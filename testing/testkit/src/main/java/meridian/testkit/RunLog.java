@@ -53,10 +53,10 @@ public final class RunLog {
             String response = new String(git.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
             return git.waitFor() == 0 ? response : "not known";
         } catch (IOException e) {
-            throw new UncheckedIOException("Cannot ask git for the commit of " + home, e);
+            throw new UncheckedIOException("Cannot get the git commit of " + home, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while asking git", e);
+            throw new IllegalStateException("Interrupted while running git", e);
         }
     }
 }

@@ -35,7 +35,7 @@ public final class SeededRandomness implements Randomness {
 
     /** A number from {@code least} to {@code most}, both included. */
     public long between(long least, long most) {
-        Invariant.check(least <= most, "nothing lies between %d and %d", least, most);
+        Invariant.check(least <= most, "the range from %d to %d is empty", least, most);
         return least + Long.remainderUnsigned(nextLong(), most - least + 1);
     }
 

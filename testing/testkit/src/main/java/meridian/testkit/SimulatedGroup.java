@@ -151,7 +151,7 @@ public final class SimulatedGroup {
         Replica replica = new Replica(this, node, host.open(node), seatOf(node));
         Position begin = replica.machine().applied();
         Position least = kept.getOrDefault(node, Position.START);
-        Invariant.check(begin.index() < log.committed(), "%s begins at %s, which nobody committed", node, begin);
+        Invariant.check(begin.index() < log.committed(), "%s starts at %s, which was never committed", node, begin);
         Invariant.check(begin.index() >= least.index(), "%s begins at %s and had %s durable", node, begin, least);
         replicas.put(node, replica);
         report(replica);
@@ -199,7 +199,7 @@ public final class SimulatedGroup {
 
     /** Cuts one direction between two nodes, until either is healed. */
     public void cut(NodeId from, NodeId to) {
-        simulation.note(to + " no longer hears " + from);
+        simulation.note(to + " no longer receives from " + from);
         simulation.fault("link cut one way");
         network.cut(from, to);
         progress();
@@ -216,7 +216,7 @@ public final class SimulatedGroup {
     /** Pauses a node, like SIGSTOP or a long GC pause: it receives everything, but later. */
     public void pause(NodeId node) {
         if (replicas.containsKey(node)) {
-            simulation.note(node + " stands still");
+            simulation.note(node + " is paused");
             simulation.fault("pause");
             network.pause(node);
             progress();
@@ -225,7 +225,7 @@ public final class SimulatedGroup {
 
     /** Resumes a paused node, with everything that arrived meanwhile. */
     public void resume(NodeId node) {
-        simulation.note(node + " goes on");
+        simulation.note(node + " is resumed");
         network.resume(node);
         running(node).ifPresent(this::report);
         progress();

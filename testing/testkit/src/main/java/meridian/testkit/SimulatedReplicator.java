@@ -80,7 +80,7 @@ public final class SimulatedReplicator implements Replicator {
                             if (problem == null) {
                                 done.complete(response);
                             } else {
-                                done.completeExceptionally(new Unavailable("the leader could not answer: " + problem));
+                                done.completeExceptionally(new Unavailable("the leader could not respond: " + problem));
                             }
                         })),
                 problem -> done.completeExceptionally(new Unavailable(problem)));
@@ -161,7 +161,7 @@ public final class SimulatedReplicator implements Replicator {
                                 leader,
                                 network.faults().requestLost(),
                                 () -> group.running(leader).ifPresent(action)),
-                        () -> replica.later(Duration.ZERO, () -> noLeader.accept("nobody leads the group")));
+                        () -> replica.later(Duration.ZERO, () -> noLeader.accept("the group has no leader")));
     }
 
     private void reply(Replica leader, Runnable arrival) {
@@ -174,13 +174,13 @@ public final class SimulatedReplicator implements Replicator {
 
     private <T> CompletableFuture<Outcome<T>> writing() {
         CompletableFuture<Outcome<T>> done = new CompletableFuture<>();
-        replica.later(TIMEOUT, () -> done.complete(Outcome.unknown("no answer from the leader within " + TIMEOUT)));
+        replica.later(TIMEOUT, () -> done.complete(Outcome.unknown("no response from the leader within " + TIMEOUT)));
         return done;
     }
 
     private <T> CompletableFuture<T> requesting() {
         CompletableFuture<T> done = new CompletableFuture<>();
-        Unavailable problem = new Unavailable("no answer from the leader within " + TIMEOUT);
+        Unavailable problem = new Unavailable("no response from the leader within " + TIMEOUT);
         replica.later(TIMEOUT, () -> done.completeExceptionally(problem));
         return done;
     }

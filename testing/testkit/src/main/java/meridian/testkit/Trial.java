@@ -75,7 +75,7 @@ public final class Trial {
                 run.play();
             } catch (RuntimeException | AssertionError e) {
                 Path file = write(seed, "", run.simulation().transcript());
-                throw failure(seed, e + "\nwhat happened stands in " + file, e);
+                throw failure(seed, e + "\nthe transcript is in " + file, e);
             }
             Simulation simulation = run.simulation();
             Report report = new Report(1, simulation.events(), run.traffic(), simulation.faults());

@@ -52,7 +52,7 @@ public final class WitnessReplay {
             Model.Next<S, O> next = model.next(state, call.operation.input());
             if (call.operation.ending() instanceof Completion.Responded<O> responded
                     && !responded.output().equals(next.output())) {
-                throw new AssertionError("at revision " + call.revision + " the model answers " + next.output()
+                throw new AssertionError("at revision " + call.revision + " the model returns " + next.output()
                         + " and not as in: " + call.operation);
             }
             state = next.state();

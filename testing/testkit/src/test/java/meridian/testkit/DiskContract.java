@@ -119,7 +119,7 @@ abstract class DiskContract {
     }
 
     @Test
-    void folders_can_be_made_twice_but_not_over_a_file() {
+    void folders_can_be_created_twice_but_not_over_a_file() {
         disk().createFolders(root().resolve("x/y/z"));
         disk().createFolders(root().resolve("x/y/z"));
         write("file", "");

@@ -177,7 +177,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void a_long_history_is_checked_and_one_wrong_answer_in_it_is_found() {
+    void a_long_history_is_checked_and_one_wrong_result_in_it_is_found() {
         List<Operation<Input, Output>> operations = longHistory(new SeededRandomness(2), 2_000);
         assertThat(Linearizability.check(MODEL, operations)).isEqualTo(new Verdict.Linearizable());
         List<Operation<Input, Output>> spoilt = new ArrayList<>(operations);

@@ -140,7 +140,7 @@ class SimulatedDiskTest extends DiskContract {
     }
 
     @Test
-    void an_action_fails_when_it_is_told_to() {
+    void an_action_fails_on_request() {
         disk.fail(SimulatedDisk.Action.FORCE, FILE::equals, 2);
         Disk.Appender appender = disk.create(FILE);
         appender.force();

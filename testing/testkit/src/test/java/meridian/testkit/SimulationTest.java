@@ -43,7 +43,7 @@ class SimulationTest {
     }
 
     @Test
-    void time_stops_where_it_was_told_to() {
+    void time_stops_at_the_given_limit() {
         Simulation simulation = new Simulation(1);
         simulation.after(Duration.ofSeconds(5), () -> simulation.note("late"));
         simulation.runUntil(Duration.ofSeconds(2));

@@ -59,7 +59,7 @@ class TrialTest {
     }
 
     @Test
-    void a_failing_seed_says_in_one_line_how_to_replay_it_and_leaves_a_transcript() {
+    void a_failing_seed_prints_how_to_replay_it_and_leaves_a_transcript() {
         Trial trial = trial(toy(seed -> seed == 7, false));
         assertThatThrownBy(() -> trial.run(7))
                 .isInstanceOf(AssertionError.class)

@@ -23,7 +23,7 @@ class WitnessReplayTest {
     private final List<Witnessed<Input, Output>> calls = new ArrayList<>();
 
     @Test
-    void answers_in_the_order_of_their_revisions_are_right() {
+    void results_in_the_order_of_their_revisions_are_accepted() {
         write(1, 0, 3, "a");
         write(2, 1, 2, "b");
         read(1, 1, 2, "a");

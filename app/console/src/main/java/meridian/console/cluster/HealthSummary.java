@@ -19,7 +19,7 @@ public record HealthSummary(String state, String title, String text) {
     static HealthSummary of(ClusterView view, List<Problem> problems) {
         String reserve = canLose(view);
         if (problems.isEmpty()) {
-            return new HealthSummary("well", "All is well.", responding(view) + " " + reserve);
+            return new HealthSummary("well", "The cluster is healthy.", responding(view) + " " + reserve);
         }
         Problem worst = problems.getFirst();
         boolean isServed = view.spare() >= 0 && !view.self().text("leader").isEmpty() && !isReadOnly(view);
@@ -29,7 +29,7 @@ public record HealthSummary(String state, String title, String text) {
         String others = problems.size() == 1 ? "" : " " + Formats.count(problems.size() - 1L, "more problem") + ".";
         return isServed && !hasFailed
                 ? new HealthSummary(
-                        worst.severity().label(), "Everything is served. " + worst.title() + ".", reserve + others)
+                        worst.severity().label(), "The cluster is available. " + worst.title() + ".", reserve + others)
                 : new HealthSummary("bad", worst.title() + ".", worst.text() + others);
     }
 

@@ -48,7 +48,7 @@ public final class AuditPage {
     public JsonNode report(JsonNode question) {
         List<ObjectNode> found = new ArrayList<>();
         long readUpTo = 0;
-        for (String name : List.of(AuditLog.FILE, AuditLog.STRANGERS_FILE)) {
+        for (String name : List.of(AuditLog.FILE, AuditLog.UNAUTHENTICATED_FILE)) {
             readUpTo = Math.max(readUpTo, collect(new LinesFromEnd(disk, folder.resolve(name)), question, found));
         }
         ObjectNode response = Json.object().put("readUpTo", readUpTo);

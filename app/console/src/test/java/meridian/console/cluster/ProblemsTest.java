@@ -85,7 +85,7 @@ class ProblemsTest {
         assertThat(outlook())
                 .isEqualTo(new HealthSummary(
                         "well",
-                        "All is well.",
+                        "The cluster is healthy.",
                         "All 3 nodes respond. Any one node may fail without an outage. So may any one region."));
     }
 
@@ -101,7 +101,7 @@ class ProblemsTest {
                             + " back.");
             assertThat(problem.remedy().orElseThrow().command()).isEqualTo("meridian up");
         });
-        assertThat(outlook().title()).isEqualTo("Everything is served. n2 has been down for 5 minutes.");
+        assertThat(outlook().title()).isEqualTo("The cluster is available. n2 has been down for 5 minutes.");
     }
 
     @Test

@@ -106,7 +106,7 @@ public final class LogCheck {
         if (!name(segment).startsWith(OPEN_SEGMENT)) {
             throw damaged(segment, "an entry is incomplete, at byte " + length);
         }
-        LOG.warn("the last write to {} was torn off at byte {}; it was never acknowledged", segment, length);
+        LOG.warn("Truncated an incomplete, unacknowledged write to {} at byte {}", segment, length);
         disk.replace(segment, Arrays.copyOf(content, length));
     }
 

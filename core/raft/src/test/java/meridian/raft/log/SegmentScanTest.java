@@ -90,7 +90,7 @@ class SegmentScanTest {
     }
 
     @Test
-    void a_file_that_was_just_made_is_torn_at_its_start() {
+    void a_newly_created_file_is_torn_at_its_start() {
         assertThat(new SegmentScan(new byte[4096]).scan()).isEqualTo(new Verdict.Torn(0));
         assertThat(new SegmentScan(new byte[0]).scan()).isEqualTo(new Verdict.Torn(0));
     }

@@ -16,7 +16,7 @@ import meridian.store.Store;
 import meridian.store.StoreConfig;
 import meridian.store.Submitter;
 import meridian.store.Threads;
-import meridian.store.lease.LeaseQuestion.LeaseResponse;
+import meridian.store.lease.LeaseRpc.LeaseResponse;
 import meridian.store.state.AppliedListener;
 import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreCodec;
@@ -207,11 +207,11 @@ public final class LeaseKeeper implements AppliedListener, Replicator.Responder,
         LeaseTerm current = leading;
         CompletableFuture<LeaseResponse> response = current == null || !current.isLoaded()
                 ? CompletableFuture.completedFuture(new LeaseResponse.NotLeading())
-                : switch (LeaseQuestion.decode(question)) {
-                    case LeaseQuestion.Renew(long id) -> renew(current, id);
-                    case LeaseQuestion.Remaining(long id) -> remaining(current, id);
+                : switch (LeaseRpc.decode(question)) {
+                    case LeaseRpc.Renew(long id) -> renew(current, id);
+                    case LeaseRpc.Remaining(long id) -> remaining(current, id);
                 };
-        return response.thenApply(LeaseQuestion::encode);
+        return response.thenApply(LeaseRpc::encode);
     }
 
     private CompletableFuture<LeaseResponse> renew(LeaseTerm mine, long id) {

@@ -22,7 +22,7 @@ import meridian.store.StoreConfig;
 import meridian.store.StoreError;
 import meridian.store.Submitter;
 import meridian.store.Threads;
-import meridian.store.lease.LeaseQuestion.LeaseResponse;
+import meridian.store.lease.LeaseRpc.LeaseResponse;
 import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreAuthorizer;
 import meridian.store.state.StoreCodec;
@@ -80,7 +80,7 @@ public final class LeaseRequests implements AutoCloseable {
     }
 
     public CompletableFuture<Reply<Store.Lease>> keepAlive(long id) {
-        return request(new LeaseQuestion.Renew(id), time -> reader.done(new Store.Lease(id, time)));
+        return request(new LeaseRpc.Renew(id), time -> reader.done(new Store.Lease(id, time)));
     }
 
     public CompletableFuture<Reply<Store.LeaseStatus>> status(Caller caller, long id, boolean withKeys) {
@@ -88,7 +88,7 @@ public final class LeaseRequests implements AutoCloseable {
                 .thenCompose(reply -> switch (reply) {
                     case Reply.Done<Found>(Found found, Reply.Header header) ->
                         request(
-                                new LeaseQuestion.Remaining(id),
+                                new LeaseRpc.Remaining(id),
                                 rest -> new Reply.Done<>(
                                         new Store.LeaseStatus(id, found.lease.timeToLive(), rest, found.keys), header));
                     case Reply<Found> failed -> CompletableFuture.completedFuture(failed.failure());
@@ -122,7 +122,7 @@ public final class LeaseRequests implements AutoCloseable {
                                 view.leases().stream().map(Store.Lease::id).toList(), Reader.header(view))));
     }
 
-    private <T> CompletableFuture<Reply<T>> request(LeaseQuestion question, Function<Duration, Reply<T>> ifAlive) {
+    private <T> CompletableFuture<Reply<T>> request(LeaseRpc question, Function<Duration, Reply<T>> ifAlive) {
         Limit limit = config.leases().questions();
         if (closed || !limit.allows(open.size() + 1L)) {
             return CompletableFuture.completedFuture(
@@ -151,12 +151,12 @@ public final class LeaseRequests implements AutoCloseable {
 
     /** A request that is retried until a leader responds. It is idempotent. */
     private final class PendingRequest {
-        private final LeaseQuestion question;
+        private final LeaseRpc question;
         private final long deadlineNanos;
         private final CompletableFuture<LeaseResponse> response = new CompletableFuture<>();
         private int attempts;
 
-        PendingRequest(LeaseQuestion question, long deadlineNanos) {
+        PendingRequest(LeaseRpc question, long deadlineNanos) {
             this.question = question;
             this.deadlineNanos = deadlineNanos;
         }
@@ -167,7 +167,7 @@ public final class LeaseRequests implements AutoCloseable {
         }
 
         private void attempted(@Nullable Bytes bytes) {
-            LeaseResponse given = bytes == null ? new LeaseResponse.NotLeading() : LeaseQuestion.decodeResponse(bytes);
+            LeaseResponse given = bytes == null ? new LeaseResponse.NotLeading() : LeaseRpc.decodeResponse(bytes);
             if (!(given instanceof LeaseResponse.NotLeading)) {
                 open.remove(this);
                 response.complete(given);

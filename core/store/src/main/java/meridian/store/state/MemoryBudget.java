@@ -20,7 +20,7 @@ final class MemoryBudget {
     /** The results of all transactions of an entry stay in memory until the entry is applied. */
     static MemoryBudget responses() {
         return new MemoryBudget(
-                "bytes in the answers to the transactions of one entry", RangeReader.RESPONSE_BYTES_MAX);
+                "bytes in the responses to the transactions of one entry", RangeReader.RESPONSE_BYTES_MAX);
     }
 
     /** Deleted keys stay in memory until the entry is written. */

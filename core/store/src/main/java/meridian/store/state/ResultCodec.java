@@ -73,7 +73,7 @@ public final class ResultCodec {
             ByteReader reader = new ByteReader(bytes.array());
             int version = reader.u8();
             if (version != VERSION) {
-                throw new Malformed("an answer of format " + version + " where " + VERSION + " is known");
+                throw new Malformed("a result of format " + version + " where " + VERSION + " is known");
             }
             int tag = reader.u8();
             return switch (tag) {
@@ -82,7 +82,7 @@ public final class ResultCodec {
                 case SESSION_EXPIRED -> new CommandResult.SessionExpired<>();
                 case FORGOTTEN -> new CommandResult.Forgotten<>();
                 case MALFORMED -> new CommandResult.Malformed<>(reader.text());
-                default -> throw new Malformed("an unknown answer " + tag);
+                default -> throw new Malformed("an unknown result code " + tag);
             };
         }
 

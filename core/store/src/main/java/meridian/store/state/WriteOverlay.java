@@ -196,7 +196,7 @@ final class WriteOverlay implements Values {
      * it records this, unless it is so old that the previous compaction has counted and perhaps removed it.
      */
     long deadBefore(long revision) {
-        Invariant.check(revision <= counters.revision(), "revision %d is still to come", revision);
+        Invariant.check(revision <= counters.revision(), "revision %d is a future revision", revision);
         for (int i = events.size() - 1; i >= 0; i--) {
             if (events.get(i).revision() < revision) {
                 return counters.deadAfter(i);

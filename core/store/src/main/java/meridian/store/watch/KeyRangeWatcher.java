@@ -71,9 +71,9 @@ public final class KeyRangeWatcher implements AutoCloseable {
                 report(read.keyValues());
                 return OptionalLong.of(header.revision());
             }
-            LOG.warn("the keys of {} cannot be read: {}", range, reply);
+            LOG.warn("Failed to read the keys of {}: {}", range, reply);
         } catch (CompletionException e) {
-            LOG.debug("the keys of {} cannot be read now", range, e);
+            LOG.debug("Failed to read the keys of {}", range, e);
         }
         return OptionalLong.empty();
     }

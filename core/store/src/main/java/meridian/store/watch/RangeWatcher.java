@@ -244,7 +244,7 @@ final class RangeWatcher implements Watcher {
         try {
             listener.ready(this);
         } catch (RuntimeException e) {
-            LOG.error("the listener of a watcher of {} failed", query.range(), e);
+            LOG.error("The listener of a watcher of {} failed", query.range(), e);
         }
     }
 

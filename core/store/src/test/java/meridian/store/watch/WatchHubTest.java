@@ -328,7 +328,7 @@ class WatchHubTest {
     }
 
     @Test
-    void writes_made_without_watchers_do_not_reach_the_next_watcher() {
+    void writes_without_watchers_do_not_reach_the_next_watcher() {
         Watcher first = watch("a");
         settle();
         first.close();

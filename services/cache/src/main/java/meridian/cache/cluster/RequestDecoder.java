@@ -49,9 +49,9 @@ final class RequestDecoder {
     /**
      * The next command, if it is complete. An empty one is a no-op.
      *
-     * @param stranger whether the client is unauthenticated, and so has lower limits
+     * @param unauthenticated whether the lower limits before authentication apply
      */
-    byte @Nullable [][] next(ByteBuf in, boolean stranger) throws Malformed {
+    byte @Nullable [][] next(ByteBuf in, boolean unauthenticated) throws Malformed {
         if (missing == 0 && in.isReadable() && in.getByte(in.readerIndex()) != '*') {
             return line(in);
         }
@@ -66,7 +66,7 @@ final class RequestDecoder {
             if (size > WORDS_MAX) {
                 throw new Malformed("invalid multibulk length");
             }
-            if (stranger && size > UNAUTHENTICATED_ARGS_MAX) {
+            if (unauthenticated && size > UNAUTHENTICATED_ARGS_MAX) {
                 throw new Malformed("unauthenticated multibulk length");
             }
             missing = size;
@@ -88,7 +88,7 @@ final class RequestDecoder {
                 if (next < 0 || bytes > bytesMax) {
                     throw new Malformed("invalid bulk length");
                 }
-                if (stranger && next > UNAUTHENTICATED_ARG_BYTES_MAX) {
+                if (unauthenticated && next > UNAUTHENTICATED_ARG_BYTES_MAX) {
                     throw new Malformed("unauthenticated bulk length");
                 }
                 length = next;

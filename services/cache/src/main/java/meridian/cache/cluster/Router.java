@@ -416,7 +416,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
 
     private boolean track(byte[][] args, List<String> options) {
         if (options.contains("redirect")) {
-            send("-ERR keys are in several shards: speak the third version of the protocol instead of using REDIRECT");
+            send("-ERR keys are in several shards: use RESP3 instead of REDIRECT");
             return true;
         }
         // Broadcast tracking needs a session on every shard.

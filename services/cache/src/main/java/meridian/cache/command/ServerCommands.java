@@ -393,7 +393,7 @@ final class ServerCommands {
                 call.reply().bulk(user);
             }
             default ->
-                throw new CommandError("ERR users and what they may do are managed by: meridian user, meridian role");
+                throw new CommandError("ERR users and permissions are managed with: meridian user, meridian role");
         }
     }
 }

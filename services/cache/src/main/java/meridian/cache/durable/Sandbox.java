@@ -64,7 +64,7 @@ final class Sandbox implements AccessRules {
                 client.renew();
                 cache.run(client, args);
             }
-            cache.abort(client, "ERR nobody can wait for a durable key: ask again");
+            cache.abort(client, "ERR too many clients are waiting for durable keys: try again");
             List<Row> after = pack(before, database);
             return new Outcome(
                     after.equals(loaded) ? before : after,

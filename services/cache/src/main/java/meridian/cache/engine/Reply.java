@@ -73,7 +73,7 @@ public final class Reply {
         if (overflowed) {
             overflowed = false;
             cutBack(length);
-            error("ERR the command was run, but its reply is too large: ask for less at a time");
+            error("ERR the command was run, but its reply is too large: request less at a time");
         }
     }
 

@@ -22,7 +22,7 @@ public final class Endpoint {
     /** One fewer in flight, and one more completed. */
     private static final long ANSWERED = (1L << Integer.SIZE) - 1;
 
-    private volatile Place place;
+    private volatile EndpointInfo place;
 
     /** Requests in flight in the lower half, and completed requests in the upper half. */
     private final AtomicLong requests = new AtomicLong();
@@ -32,23 +32,23 @@ public final class Endpoint {
     private volatile long joined = SINCE_EVER;
     private volatile Capacity capacity = Capacity.UNKNOWN;
 
-    public Endpoint(Place place) {
+    public Endpoint(EndpointInfo place) {
         this(place, BalanceConfig.DECAY);
     }
 
     /** @param decay how long it remembers latencies and errors, see {@link BalanceConfig#decay} */
-    public Endpoint(Place place, Duration decay) {
+    public Endpoint(EndpointInfo place, Duration decay) {
         this.place = place;
         this.latency = new Average(decay);
         this.errors = new Average(decay);
     }
 
-    public Place place() {
+    public EndpointInfo place() {
         return place;
     }
 
     /** Updates weight and region, for balancers created from now on. */
-    public void placed(Place newest) {
+    public void placed(EndpointInfo newest) {
         place = newest;
     }
 

@@ -40,7 +40,7 @@ final class ChunkLines {
             }
         }
         if (at == begin || !isEnd(in, at, end)) {
-            throw new IllegalArgumentException("a chunk does not clearly say how long it is");
+            throw new IllegalArgumentException("invalid chunk size");
         }
         left = size == 0 ? TRAILERS : end + 1 - begin + size + LINE_END;
     }

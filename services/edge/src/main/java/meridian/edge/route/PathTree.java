@@ -15,7 +15,7 @@ final class PathTree {
     private final Place[] closed;
 
     private final Place[] open;
-    private final Words<PathTree> below;
+    private final SubstringMap<PathTree> below;
     private final @Nullable PathTree parameter;
     /** The lowest configuration position in this subtree. */
     private final int first;
@@ -25,7 +25,7 @@ final class PathTree {
         this.open = draft.open.toArray(Place[]::new);
         Map<String, PathTree> trees = new HashMap<>();
         draft.below.forEach((segment, tree) -> trees.put(segment, new PathTree(tree)));
-        this.below = new Words<>(trees);
+        this.below = new SubstringMap<>(trees);
         this.parameter = draft.parameter == null ? null : new PathTree(draft.parameter);
         this.first = draft.first;
     }

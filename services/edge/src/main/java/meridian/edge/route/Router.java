@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 public final class Router {
     private final List<Route> routes;
     /** By exact name, and by wildcard suffix. */
-    private final Words<PathTree> hosts;
+    private final SubstringMap<PathTree> hosts;
 
-    private final Words<PathTree> domains;
+    private final SubstringMap<PathTree> domains;
     private final boolean hasDomains;
     private final PathTree anywhere;
 
@@ -48,14 +48,14 @@ public final class Router {
         hasDomains = drafts.keySet().stream().anyMatch(HostPattern::open);
     }
 
-    private static Words<PathTree> trees(Map<HostPattern, PathTree.Draft> drafts, boolean open) {
+    private static SubstringMap<PathTree> trees(Map<HostPattern, PathTree.Draft> drafts, boolean open) {
         Map<String, PathTree> trees = new HashMap<>();
         drafts.forEach((host, draft) -> {
             if (host.open() == open) {
                 trees.put(host.name(), draft.build());
             }
         });
-        return new Words<>(trees);
+        return new SubstringMap<>(trees);
     }
 
     /** In configuration order. */
@@ -94,12 +94,12 @@ public final class Router {
             }
             if (!names.add(route.name())) {
                 warnings.add("several routes are called '" + route.name()
-                        + "', so logs and metrics cannot tell them apart: give them a name");
+                        + "', so logs and metrics cannot distinguish them: give them a name");
             }
             if (route.config().destination() instanceof Destination.Redirect redirect
                     && redirect.leadsBack(route.match())) {
-                warnings.add("route '" + route.name() + "' sends clients that come over TLS back to where they are:"
-                        + " add scheme: http to its match");
+                warnings.add(
+                        "route '" + route.name() + "' redirects TLS clients in a loop: add scheme: http to its match");
             }
         }
         return warnings;

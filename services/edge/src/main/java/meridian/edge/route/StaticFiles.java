@@ -21,8 +21,8 @@ final class StaticFiles {
             Reply.of(HttpResponseStatus.METHOD_NOT_ALLOWED, "Files are read-only: use GET or HEAD.")
                     .with(HttpHeaderNames.ALLOW, "GET, HEAD"),
             Optional.empty());
-    private static final FileReply NOTHING_THERE = new FileReply(
-            Reply.of(HttpResponseStatus.NOT_FOUND, "There is no such file: check the address."), Optional.empty());
+    private static final FileReply NOTHING_THERE =
+            new FileReply(Reply.of(HttpResponseStatus.NOT_FOUND, "File not found."), Optional.empty());
 
     private final Destination.Folder config;
     private final Disk disk;

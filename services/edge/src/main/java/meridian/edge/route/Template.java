@@ -12,8 +12,7 @@ import meridian.server.config.Kind;
 record Template(String text, List<Part> parts) {
     private static final Pattern NAME = Pattern.compile("\\{([a-zA-Z0-9][a-zA-Z0-9-]*)}");
 
-    static final Kind<Template> KIND =
-            Kind.of("a text, in which names such as {host} stand for parts of requests", "/", Template::parse);
+    static final Kind<Template> KIND = Kind.of("a string with placeholders such as {host}", "/", Template::parse);
 
     /** A piece of the text. */
     private sealed interface Part {}

@@ -28,14 +28,14 @@ final class ConcurrencyLimit {
     private double limit;
     private double fastest = Double.MAX_VALUE;
     private double fastestBefore = Double.MAX_VALUE;
-    private long believedSince;
+    private long minimumSince;
     private double limitToRestore;
 
     ConcurrencyLimit(ConcurrencyConfig config, Ticker ticker) {
         this.config = config;
         long now = ticker.nanos();
         this.windowEnd = new AtomicLong(now + config.window().toNanos());
-        this.believedSince = now;
+        this.minimumSince = now;
         this.limit = config.limitMax();
         this.current = config.limitMax();
     }
@@ -75,7 +75,7 @@ final class ConcurrencyLimit {
             limit += SMOOTHING * (target - limit);
         }
         limit = Math.clamp(limit, config.limitMin(), config.limitMax());
-        if (now - believedSince >= BELIEF.toNanos()) {
+        if (now - minimumSince >= BELIEF.toNanos()) {
             pollAgain(now);
         }
         current = (int) limit;
@@ -83,7 +83,7 @@ final class ConcurrencyLimit {
 
     /** Drains the queue for one window; otherwise queueing time would creep into the minimum latency. */
     private void pollAgain(long now) {
-        believedSince = now;
+        minimumSince = now;
         fastestBefore = fastest;
         fastest = Double.MAX_VALUE;
         limitToRestore = limit;

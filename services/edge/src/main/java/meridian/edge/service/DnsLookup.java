@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Function;
 import meridian.base.Address;
-import meridian.edge.balance.Place;
+import meridian.edge.balance.EndpointInfo;
 
 /** One blocking DNS lookup. */
 final class DnsLookup {
@@ -29,7 +29,7 @@ final class DnsLookup {
     }
 
     /** @param places sorted, regardless of the order in the response */
-    record Response(List<Place> places, long timeToLiveSeconds) {}
+    record Response(List<EndpointInfo> places, long timeToLiveSeconds) {}
 
     /** The lookup failed, or the name does not exist. */
     static final class NotFound extends Exception {
@@ -53,7 +53,7 @@ final class DnsLookup {
     private Response servers(String service) throws NotFound, InterruptedException {
         Found<Server> found = request(service, DnsRecordType.SRV, DnsLookup::server);
         int best = found.values().stream().mapToInt(Server::priority).min().orElseThrow();
-        List<Place> places = new ArrayList<>();
+        List<EndpointInfo> places = new ArrayList<>();
         long timeToLive = found.timeToLiveSeconds();
         for (Server server : found.values()) {
             if (server.priority() == best) {
@@ -73,13 +73,13 @@ final class DnsLookup {
         } catch (NotFound _) {
             found = request(host, DnsRecordType.AAAA, DnsLookup::host);
         }
-        List<Place> places = found.values().stream()
-                .map(one -> new Place(new Address(one, port), weight, ""))
+        List<EndpointInfo> places = found.values().stream()
+                .map(one -> new EndpointInfo(new Address(one, port), weight, ""))
                 .toList();
         return new Response(sorted(places), found.timeToLiveSeconds());
     }
 
-    private static List<Place> sorted(List<Place> places) {
+    private static List<EndpointInfo> sorted(List<EndpointInfo> places) {
         return places.stream()
                 .distinct()
                 .sorted(Comparator.comparing(place -> place.address().toString()))

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import meridian.edge.balance.Place;
+import meridian.edge.balance.EndpointInfo;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,14 +34,14 @@ public final class DnsResolver implements EndpointResolver, AutoCloseable {
     }
 
     @Override
-    public Watch watch(String name, Consumer<List<Place>> listener) {
+    public Watch watch(String name, Consumer<List<EndpointInfo>> listener) {
         DnsName parsed = DnsName.parse(name);
         Thread thread = Thread.ofVirtual().name("dns-" + name).start(() -> follow(name, parsed, listener));
         return thread::interrupt;
     }
 
-    private void follow(String name, DnsName parsed, Consumer<List<Place>> listener) {
-        List<Place> known = List.of();
+    private void follow(String name, DnsName parsed, Consumer<List<EndpointInfo>> listener) {
+        List<EndpointInfo> known = List.of();
         boolean isFailing = false;
         try {
             while (true) {

@@ -9,7 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.locks.LockSupport;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
-import meridian.edge.balance.Place;
+import meridian.edge.balance.EndpointInfo;
 import meridian.server.config.Kind;
 import org.jspecify.annotations.Nullable;
 
@@ -25,7 +25,7 @@ final class EndpointMonitor implements AutoCloseable {
     private final CompletableFuture<Void> located = new CompletableFuture<>();
     private ServiceConfig config;
     private Map<Discovery.By, EndpointResolver> directories = Map.of();
-    private List<Place> found = List.of();
+    private List<EndpointInfo> found = List.of();
     private EndpointResolver.@Nullable Watch watch;
     private volatile @Nullable HealthChecks healthChecks;
     private volatile @Nullable Thread thread;
@@ -100,7 +100,7 @@ final class EndpointMonitor implements AutoCloseable {
         }
     }
 
-    private synchronized void found(Discovery by, List<Place> places) {
+    private synchronized void found(Discovery by, List<EndpointInfo> places) {
         if (closed || !config.discovery().equals(Optional.of(by))) {
             return;
         }
@@ -114,8 +114,8 @@ final class EndpointMonitor implements AutoCloseable {
         return located;
     }
 
-    private List<Place> places() {
-        List<Place> places = new ArrayList<>(config.endpoints());
+    private List<EndpointInfo> places() {
+        List<EndpointInfo> places = new ArrayList<>(config.endpoints());
         places.addAll(found);
         return places;
     }

@@ -2,7 +2,7 @@ package meridian.edge.service;
 
 import java.util.List;
 import java.util.function.Consumer;
-import meridian.edge.balance.Place;
+import meridian.edge.balance.EndpointInfo;
 
 /** Endpoint discovery: resolves a name and watches it for changes. */
 public interface EndpointResolver {
@@ -11,7 +11,7 @@ public interface EndpointResolver {
      *
      * @param listener gets all endpoints, initially and on each change; never on an event loop and never concurrently
      */
-    Watch watch(String name, Consumer<List<Place>> listener);
+    Watch watch(String name, Consumer<List<EndpointInfo>> listener);
 
     /** A subscription to a name. */
     interface Watch extends AutoCloseable {

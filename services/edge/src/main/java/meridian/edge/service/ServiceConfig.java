@@ -3,7 +3,7 @@ package meridian.edge.service;
 import java.util.List;
 import java.util.Optional;
 import meridian.edge.balance.BalanceConfig;
-import meridian.edge.balance.Place;
+import meridian.edge.balance.EndpointInfo;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 
@@ -15,7 +15,7 @@ import meridian.server.config.Kind;
  * @param hash the hash key; only hashing balancers use it
  */
 public record ServiceConfig(
-        List<Place> endpoints,
+        List<EndpointInfo> endpoints,
         Optional<Discovery> discovery,
         Protocol protocol,
         Optional<TlsConfig> tls,
@@ -28,8 +28,8 @@ public record ServiceConfig(
         TimeoutConfig timeouts,
         Optional<ConcurrencyConfig> concurrency,
         PriorityConfig priority) {
-    private static final Kind<Place> PLACE =
-            Kind.of("an endpoint such as 10.0.0.1:80 or 10.0.0.1:80 weight 2 region eu", "127.0.0.1:80", Place::parse);
+    private static final Kind<EndpointInfo> PLACE = Kind.of(
+            "an endpoint such as 10.0.0.1:80 or 10.0.0.1:80 weight 2 region eu", "127.0.0.1:80", EndpointInfo::parse);
 
     public ServiceConfig {
         endpoints = List.copyOf(endpoints);

@@ -3,7 +3,7 @@ package meridian.edge.service;
 import java.time.Duration;
 import java.util.Optional;
 import meridian.edge.balance.Endpoint;
-import meridian.edge.balance.Place;
+import meridian.edge.balance.EndpointInfo;
 
 /**
  * An endpoint of a service, with its health, drain and ejection state. Only {@link ServiceEndpoints} changes that,
@@ -12,7 +12,7 @@ import meridian.edge.balance.Place;
 final class ServiceEndpoint {
     private final Endpoint endpoint;
     private final EndpointStats stats = new EndpointStats();
-    private Place given;
+    private EndpointInfo given;
     private volatile boolean well;
     private volatile boolean drained;
     private volatile boolean ejected;
@@ -22,7 +22,7 @@ final class ServiceEndpoint {
     private boolean checked;
     private boolean proven;
 
-    ServiceEndpoint(Endpoint endpoint, Place given, boolean well) {
+    ServiceEndpoint(Endpoint endpoint, EndpointInfo given, boolean well) {
         this.endpoint = endpoint;
         this.given = given;
         this.well = well;
@@ -57,7 +57,7 @@ final class ServiceEndpoint {
     }
 
     /** Only changes apply, so that a manual weight lasts until the configured one changes. */
-    ServiceEndpoint placed(Place place) {
+    ServiceEndpoint placed(EndpointInfo place) {
         if (!place.equals(given)) {
             given = place;
             endpoint.placed(place);
@@ -66,8 +66,8 @@ final class ServiceEndpoint {
     }
 
     void weigh(int weight) {
-        Place place = endpoint.place();
-        endpoint.placed(new Place(place.address(), weight, place.region()));
+        EndpointInfo place = endpoint.place();
+        endpoint.placed(new EndpointInfo(place.address(), weight, place.region()));
     }
 
     void drain(boolean drain) {

@@ -12,7 +12,7 @@ import meridian.base.Randomness;
 import meridian.base.Ticker;
 import meridian.edge.balance.Balancer;
 import meridian.edge.balance.Endpoint;
-import meridian.edge.balance.Place;
+import meridian.edge.balance.EndpointInfo;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +56,7 @@ final class ServiceEndpoints {
     }
 
     /** Remaining endpoints keep their state. */
-    synchronized void configure(ServiceConfig newConfig, List<Place> places) {
+    synchronized void configure(ServiceConfig newConfig, List<EndpointInfo> places) {
         config = newConfig;
         detector = new OutlierDetector(newConfig.detector());
         if (newConfig.health().isEmpty()) {
@@ -65,12 +65,12 @@ final class ServiceEndpoints {
         place(places);
     }
 
-    synchronized void place(List<Place> places) {
+    synchronized void place(List<EndpointInfo> places) {
         Map<Address, ServiceEndpoint> known = new LinkedHashMap<>();
         all.forEach(member -> known.put(member.endpoint().place().address(), member));
         boolean isJoining = places.stream().anyMatch(place -> known.containsKey(place.address()));
         Map<Address, ServiceEndpoint> next = new LinkedHashMap<>();
-        for (Place place : places) {
+        for (EndpointInfo place : places) {
             next.computeIfAbsent(
                     place.address(),
                     address -> Optional.ofNullable(known.get(address))
@@ -85,7 +85,7 @@ final class ServiceEndpoints {
      * An endpoint that joins others must first pass a health check; if all are new they are assumed healthy, or none
      * could serve.
      */
-    private ServiceEndpoint add(Place place, boolean isJoining) {
+    private ServiceEndpoint add(EndpointInfo place, boolean isJoining) {
         boolean isBelieved = config.health().isEmpty() || !isJoining;
         return new ServiceEndpoint(new Endpoint(place, config.balance().decay()), place, isBelieved);
     }

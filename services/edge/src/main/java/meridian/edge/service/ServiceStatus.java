@@ -3,7 +3,7 @@ package meridian.edge.service;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import meridian.edge.balance.Place;
+import meridian.edge.balance.EndpointInfo;
 
 /**
  * A snapshot of a service's status.
@@ -30,7 +30,7 @@ public record ServiceStatus(
      * @param failed how many of these had no response or a server error
      */
     public record EndpointStatus(
-            Place place,
+            EndpointInfo place,
             boolean healthy,
             boolean drained,
             Optional<Duration> ejectedFor,

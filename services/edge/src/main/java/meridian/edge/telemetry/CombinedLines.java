@@ -65,6 +65,6 @@ final class CombinedLines implements LineLog.Format<AccessLog.Taken> {
 
     @Override
     public void appendLost(StringBuilder lines, long missing) {
-        lines.append("# ").append(missing).append(" requests are missing here: more came than could be written\n");
+        lines.append("# ").append(missing).append(" requests were dropped from the log because the queue was full\n");
     }
 }

@@ -25,19 +25,19 @@ final class Crowd {
         return ConfigFile.read(yaml, Path.of(""), BalanceConfig::read);
     }
 
-    static List<Place> places(int... weights) {
+    static List<EndpointInfo> places(int... weights) {
         return IntStream.range(0, weights.length)
-                .mapToObj(i -> Place.parse("10.0.0." + i + ":80 region near weight " + weights[i]))
+                .mapToObj(i -> EndpointInfo.parse("10.0.0." + i + ":80 region near weight " + weights[i]))
                 .toList();
     }
 
-    static List<Place> equal(int count) {
+    static List<EndpointInfo> equal(int count) {
         int[] weights = new int[count];
         Arrays.fill(weights, 1);
         return places(weights);
     }
 
-    static List<Endpoint> endpoints(List<Place> places) {
+    static List<Endpoint> endpoints(List<EndpointInfo> places) {
         return places.stream().map(Endpoint::new).toList();
     }
 

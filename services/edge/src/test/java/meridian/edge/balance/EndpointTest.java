@@ -13,7 +13,7 @@ class EndpointTest {
     private static final long SECOND = 1_000_000_000;
     private static final long MILLISECOND = 1_000_000;
 
-    private final Endpoint endpoint = new Endpoint(Place.parse("10.0.0.1:80"), Duration.ofSeconds(10));
+    private final Endpoint endpoint = new Endpoint(EndpointInfo.parse("10.0.0.1:80"), Duration.ofSeconds(10));
 
     @Test
     void statistics_decay_without_requests() {

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class NearestTest {
     private final List<Endpoint> endpoints =
             Crowd.endpoints(Stream.of("a:80", "b:80 region far", "c:80 region near", "d:80 region near")
-                    .map(Place::parse)
+                    .map(EndpointInfo::parse)
                     .toList());
     private final Balancer balancer = Crowd.read("{by: nearest, regions: [near, far], spill-over: 10}")
             .over(endpoints, new SimulatedTicker(), new SeededRandomness(1));

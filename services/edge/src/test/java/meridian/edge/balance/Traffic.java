@@ -33,7 +33,7 @@ final class Traffic {
     private final Map<Endpoint, Origin> origins = new LinkedHashMap<>();
     private final Balancer balancer;
 
-    Traffic(BalanceConfig config, List<Place> places, long seed) {
+    Traffic(BalanceConfig config, List<EndpointInfo> places, long seed) {
         this.randomness = new SeededRandomness(seed);
         List<Endpoint> endpoints = places.stream()
                 .map(place -> new Endpoint(place, config.decay()))

@@ -20,7 +20,7 @@ final class Crowd implements AutoCloseable {
         this.randomness = randomness;
     }
 
-    void add(int number, Supplier<Asker> askers) {
+    void add(int number, Supplier<SequentialClient> askers) {
         for (int i = 0; i < number; i++) {
             String name = "client-" + clients.size();
             SeededRandomness own = randomness.fork();
@@ -28,10 +28,10 @@ final class Crowd implements AutoCloseable {
         }
     }
 
-    private void request(String name, SeededRandomness own, Supplier<Asker> askers) {
-        try (Asker asker = askers.get()) {
+    private void request(String name, SeededRandomness own, Supplier<SequentialClient> askers) {
+        try (SequentialClient asker = askers.get()) {
             for (int i = 0; !isEnough; i++) {
-                Question question = Question.any(name + "-" + i, own);
+                TracedRequest question = TracedRequest.any(name + "-" + i, own);
                 long begin = testimony.now();
                 Outcome outcome = asker.request(question);
                 testimony.saw(question, outcome, begin);

@@ -79,8 +79,8 @@ class FaultsTest {
             Gateway gateway = Gateway.start(configs.getFirst(), GatewayContext.alone());
             int port = gateway.address("web").getPort();
             int safePort = gateway.address("safe").getPort();
-            crowd.add(PLAIN_CLIENTS, () -> new PlainAsker(port, TIMEOUT));
-            crowd.add(STREAM_CLIENTS, () -> new StreamAsker(http, safePort, TIMEOUT));
+            crowd.add(PLAIN_CLIENTS, () -> new Http1Client(port, TIMEOUT));
+            crowd.add(STREAM_CLIENTS, () -> new Http2Client(http, safePort, TIMEOUT));
             Thread swapping = Thread.ofVirtual().start(() -> swap(gateway, configs));
             strike(new Misfortune(testimony, List.of(one, other, well), randomness.fork()));
             swapping.join();
@@ -91,7 +91,9 @@ class FaultsTest {
                 "{} requests, {} faults",
                 testimony.sights().size(),
                 testimony.faults().size());
-        assertThat(Judge.complaints(testimony)).as("with seed %d", SEED).isEmpty();
+        assertThat(GatewayChecker.complaints(testimony))
+                .as("with seed %d", SEED)
+                .isEmpty();
         assertThat(testimony.sights()).hasSizeGreaterThan(100);
     }
 

@@ -96,7 +96,7 @@ final class FaultyOrigin implements AutoCloseable {
             for (Message.Head head = in.head(); !head.isEmpty(); head = in.head()) {
                 String id = head.header("x-id");
                 testimony.received(id);
-                String received = Question.sum(in.body(head));
+                String received = TracedRequest.sum(in.body(head));
                 if (!respond(connection, head, id, received)) {
                     return;
                 }
@@ -109,7 +109,7 @@ final class FaultyOrigin implements AutoCloseable {
     }
 
     private boolean respond(Socket connection, Message.Head head, String id, String received) throws IOException {
-        byte[] response = Question.respond(id, Integer.parseInt(head.header("x-want")));
+        byte[] response = TracedRequest.respond(id, Integer.parseInt(head.header("x-want")));
         String begin = "HTTP/1.1 200 OK\r\nx-id: " + id + "\r\nx-heard: " + received + "\r\ncontent-length: "
                 + response.length + "\r\n\r\n";
         OutputStream out = connection.getOutputStream();

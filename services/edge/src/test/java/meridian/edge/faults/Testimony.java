@@ -17,7 +17,7 @@ final class Testimony {
         this.ticker = ticker;
     }
 
-    record Sight(Question question, Outcome outcome, long begin, long end) {}
+    record Sight(TracedRequest question, Outcome outcome, long begin, long end) {}
 
     /** @param isEnd whether nothing is served after it */
     record Fault(String what, boolean isEnd, long begin, long end) {}
@@ -26,7 +26,7 @@ final class Testimony {
         return ticker.nanos();
     }
 
-    synchronized void saw(Question question, Outcome outcome, long begin) {
+    synchronized void saw(TracedRequest question, Outcome outcome, long begin) {
         sights.add(new Sight(question, outcome, begin, now()));
     }
 

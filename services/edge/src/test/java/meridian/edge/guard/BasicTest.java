@@ -26,7 +26,7 @@ class BasicTest {
     private static final String HASH =
             "$pbkdf2-sha256$6400$.6UI/S.nXIk8jcbdHx3Fhg$98jZicV16ODfEsEZeYPGHU3kbrUrvUEXOPimVSQDD44";
 
-    private final World world = new World();
+    private final GuardFixture world = new GuardFixture();
     private final List<Guard> guards = new ArrayList<>();
 
     @BeforeEach
@@ -56,18 +56,18 @@ class BasicTest {
     @Test
     void a_correct_password_is_accepted() throws Exception {
         Guard guard = guard("");
-        assertThat(World.status(guard, as("jürgen:password"))).isZero();
-        assertThat(World.status(guard, as("jürgen:Password"))).isEqualTo(401);
-        assertThat(World.status(guard, as("jürgen:"))).isEqualTo(401);
-        assertThat(World.status(guard, as("nobody:password"))).isEqualTo(401);
-        assertThat(World.status(guard, as("password"))).isEqualTo(401);
-        assertThat(World.status(guard, SOMEBODY.get("authorization", "Basic %%%")))
+        assertThat(GuardFixture.status(guard, as("jürgen:password"))).isZero();
+        assertThat(GuardFixture.status(guard, as("jürgen:Password"))).isEqualTo(401);
+        assertThat(GuardFixture.status(guard, as("jürgen:"))).isEqualTo(401);
+        assertThat(GuardFixture.status(guard, as("nobody:password"))).isEqualTo(401);
+        assertThat(GuardFixture.status(guard, as("password"))).isEqualTo(401);
+        assertThat(GuardFixture.status(guard, SOMEBODY.get("authorization", "Basic %%%")))
                 .isEqualTo(401);
     }
 
     @Test
     void a_request_without_credentials_is_challenged() throws Exception {
-        Reply reply = World.respond(guard(""), SOMEBODY.get()).orElseThrow();
+        Reply reply = GuardFixture.respond(guard(""), SOMEBODY.get()).orElseThrow();
         assertThat(reply.status().code()).isEqualTo(401);
         assertThat(reply.headers().get("www-authenticate")).isEqualTo("Basic realm=\"Shop\", charset=\"UTF-8\"");
     }
@@ -76,7 +76,7 @@ class BasicTest {
     void a_verified_password_is_cached_for_a_while() throws Exception {
         Guard guard = guard(", remember: 1m");
         assertThat(guard.request(as("eve:password"))).isNotNull();
-        World.respond(guard, as("eve:password"));
+        GuardFixture.respond(guard, as("eve:password"));
         assertThat(guard.request(as("eve:password"))).isNull();
         Request later = SOMEBODY.at(Duration.ofMinutes(1).toNanos()).get("authorization", basic("eve:password"));
         assertThat(guard.request(later)).isNotNull();
@@ -85,27 +85,27 @@ class BasicTest {
     @Test
     void a_removed_user_is_refused_at_once() throws Exception {
         Guard guard = guard(", refresh: 10ms");
-        assertThat(World.status(guard, as("eve:password"))).isZero();
+        assertThat(GuardFixture.status(guard, as("eve:password"))).isZero();
         world.write("users", "jürgen:" + HASH);
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
-        while (World.status(guard, as("eve:password")) == 0) {
+        while (GuardFixture.status(guard, as("eve:password")) == 0) {
             assertThat(System.nanoTime()).as("the file is read again").isLessThan(deadline);
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(1));
         }
-        assertThat(World.status(guard, as("jürgen:password"))).isZero();
+        assertThat(GuardFixture.status(guard, as("jürgen:password"))).isZero();
     }
 
     @Test
     void password_guessing_is_rate_limited() throws Exception {
         Guard guard = guard(", tries: 2/h");
-        assertThat(World.status(guard, as("eve:1"))).isEqualTo(401);
-        assertThat(World.status(guard, as("eve:2"))).isEqualTo(401);
-        Reply reply = World.respond(guard, as("eve:password")).orElseThrow();
+        assertThat(GuardFixture.status(guard, as("eve:1"))).isEqualTo(401);
+        assertThat(GuardFixture.status(guard, as("eve:2"))).isEqualTo(401);
+        Reply reply = GuardFixture.respond(guard, as("eve:password")).orElseThrow();
         assertThat(reply.status().code()).isEqualTo(429);
         assertThat(reply.headers().get("retry-after")).isEqualTo("1800");
         Request elsewhere = SOMEBODY.from("192.0.2.2").get("authorization", basic("eve:password"));
-        assertThat(World.status(guard, elsewhere)).isZero();
-        assertThat(World.status(guard, as("eve:password"))).isZero();
+        assertThat(GuardFixture.status(guard, elsewhere)).isZero();
+        assertThat(GuardFixture.status(guard, as("eve:password"))).isZero();
     }
 
     @Test
@@ -121,7 +121,7 @@ class BasicTest {
         for (CompletionStage<Optional<Reply>> response : requested) {
             assertThat(response.toCompletableFuture().get(30, TimeUnit.SECONDS)).isEmpty();
         }
-        assertThat(World.status(guard, as("jürgen:password"))).isZero();
+        assertThat(GuardFixture.status(guard, as("jürgen:password"))).isZero();
     }
 
     @Test
@@ -148,7 +148,7 @@ class BasicTest {
     void the_origin_gets_the_name_but_not_the_password() throws Exception {
         Guard guard = guard(", user-header: x-user");
         Request request = SOMEBODY.get("authorization", basic("jürgen:password"), "X-User", "root", "x_user", "root");
-        assertThat(World.status(guard, request)).isZero();
+        assertThat(GuardFixture.status(guard, request)).isZero();
         HttpHeaders toOrigin = request.headers().copy();
         guard.introduce(request, toOrigin);
         assertThat(toOrigin.entries()).singleElement().asString().isEqualTo("x-user=j%C3%BCrgen");

@@ -17,7 +17,7 @@ class CorsTest {
     private static final String SHOP = "{cors: {origins: ['https://a.org', 'https://*.b.org:8443'], methods: PUT,"
             + " headers: [x-key, content-type], expose: x-count, credentials: true}, allow: 192.0.2.0/24, realm: Shop}";
 
-    private final World world = new World();
+    private final GuardFixture world = new GuardFixture();
 
     private static Request preflight(String origin) {
         return SOMEBODY.request(HttpMethod.OPTIONS, "origin", origin, "access-control-request-method", "PUT");
@@ -34,8 +34,8 @@ class CorsTest {
 
     @Test
     void an_allowed_preflight_succeeds() throws Exception {
-        Reply reply =
-                World.respond(world.guard(SHOP), preflight("https://a.org")).orElseThrow();
+        Reply reply = GuardFixture.respond(world.guard(SHOP), preflight("https://a.org"))
+                .orElseThrow();
         assertThat(reply.status().code()).isEqualTo(204);
         assertThat(reply.headers().entries().stream().map(Object::toString))
                 .containsExactlyInAnyOrder(
@@ -62,7 +62,7 @@ class CorsTest {
             })
     void other_preflights_are_refused(String origin) throws Exception {
         Guard guard = world.guard(SHOP);
-        assertThat(World.status(guard, preflight(origin))).isEqualTo(403);
+        assertThat(GuardFixture.status(guard, preflight(origin))).isEqualTo(403);
         assertThat(completed(guard, origin).entries().stream().map(Object::toString))
                 .containsExactly("vary=origin");
     }
@@ -96,13 +96,14 @@ class CorsTest {
                 .containsExactly("access-control-allow-origin=*");
         Request request = preflight("null");
         request.headers().set("access-control-request-headers", "x-any");
-        assertThat(World.respond(guard, request).orElseThrow().headers().get("access-control-allow-headers"))
+        assertThat(GuardFixture.respond(guard, request).orElseThrow().headers().get("access-control-allow-headers"))
                 .isEqualTo("x-any");
     }
 
     @Test
     void a_plain_options_request_is_not_a_preflight() throws Exception {
-        assertThat(World.status(world.guard(SHOP), SOMEBODY.request(HttpMethod.OPTIONS, "origin", "https://c.org")))
+        assertThat(GuardFixture.status(
+                        world.guard(SHOP), SOMEBODY.request(HttpMethod.OPTIONS, "origin", "https://c.org")))
                 .isZero();
     }
 
@@ -110,7 +111,7 @@ class CorsTest {
     void a_denied_client_fails_the_preflight() throws Exception {
         Request request = SOMEBODY.from("10.0.0.1")
                 .request(HttpMethod.OPTIONS, "origin", "https://a.org", "access-control-request-method", "PUT");
-        assertThat(World.status(world.guard(SHOP), request)).isEqualTo(403);
+        assertThat(GuardFixture.status(world.guard(SHOP), request)).isEqualTo(403);
     }
 
     @Test

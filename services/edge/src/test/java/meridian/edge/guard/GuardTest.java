@@ -11,7 +11,7 @@ import meridian.server.config.Description;
 import org.junit.jupiter.api.Test;
 
 class GuardTest {
-    private final World world = new World();
+    private final GuardFixture world = new GuardFixture();
 
     @Test
     void without_rules_requests_pass_unchanged() {

@@ -38,7 +38,7 @@ class JwtTest {
     private static final Issuer P384 = Issuer.curve("q", "secp384r1");
     private static final Issuer EDWARDS = Issuer.edwards("e");
 
-    private final World world = new World();
+    private final GuardFixture world = new GuardFixture();
     private final List<AutoCloseable> open = new ArrayList<>();
 
     @BeforeEach
@@ -68,7 +68,7 @@ class JwtTest {
     }
 
     private static String problem(Guard guard, String token) throws Exception {
-        return World.respond(guard, with(token))
+        return GuardFixture.respond(guard, with(token))
                 .map(reply ->
                         reply.status().code() + " " + reply.body().toUtf8().strip())
                 .orElse("");
@@ -191,7 +191,7 @@ class JwtTest {
         assertThat(problem(guard, token)).isEmpty();
         world.ticker.advance(Duration.ofSeconds(90));
         Request later = SOMEBODY.at(world.ticker.nanos()).get("authorization", "bearer " + token);
-        assertThat(World.status(guard, later)).isEqualTo(401);
+        assertThat(GuardFixture.status(guard, later)).isEqualTo(401);
     }
 
     @Test
@@ -200,7 +200,7 @@ class JwtTest {
         String end = "\", \"sub\": \"eve\", \"exp\": " + (NOW + 60) + "}";
         assertThat(problem(guard, RSA.token("RS256", "{\"scope\": \"read write" + end)))
                 .isEmpty();
-        Reply reply = World.respond(guard, with(RSA.token("RS256", "{\"scope\": \"read writer" + end)))
+        Reply reply = GuardFixture.respond(guard, with(RSA.token("RS256", "{\"scope\": \"read writer" + end)))
                 .orElseThrow();
         assertThat(reply.status().code()).isEqualTo(403);
         assertThat(reply.headers().get("www-authenticate"))
@@ -215,7 +215,7 @@ class JwtTest {
                 "RS256", "{\"sub\": \"eve\\r\\n \", \"roles\": [\"a\", \"b,c\"], \"exp\": " + (NOW + 60) + "}");
         Request request =
                 SOMEBODY.get("authorization", "Bearer " + token, "X-Mail", "root@example.org", "x-user", "root");
-        assertThat(World.status(guard, request)).isZero();
+        assertThat(GuardFixture.status(guard, request)).isZero();
         HttpHeaders toOrigin = request.headers().copy();
         guard.introduce(request, toOrigin);
         assertThat(toOrigin.entries().stream().map(Object::toString))
@@ -227,7 +227,7 @@ class JwtTest {
         Guard guard = guard("");
         String token = "Bearer " + RSA.token("RS256", HOLDS);
         Request request = SOMEBODY.get("authorization", token, "authorization", "Bearer other");
-        assertThat(World.status(guard, request)).isZero();
+        assertThat(GuardFixture.status(guard, request)).isZero();
         HttpHeaders toOrigin = request.headers().copy();
         guard.introduce(request, toOrigin);
         assertThat(toOrigin.getAll("authorization")).containsExactly(token);
@@ -309,7 +309,10 @@ class JwtTest {
         world.write("users", "");
         Guard guard = world.guard("{jwt: {keys: keys.json}, basic: {users: users}}");
         open.add(guard);
-        assertThat(World.respond(guard, SOMEBODY.get()).orElseThrow().headers().getAll("www-authenticate"))
+        assertThat(GuardFixture.respond(guard, SOMEBODY.get())
+                        .orElseThrow()
+                        .headers()
+                        .getAll("www-authenticate"))
                 .containsExactly("Basic realm=\"Meridian\", charset=\"UTF-8\"", "Bearer realm=\"Meridian\"");
         assertThat(problem(guard, RSA.token("RS256", HOLDS))).isEmpty();
     }

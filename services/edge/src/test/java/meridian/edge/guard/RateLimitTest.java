@@ -10,19 +10,19 @@ import meridian.edge.request.Reply;
 import org.junit.jupiter.api.Test;
 
 class RateLimitTest {
-    private final World world = new World();
+    private final GuardFixture world = new GuardFixture();
 
     @Test
-    void a_limited_client_is_told_when_to_retry() throws Exception {
+    void a_limited_client_receives_retry_after() throws Exception {
         Guard guard = world.guard("rate: {limit: 10/m, burst: 1}");
-        assertThat(World.status(guard, SOMEBODY.get())).isZero();
-        Reply reply = World.respond(guard, SOMEBODY.get()).orElseThrow();
+        assertThat(GuardFixture.status(guard, SOMEBODY.get())).isZero();
+        Reply reply = GuardFixture.respond(guard, SOMEBODY.get()).orElseThrow();
         assertThat(reply.status().code()).isEqualTo(429);
         assertThat(reply.body().toUtf8()).isEqualTo("Too many requests: try again in 6 seconds.\n");
         assertThat(reply.headers().get("retry-after")).isEqualTo("6");
         assertThat(reply.headers().get("ratelimit-policy")).isEqualTo("\"client\";q=10;w=60");
         assertThat(reply.headers().get("ratelimit")).isEqualTo("\"client\";r=0;t=6");
-        assertThat(World.status(
+        assertThat(GuardFixture.status(
                         guard, SOMEBODY.at(Duration.ofSeconds(6).toNanos()).get()))
                 .isZero();
     }
@@ -30,29 +30,32 @@ class RateLimitTest {
     @Test
     void ipv6_clients_are_limited_by_prefix() throws Exception {
         Guard guard = world.guard("rate: {limit: 1/h}");
-        assertThat(World.status(guard, SOMEBODY.from("2001:db8::1").get())).isZero();
-        assertThat(World.status(guard, SOMEBODY.from("2001:db8::2:1").get())).isEqualTo(429);
-        assertThat(World.status(guard, SOMEBODY.from("2001:db8:0:1::1").get())).isZero();
+        assertThat(GuardFixture.status(guard, SOMEBODY.from("2001:db8::1").get()))
+                .isZero();
+        assertThat(GuardFixture.status(guard, SOMEBODY.from("2001:db8::2:1").get()))
+                .isEqualTo(429);
+        assertThat(GuardFixture.status(guard, SOMEBODY.from("2001:db8:0:1::1").get()))
+                .isZero();
     }
 
     @Test
     void clients_count_by_a_header_and_without_it_by_address() throws Exception {
         Guard guard = world.guard("rate: {limit: 1/h, by: header, header: x-key}");
-        assertThat(World.status(guard, SOMEBODY.get("x-key", "a"))).isZero();
-        assertThat(World.status(guard, SOMEBODY.get("x-key", "b"))).isZero();
-        assertThat(World.status(guard, SOMEBODY.from("10.0.0.1").get("x-key", "a")))
+        assertThat(GuardFixture.status(guard, SOMEBODY.get("x-key", "a"))).isZero();
+        assertThat(GuardFixture.status(guard, SOMEBODY.get("x-key", "b"))).isZero();
+        assertThat(GuardFixture.status(guard, SOMEBODY.from("10.0.0.1").get("x-key", "a")))
                 .isEqualTo(429);
-        assertThat(World.status(guard, SOMEBODY.get())).isZero();
-        assertThat(World.status(guard, SOMEBODY.get())).isEqualTo(429);
+        assertThat(GuardFixture.status(guard, SOMEBODY.get())).isZero();
+        assertThat(GuardFixture.status(guard, SOMEBODY.get())).isEqualTo(429);
     }
 
     @Test
     void a_route_has_a_shared_limit_besides_the_per_client_one() throws Exception {
         Guard guard = world.guard("rate: [{limit: 1/h}, {limit: 2/h, by: route}]");
-        assertThat(World.status(guard, SOMEBODY.from("10.0.0.1").get())).isZero();
-        assertThat(World.status(guard, SOMEBODY.from("10.0.0.1").get())).isEqualTo(429);
-        assertThat(World.status(guard, SOMEBODY.from("10.0.0.2").get())).isZero();
-        assertThat(World.status(guard, SOMEBODY.from("10.0.0.3").get())).isEqualTo(429);
+        assertThat(GuardFixture.status(guard, SOMEBODY.from("10.0.0.1").get())).isZero();
+        assertThat(GuardFixture.status(guard, SOMEBODY.from("10.0.0.1").get())).isEqualTo(429);
+        assertThat(GuardFixture.status(guard, SOMEBODY.from("10.0.0.2").get())).isZero();
+        assertThat(GuardFixture.status(guard, SOMEBODY.from("10.0.0.3").get())).isEqualTo(429);
     }
 
     @Test

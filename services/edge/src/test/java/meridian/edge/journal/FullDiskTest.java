@@ -48,7 +48,7 @@ class FullDiskTest {
 
     @Test
     void the_log_resumes_when_space_is_free_and_reports_dropped_lines() {
-        // There is room for one line, and for a note of what is missing.
+        // There is space for one line, and for a note about the dropped lines.
         AccessLogConfig config = new AccessLogConfig(FILE, AccessLogConfig.Format.JSON, 300, 2, 10);
         try (AccessLog log = AccessLog.open(config, disk, Machine.clock())) {
             log.ended(entry("first"));

@@ -23,7 +23,7 @@ import meridian.base.Environment;
 import meridian.edge.Gateway;
 import meridian.edge.GatewayConfig;
 import meridian.edge.GatewayContext;
-import meridian.edge.balance.Place;
+import meridian.edge.balance.EndpointInfo;
 import meridian.edge.service.Discovery;
 import meridian.edge.service.EndpointResolver;
 import meridian.server.Metrics;
@@ -122,7 +122,7 @@ class ChangeTest {
         EndpointResolver slow = (_, listener) -> {
             Thread.startVirtualThread(() -> {
                 Pause.of(Duration.ofMillis(200));
-                listener.accept(List.of(Place.parse(second.address())));
+                listener.accept(List.of(EndpointInfo.parse(second.address())));
             });
             return () -> {};
         };

@@ -28,7 +28,7 @@ class ExchangeTest {
     }
 
     @Test
-    void pipelined_requests_are_answered_in_order() throws Exception {
+    void pipelined_responses_are_in_order() throws Exception {
         try (RawOrigin origin = new RawOrigin(ExchangeTest::echo);
                 Gateway gateway = Gateways.to(origin.address());
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
@@ -153,7 +153,7 @@ class ExchangeTest {
     }
 
     @Test
-    void a_request_whose_origin_dies_is_answered_by_another() throws Exception {
+    void a_request_whose_origin_dies_is_retried_on_another() throws Exception {
         try (RawOrigin broken = new RawOrigin(Conversation::hearHead);
                 RawOrigin origin = new RawOrigin(ExchangeTest::echo);
                 Gateway gateway = Gateways.of("""

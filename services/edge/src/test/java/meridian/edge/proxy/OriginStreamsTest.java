@@ -58,7 +58,7 @@ class OriginStreamsTest {
 
     /** They arrive before the origin has announced its stream limit, which is 100 here. */
     @Test
-    void many_first_requests_at_once_are_all_answered() throws Exception {
+    void concurrent_first_requests_all_succeed() throws Exception {
         try (RawOrigin origin = new RawOrigin(gateway -> {
                     gateway.hearHead();
                     Pause.of(Duration.ofMillis(200));

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class ProxyTest {
     @ParameterizedTest
     @EnumSource(HttpClient.Version.class)
-    void a_request_is_answered_by_its_service(HttpClient.Version version) throws Exception {
+    void a_request_is_proxied_to_its_service(HttpClient.Version version) throws Exception {
         try (Origin origin = new Origin(exchange ->
                         Origin.send(exchange, 200, exchange.getRequestMethod() + " " + exchange.getRequestURI()));
                 Gateway gateway = Gateways.to(origin.address());

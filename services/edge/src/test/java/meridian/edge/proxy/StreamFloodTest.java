@@ -29,7 +29,7 @@ class StreamFloodTest {
     private RawOrigin origin;
     private Gateway gateway;
 
-    /** The origin never answers, so that streams stay open. */
+    /** The origin never responds, so that streams stay open. */
     @BeforeAll
     void start() throws IOException {
         origin = new RawOrigin(Conversation::hearRest);

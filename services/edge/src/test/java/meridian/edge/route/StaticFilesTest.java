@@ -103,7 +103,7 @@ class StaticFilesTest {
     void other_paths_are_not_found(String uri) {
         FileReply reply = find(get(uri));
         assertThat(reply.reply().status().code()).isEqualTo(404);
-        assertThat(reply.reply().body().toUtf8()).isEqualTo("There is no such file: check the address.\n");
+        assertThat(reply.reply().body().toUtf8()).isEqualTo("File not found.\n");
         assertThat(reply.part()).isEmpty();
     }
 

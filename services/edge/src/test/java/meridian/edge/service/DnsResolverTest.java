@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import meridian.edge.balance.Place;
+import meridian.edge.balance.EndpointInfo;
 import meridian.edge.socket.Loops;
 import meridian.edge.socket.LoopsConfig;
 import meridian.server.config.Description;
@@ -27,7 +27,7 @@ class DnsResolverTest {
             new DnsConfig(
                     List.of(server.address()), Duration.ofSeconds(5), Duration.ofMillis(20), Duration.ofSeconds(60)),
             loops.resolver());
-    private final BlockingQueue<List<Place>> received = new LinkedBlockingQueue<>();
+    private final BlockingQueue<List<EndpointInfo>> received = new LinkedBlockingQueue<>();
 
     @AfterEach
     void close() {
@@ -40,10 +40,10 @@ class DnsResolverTest {
     void a_host_resolves_to_its_current_addresses() throws InterruptedException {
         server.know("api.test.", DnsRecordType.A, SECOND, FIRST);
         try (EndpointResolver.Watch _ = endpointResolver.watch("api.test:80", received::add)) {
-            assertThat(next()).containsExactly(Place.parse("10.0.0.1:80"), Place.parse("10.0.0.2:80"));
+            assertThat(next()).containsExactly(EndpointInfo.parse("10.0.0.1:80"), EndpointInfo.parse("10.0.0.2:80"));
             server.know("api.test.", DnsRecordType.A, FIRST, SECOND);
             server.know("api.test.", DnsRecordType.A, SECOND);
-            assertThat(next()).containsExactly(Place.parse("10.0.0.2:80"));
+            assertThat(next()).containsExactly(EndpointInfo.parse("10.0.0.2:80"));
         }
     }
 
@@ -57,7 +57,7 @@ class DnsResolverTest {
             awaitMoreThan(requested + 4);
             assertThat(received).isEmpty();
             server.know("api.test.", DnsRecordType.AAAA, SIXTH);
-            assertThat(next()).containsExactly(Place.parse("[2001:db8:0:0:0:0:0:6]:80"));
+            assertThat(next()).containsExactly(EndpointInfo.parse("[2001:db8:0:0:0:0:0:6]:80"));
         }
     }
 
@@ -73,7 +73,8 @@ class DnsResolverTest {
         server.know("two.test.", DnsRecordType.A, SECOND);
         try (EndpointResolver.Watch _ = endpointResolver.watch("_http._tcp.test", received::add)) {
             assertThat(next())
-                    .containsExactly(Place.parse("10.0.0.1:8080 weight 5"), Place.parse("10.0.0.2:8081 weight 1"));
+                    .containsExactly(
+                            EndpointInfo.parse("10.0.0.1:8080 weight 5"), EndpointInfo.parse("10.0.0.2:8081 weight 1"));
         }
     }
 
@@ -86,8 +87,8 @@ class DnsResolverTest {
         assertThat(config.refresh(86_400)).isEqualTo(Duration.ofMinutes(1));
     }
 
-    private List<Place> next() throws InterruptedException {
-        List<Place> places = received.poll(30, TimeUnit.SECONDS);
+    private List<EndpointInfo> next() throws InterruptedException {
+        List<EndpointInfo> places = received.poll(30, TimeUnit.SECONDS);
         assertThat(places).as("places within 30 s").isNotNull();
         return places;
     }

@@ -42,7 +42,7 @@ class EndpointProbeTest {
     }
 
     @Test
-    void http_is_judged_by_status_and_text() {
+    void an_http_check_matches_status_and_text() {
         try (Origin origin = Origin.http1(EndpointProbeTest::respond)) {
             assertThatCode(() -> request("{health: {path: /up, host: me, text: fine}}", origin.address(), TIMEOUT))
                     .doesNotThrowAnyException();
@@ -121,7 +121,7 @@ class EndpointProbeTest {
     }
 
     @Test
-    void a_grpc_server_says_whether_it_serves() {
+    void a_grpc_check_reports_the_serving_status() {
         try (Origin origin = Origin.grpcHealth("shop")) {
             assertThatCode(() -> request("{health: {by: grpc, grpc-service: shop}}", origin.address(), TIMEOUT))
                     .doesNotThrowAnyException();

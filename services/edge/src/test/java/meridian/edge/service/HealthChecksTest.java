@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Executor;
 import meridian.base.Address;
-import meridian.edge.balance.Place;
+import meridian.edge.balance.EndpointInfo;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.SimulatedTicker;
 import org.junit.jupiter.api.Test;
@@ -99,8 +99,8 @@ class HealthChecksTest {
 
     @Test
     void a_joining_endpoint_is_checked_before_it_gets_requests() {
-        List<Place> places = new ArrayList<>(CONFIG.endpoints());
-        places.add(Place.parse("127.0.0.1:4"));
+        List<EndpointInfo> places = new ArrayList<>(CONFIG.endpoints());
+        places.add(EndpointInfo.parse("127.0.0.1:4"));
         members.place(places);
         assertThat(serving()).containsExactly(1, 2, 3);
         round();
@@ -110,7 +110,7 @@ class HealthChecksTest {
     @Test
     void endpoints_that_replace_all_others_are_assumed_healthy() {
         round();
-        members.place(List.of(Place.parse("127.0.0.1:4")));
+        members.place(List.of(EndpointInfo.parse("127.0.0.1:4")));
         assertThat(serving()).containsExactly(4);
         assertThat(members.isPanicking()).isFalse();
     }

@@ -39,7 +39,7 @@ class ServiceTest {
     }
 
     @Test
-    void a_service_without_endpoints_says_so() {
+    void a_service_without_endpoints_reports_it() {
         assertThat(Services.refusal(services.service("{}"))).contains("503 The service api has no endpoints now");
     }
 

@@ -121,7 +121,7 @@ class ListenerTlsTest {
 
     @Test
     void clients_are_known_by_their_certificates() throws Exception {
-        X509Bundle stranger = new Papers(folder.resolve("elsewhere")).issue("stranger");
+        X509Bundle outsider = new Papers(folder.resolve("elsewhere")).issue("outsider");
         KeyFiles files = papers.files("a", "a.org");
         try (Listener strict = listen(knowing(files, true));
                 Listener lenient = listen(knowing(files, false));
@@ -130,8 +130,8 @@ class ListenerTlsTest {
             assertThat(WhoAmI.request(known)).startsWith("127.0.0.1 as CN=known over");
             assertThat(WhoAmI.request(unknown)).startsWith("127.0.0.1 over");
             assertThat(respond(strict, papers.trusting())).isEmpty();
-            assertThat(respond(strict, papers.showing(stranger))).isEmpty();
-            assertThat(respond(lenient, papers.showing(stranger))).isEmpty();
+            assertThat(respond(strict, papers.showing(outsider))).isEmpty();
+            assertThat(respond(lenient, papers.showing(outsider))).isEmpty();
         }
     }
 

@@ -7,7 +7,7 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import meridian.base.Address;
 import meridian.edge.balance.Endpoint;
-import meridian.edge.balance.Place;
+import meridian.edge.balance.EndpointInfo;
 
 /** A server that runs a handler for each connection, each on its own thread. */
 final class TcpOrigin implements AutoCloseable {
@@ -51,7 +51,7 @@ final class TcpOrigin implements AutoCloseable {
     }
 
     static Endpoint endpoint(int port) {
-        return new Endpoint(new Place(new Address("localhost", port), 1, ""));
+        return new Endpoint(new EndpointInfo(new Address("localhost", port), 1, ""));
     }
 
     /** An endpoint without a listener. */

@@ -65,7 +65,7 @@ import meridian.store.Reply;
  */
 public final class CoordinationService {
     private static final Status SESSION_ENDED = Status.NOT_FOUND.withDescription(
-            "meridian: the session ended while it waited: grant a new lease, and ask again");
+            "meridian: the session ended while it waited: grant a new lease, and retry");
 
     private final Coordination coordination;
     private final OpenStreams streams;

@@ -22,8 +22,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.etcd.ErrorContract;
+import meridian.etcd.EtcdFixture;
 import meridian.etcd.EtcdLimits;
-import meridian.etcd.FaceFixture;
 import meridian.etcd.Messages;
 import meridian.etcd.WatchClient;
 import org.junit.jupiter.api.AfterEach;
@@ -37,7 +37,7 @@ class WatchTest {
     private static final int FRAGMENT_BYTES = 64 << 10;
     private static final int WATCHES_MAX = 5;
 
-    private FaceFixture fixture;
+    private EtcdFixture fixture;
     private ErrorContract.Client client;
     private WatchClient stream;
 
@@ -45,7 +45,7 @@ class WatchTest {
     void start(@TempDir Path folder) {
         EtcdLimits limits =
                 new EtcdLimits(FRAGMENT_BYTES, 1 << 20, 1 << 20, 1_000, 1_000, 3, WATCHES_MAX, 128 << 10, 8, 1, 2);
-        fixture = new FaceFixture(folder, FaceFixture.CONFIG.with(limits).with(FaceFixture.impatient()));
+        fixture = new EtcdFixture(folder, EtcdFixture.CONFIG.with(limits).with(EtcdFixture.impatient()));
         client = fixture.client();
         stream = WatchClient.of(fixture.channel());
     }

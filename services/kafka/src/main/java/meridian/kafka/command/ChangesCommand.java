@@ -45,8 +45,8 @@ public abstract class ChangesCommand implements Callable<Integer> {
                 "deleted. Create the topic first if it needs custom settings.",
                 "",
                 "Examples:",
-                "  meridian changes create orders-changes --from-keys orders/",
-                "  meridian changes create stock --from-keys stock/ --space shop"
+                "  meridian kafka changes create orders-changes --from-keys orders/",
+                "  meridian kafka changes create stock --from-keys stock/ --space shop"
             })
     static final class Create extends ChangesCommand {
         @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
@@ -70,7 +70,7 @@ public abstract class ChangesCommand implements Callable<Integer> {
     @Command(
             name = "list",
             description = "Lists change feeds with their key prefixes.",
-            footer = {"", "Examples:", "  meridian changes list"})
+            footer = {"", "Examples:", "  meridian kafka changes list"})
     static final class ListChanges extends ChangesCommand {
         ListChanges(Remote remote, Screen screen) {
             super(remote, screen);
@@ -93,7 +93,7 @@ public abstract class ChangesCommand implements Callable<Integer> {
     @Command(
             name = "delete",
             description = "Stops a change feed. The topic is kept.",
-            footer = {"", "Examples:", "  meridian changes delete orders-changes"})
+            footer = {"", "Examples:", "  meridian kafka changes delete orders-changes"})
     static final class Delete extends ChangesCommand {
         @Parameters(paramLabel = "TOPIC", description = "The topic's name.")
         private String topic = "";
@@ -107,7 +107,7 @@ public abstract class ChangesCommand implements Callable<Integer> {
             if (!remote.with(session -> session.run(DELETE, request(topic)))
                     .path("deleted")
                     .asBoolean()) {
-                throw new Failure("No changes are sent to " + topic + ". See ./meridian changes list");
+                throw new Failure("No changes are sent to " + topic + ". See ./meridian kafka changes list");
             }
             screen.remark(topic + " gets no more changes.");
             return ExitCode.OK;

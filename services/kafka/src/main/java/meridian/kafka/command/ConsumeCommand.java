@@ -29,9 +29,9 @@ import picocli.CommandLine.Parameters;
             "With --group it prints those that no other group member has received, and commits the offsets.",
             "",
             "Examples:",
-            "  meridian topic consume orders",
-            "  meridian topic consume orders --group billing --count 10",
-            "  meridian topic consume orders --output json | jq .key"
+            "  meridian kafka topic consume orders",
+            "  meridian kafka topic consume orders --group billing --count 10",
+            "  meridian kafka topic consume orders --output json | jq .key"
         })
 class ConsumeCommand implements Callable<Integer> {
     private static final Duration POLL = Duration.ofMillis(250);
@@ -64,7 +64,7 @@ class ConsumeCommand implements Callable<Integer> {
     @Command(
             name = "watch",
             description = "Prints new messages until interrupted.",
-            footer = {"", "Examples:", "  meridian topic watch orders"})
+            footer = {"", "Examples:", "  meridian kafka topic watch orders"})
     static final class Watch extends ConsumeCommand {
         @Option(names = "--from-beginning", description = "Start with the existing messages.")
         private boolean fromBeginning;
@@ -139,7 +139,7 @@ class ConsumeCommand implements Callable<Integer> {
                 .map(each -> new TopicPartition(each.topic(), each.partition()))
                 .toList();
         if (partitions.isEmpty()) {
-            throw new Failure("There is no topic " + topic + ". Create it: ./meridian topic create " + topic);
+            throw new Failure("There is no topic " + topic + ". Create it: ./meridian kafka topic create " + topic);
         }
         consumer.assign(partitions);
     }

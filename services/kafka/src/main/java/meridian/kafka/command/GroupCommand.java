@@ -32,7 +32,7 @@ abstract class GroupCommand extends AdminCommand {
     @Command(
             name = "list",
             description = "Lists the groups that you may see.",
-            footer = {"", "Examples:", "  meridian group list"})
+            footer = {"", "Examples:", "  meridian kafka group list"})
     static final class ListGroups extends GroupCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
@@ -112,7 +112,7 @@ abstract class GroupCommand extends AdminCommand {
     @Command(
             name = "describe",
             description = "Shows a group's offsets and lag.",
-            footer = {"", "Examples:", "  meridian group describe billing"})
+            footer = {"", "Examples:", "  meridian kafka group describe billing"})
     static final class Describe extends GroupCommand {
         @Parameters(paramLabel = "GROUP", description = "The group's name.")
         private String group = "";
@@ -163,7 +163,7 @@ abstract class GroupCommand extends AdminCommand {
     @Command(
             name = "reset",
             description = "Resets all offsets of a group that has no members.",
-            footer = {"", "Examples:", "  meridian group reset billing --to earliest"})
+            footer = {"", "Examples:", "  meridian kafka group reset billing --to earliest"})
     static final class Reset extends GroupCommand {
         @Parameters(paramLabel = "GROUP", description = "The group's name.")
         private String group = "";

@@ -3,6 +3,7 @@ package meridian.kafka.command;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.Failure;
@@ -13,7 +14,16 @@ import picocli.CommandLine.Command;
 public final class KafkaCommands {
     private KafkaCommands() {}
 
+    /** The group {@code kafka}, and its subcommands as hidden aliases at the top level. */
     public static List<CommandEntry> all(CommandContext context) {
+        List<CommandEntry> below = subcommands(context);
+        CommandEntry kafka =
+                CommandEntry.group("kafka", "Manages topics, queues, consumer groups and change feeds.", () -> below);
+        return Stream.concat(Stream.of(kafka), below.stream().map(CommandEntry::hidden))
+                .toList();
+    }
+
+    private static List<CommandEntry> subcommands(CommandContext context) {
         return List.of(
                 CommandEntry.group("topic", "Creates, alters, reads and writes topics.", () -> topics(context)),
                 CommandEntry.group("queue", "Creates and deletes queues.", () -> queues(context)),

@@ -27,8 +27,8 @@ import picocli.CommandLine.Parameters;
             "Exits when all are acknowledged; with a non-zero exit code if one is not.",
             "",
             "Examples:",
-            "  echo hello | meridian topic produce greetings",
-            "  meridian topic produce orders --key-separator : < orders.txt"
+            "  echo hello | meridian kafka topic produce greetings",
+            "  meridian kafka topic produce orders --key-separator : < orders.txt"
         })
 final class ProduceCommand implements Callable<Integer> {
     @Mixin

@@ -35,8 +35,8 @@ abstract class QueueCommand extends AdminCommand {
                 "10m) or meridian-deliver-at (such as 2027-01-31T08:00:00Z) moves to NAME when it is due.",
                 "",
                 "Examples:",
-                "  meridian queue create jobs",
-                "  echo later | meridian topic produce jobs.delayed --header meridian-delay=10s"
+                "  meridian kafka queue create jobs",
+                "  echo later | meridian kafka topic produce jobs.delayed --header meridian-delay=10s"
             })
     static final class Create extends QueueCommand {
         @Option(names = "--partitions", paramLabel = "N", description = "The number of partitions (default: 1).")
@@ -80,7 +80,7 @@ abstract class QueueCommand extends AdminCommand {
     @Command(
             name = "delete",
             description = "Deletes a queue with all its messages.",
-            footer = {"", "Examples:", "  meridian queue delete jobs"})
+            footer = {"", "Examples:", "  meridian kafka queue delete jobs"})
     static final class Delete extends QueueCommand {
         Delete(KafkaOptions connection, Screen screen) {
             super(connection, screen);

@@ -56,8 +56,8 @@ abstract class TopicCommand extends AdminCommand {
                 "faster, but the last acknowledged messages are lost if they lose power together.",
                 "",
                 "Examples:",
-                "  meridian topic create orders --partitions 12",
-                "  meridian topic create clicks --no-fsync --set retention.ms=86400000"
+                "  meridian kafka topic create orders --partitions 12",
+                "  meridian kafka topic create clicks --no-fsync --set retention.ms=86400000"
             })
     static final class Create extends TopicCommand {
         @Parameters(paramLabel = "NAME", description = "The topic's name.")
@@ -108,7 +108,7 @@ abstract class TopicCommand extends AdminCommand {
     @Command(
             name = "list",
             description = "Lists the topics that you may see.",
-            footer = {"", "Examples:", "  meridian topic list"})
+            footer = {"", "Examples:", "  meridian kafka topic list"})
     static final class ListTopics extends TopicCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
         private OutputFormat output = OutputFormat.text;
@@ -149,7 +149,7 @@ abstract class TopicCommand extends AdminCommand {
     @Command(
             name = "describe",
             description = "Shows a topic's partition assignment and its non-default settings.",
-            footer = {"", "Examples:", "  meridian topic describe orders"})
+            footer = {"", "Examples:", "  meridian kafka topic describe orders"})
     static final class Describe extends TopicCommand {
         @Parameters(paramLabel = "NAME", description = "The topic's name.")
         private String name = "";
@@ -205,8 +205,8 @@ abstract class TopicCommand extends AdminCommand {
                 "Adding partitions changes which partition a key maps to.",
                 "",
                 "Examples:",
-                "  meridian topic alter orders --partitions 24",
-                "  meridian topic alter orders --set retention.ms=-1 --fsync"
+                "  meridian kafka topic alter orders --partitions 24",
+                "  meridian kafka topic alter orders --set retention.ms=-1 --fsync"
             })
     static final class Alter extends TopicCommand {
         @Parameters(paramLabel = "NAME", description = "The topic's name.")
@@ -253,7 +253,7 @@ abstract class TopicCommand extends AdminCommand {
     @Command(
             name = "delete",
             description = "Deletes a topic with all its messages.",
-            footer = {"", "Examples:", "  meridian topic delete orders"})
+            footer = {"", "Examples:", "  meridian kafka topic delete orders"})
     static final class Delete extends TopicCommand {
         @Parameters(paramLabel = "NAME", description = "The topic's name.")
         private String name = "";

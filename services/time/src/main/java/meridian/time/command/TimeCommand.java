@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Each server has a mark: * selected, + agrees, x falseticker,",
-            "? unusable. REACH has a bit for each of the last eight requests, in octal: 377 means all were answered.",
+            "? unusable. REACH has a bit for each of the last eight requests, in octal: 377 means that none was lost.",
             "",
             "Exits with 0 if all nodes respond and those with servers are synchronised, else with 1.",
             "",
@@ -80,11 +80,11 @@ public final class TimeCommand implements Callable<Integer> {
         seen.time()
                 .map(time -> time.path("served"))
                 .filter(JsonNode::isObject)
-                .ifPresent(served -> screen.print("  tells the time on "
+                .ifPresent(served -> screen.print("  serving NTP on "
                         + served.path("listen").asText() + ": "
-                        + served.path("answered").asLong() + " answers, "
-                        + served.path("refused").asLong() + " refusals, "
-                        + served.path("dropped").asLong() + " passed over"));
+                        + served.path("answered").asLong() + " responses, "
+                        + served.path("refused").asLong() + " rate-limited, "
+                        + served.path("dropped").asLong() + " dropped"));
     }
 
     public static String summary(JsonNode time) {
@@ -103,7 +103,7 @@ public final class TimeCommand implements Callable<Integer> {
     static String other(JsonNode peer) {
         String node = "  clock of " + peer.path("node").asText() + ": ";
         return peer.path("offsetSeconds").isNumber()
-                ? node + amount(peer, "offsetSeconds", Durations::signed) + ", give or take "
+                ? node + amount(peer, "offsetSeconds", Durations::signed) + " ± "
                         + amount(peer, "boundSeconds", Durations::of)
                         + (peer.path("agrees").asBoolean() ? "" : "; disagrees with the majority of nodes")
                 : node + "unreachable";
@@ -114,7 +114,7 @@ public final class TimeCommand implements Callable<Integer> {
         String port = "  ptp on " + ptp.path("interface").asText() + ": "
                 + ptp.path("state").asText();
         return ptp.path("master").isTextual()
-                ? port + " from " + ptp.path("master").asText() + ", whose time comes from "
+                ? port + " from " + ptp.path("master").asText() + ", grandmaster "
                         + ptp.path("grandmaster").asText() + ", steps: "
                         + ptp.path("steps").asInt()
                 : port;

@@ -33,9 +33,9 @@ final class TimePlot {
     void add(String node, List<JsonNode> points) {
         List<Column> columns = columns(points);
         charts.append(String.format(Locale.ROOT, "<g transform=\"translate(0,%d)\">%n", count++ * HEIGHT));
-        text(LEFT, TOP - 15, "start", node + ": the node's clock less the machine's, and its bound");
+        text(LEFT, TOP - 15, "start", node + ": offset of the node's clock from the system clock, and its error bound");
         if (columns.isEmpty()) {
-            text(LEFT, TOP + 20, "start", "nothing is known yet");
+            text(LEFT, TOP + 20, "start", "no samples yet");
         } else {
             new Chart(columns).draw();
         }

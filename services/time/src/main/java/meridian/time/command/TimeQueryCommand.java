@@ -105,7 +105,7 @@ final class TimeQueryCommand implements Callable<Integer> {
 
     static List<List<String>> rows(List<NtpQuery.Result> results) {
         List<List<String>> rows = new ArrayList<>();
-        rows.add(List.of("SERVER", "STRATUM", "REFERENCE", "OFFSET", "BOUND", "DELAY", "ANSWERS", "STAMPS", ""));
+        rows.add(List.of("SERVER", "STRATUM", "REFERENCE", "OFFSET", "BOUND", "DELAY", "RESPONSES", "STAMPS", ""));
         for (NtpQuery.Result result : results) {
             rows.add(List.of(
                     result.server().toString(),
@@ -123,14 +123,14 @@ final class TimeQueryCommand implements Callable<Integer> {
 
     static String conclusion(NtpQuery.Report report) {
         return report.verdict()
-                .map(verdict -> "This clock is off by " + Durations.signed(verdict.offset()) + ", give or take "
+                .map(verdict -> "This clock is off by " + Durations.signed(verdict.offset()) + " ± "
                         + Durations.of(verdict.bound()) + " (" + verdict.agreeing() + " of " + verdict.requested()
                         + (verdict.requested() == 1 ? " server)" : " servers)"))
                 .orElse(
                         report.results().stream()
                                         .allMatch(result -> result.offset().isEmpty())
                                 ? "No server provided the time."
-                                : "The servers contradict each other, and no majority agrees.");
+                                : "No majority of the servers agrees.");
     }
 
     static ObjectNode json(NtpQuery.Report report) {

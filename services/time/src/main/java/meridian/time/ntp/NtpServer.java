@@ -55,7 +55,7 @@ public final class NtpServer implements AutoCloseable {
         } catch (ClosedChannelException e) {
             log.debug("Stopped receiving NTP requests");
         } catch (IOException e) {
-            log.error("Time is no longer served: {} cannot be read", listen, e);
+            log.error("The NTP server stopped: failed to read from {}", listen, e);
         }
     }
 

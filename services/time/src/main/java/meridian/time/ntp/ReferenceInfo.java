@@ -40,7 +40,7 @@ public record ReferenceInfo(int stratum, Leap leap, long rootDelay, int referenc
         try {
             return MessageDigest.getInstance("MD5").digest(bytes);
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every Java has MD5, which NTP wants as a short name", e);
+            throw new IllegalStateException("every JRE provides MD5, which NTP uses for reference ids", e);
         }
     }
 }

@@ -75,7 +75,7 @@ public final class NtsContact implements Contact {
     private NtsGrant exchange() throws IOException {
         retryAt = ticker.nanos() + retry.toNanos();
         retry = retry.multipliedBy(2).compareTo(RETRY_LAST) < 0 ? retry.multipliedBy(2) : RETRY_LAST;
-        error = "it does not answer with the keys that it gave us";
+        error = "it does not use the keys from its NTS key exchange";
         try {
             return exchange.with(server);
         } catch (IOException e) {

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /** The foreign master table. A clock with only one Announce is not qualified. */
 final class ForeignMasters {
-    /** Beyond this the least recently heard clock is evicted. */
+    /** Beyond this the clock with the oldest Announce message is evicted. */
     static final int MOST = 16;
 
     private static final int HEARD_LEAST = 2;

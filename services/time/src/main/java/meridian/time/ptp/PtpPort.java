@@ -224,7 +224,7 @@ public final class PtpPort {
     private void leave() {
         if (receiver != null) {
             receiver = null;
-            findings.left("no better clock announces itself any more");
+            findings.left("no better master is announced");
         }
     }
 

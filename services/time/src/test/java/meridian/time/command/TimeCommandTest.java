@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 class TimeCommandTest {
     private static final String KNOWN = """
-            {"state": "synchronised", "reason": "1 of 2 servers that answer agree", "boundSeconds": 0.000123,
+            {"state": "synchronised", "reason": "1 of 2 responding servers agree", "boundSeconds": 0.000123,
              "sources": [
                {"server": "10.0.0.1:123", "mark": "chosen", "stratum": 2, "reach": 255, "pollSeconds": 64.0,
                 "sinceAnswerSeconds": 12.0, "offsetSeconds": -0.0000015, "delaySeconds": 0.0002,
@@ -23,9 +23,9 @@ class TimeCommandTest {
     @Test
     void a_node_shows_its_error_bound() throws Exception {
         assertThat(TimeCommand.summary(json(KNOWN)))
-                .isEqualTo("synchronised, within 123 µs: 1 of 2 servers that answer agree");
+                .isEqualTo("synchronised, within 123 µs: 1 of 2 responding servers agree");
         assertThat(TimeCommand.summary(json(KNOWN.replace("0.000123", "null").replace("synchronised", "holdover"))))
-                .isEqualTo("holdover: 1 of 2 servers that answer agree");
+                .isEqualTo("holdover: 1 of 2 responding servers agree");
         assertThat(TimeCommand.summary(json("{\"sources\": []}")))
                 .isEqualTo("has no time servers, and uses the machine's clock");
     }
@@ -62,9 +62,9 @@ class TimeCommandTest {
                   {"node": "n4", "offsetSeconds": null, "boundSeconds": null, "agrees": true}]}
                 """);
         assertThat(TimeCommand.summary(time)).isEqualTo("common: 2 of 3 nodes agree");
-        assertThat(TimeCommand.other(time.at("/peers/0"))).isEqualTo("  clock of n2: +1.20 ms, give or take 300 µs");
+        assertThat(TimeCommand.other(time.at("/peers/0"))).isEqualTo("  clock of n2: +1.20 ms ± 300 µs");
         assertThat(TimeCommand.other(time.at("/peers/1")))
-                .isEqualTo("  clock of n3: +3600 s, give or take 300 µs; disagrees with the majority of nodes");
+                .isEqualTo("  clock of n3: +3600 s ± 300 µs; disagrees with the majority of nodes");
         assertThat(TimeCommand.other(time.at("/peers/2"))).isEqualTo("  clock of n4: unreachable");
     }
 
@@ -73,8 +73,7 @@ class TimeCommandTest {
         JsonNode follows = json("""
                 {"interface": "eth0", "state": "receiving", "master": "a-1", "grandmaster": "b", "steps": 2}
                 """);
-        assertThat(TimeCommand.ptp(follows))
-                .isEqualTo("  ptp on eth0: receiving from a-1, whose time comes from b, steps: 2");
+        assertThat(TimeCommand.ptp(follows)).isEqualTo("  ptp on eth0: receiving from a-1, grandmaster b, steps: 2");
         JsonNode tells = json("""
                 {"interface": "eth0", "state": "transmitting", "master": null, "grandmaster": null, "steps": 0}
                 """);

@@ -34,11 +34,11 @@ class TimePlotTest {
         plot.add("n2", points("[100, 0]"));
         Document svg = parse(plot.svg());
         assertThat(svg.getElementsByTagName("g").getLength()).isEqualTo(2);
-        assertThat(plot.svg()).contains("nothing is known yet", "height=\"520\"");
+        assertThat(plot.svg()).contains("no samples yet", "height=\"520\"");
     }
 
     @Test
-    void a_day_takes_no_more_room_than_an_hour() throws Exception {
+    void the_plot_of_a_day_is_no_larger_than_that_of_an_hour() throws Exception {
         List<JsonNode> day = new ArrayList<>();
         for (int i = 0; i < 17_280; i++) {
             day.add(points("[" + i * 5 + ", 0.001, " + (i == 9_000 ? 0.7 : 0.01) + "]")

@@ -46,11 +46,11 @@ class TimeQueryCommandTest {
     void the_combined_result_is_printed_last() {
         NtpQuery.Verdict verdict = new NtpQuery.Verdict(Duration.ofMillis(-1500), Duration.ofMillis(2), 1, 2);
         assertThat(TimeQueryCommand.conclusion(report(Optional.of(verdict), GOOD, BAD)))
-                .isEqualTo("This clock is off by -1.50 s, give or take 2.00 ms (1 of 2 servers)");
+                .isEqualTo("This clock is off by -1.50 s ± 2.00 ms (1 of 2 servers)");
         assertThat(TimeQueryCommand.conclusion(report(Optional.empty(), BAD)))
                 .isEqualTo("No server provided the time.");
         assertThat(TimeQueryCommand.conclusion(report(Optional.empty(), GOOD, GOOD)))
-                .isEqualTo("The servers contradict each other, and no majority agrees.");
+                .isEqualTo("No majority of the servers agrees.");
     }
 
     @Test

@@ -35,7 +35,7 @@ class ClientRateLimitTest {
     }
 
     @Test
-    void clients_do_not_take_from_each_other() {
+    void clients_have_separate_limits() {
         exhaust(CLIENT);
         assertThat(allowance.request(address("10.0.0.2"), 0)).isEqualTo(ANSWER);
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NtpClientTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** The kernel begins to stamp a moment after it is told to. */
+    /** The kernel starts timestamping shortly after it is enabled. */
     private static final int UNTIL_STAMPED = 1_000;
 
     private final List<TimeSockets> opened = new ArrayList<>();
@@ -37,7 +37,7 @@ class NtpClientTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void an_answer_tells_the_time(boolean withKernel) throws Exception {
+    void a_response_yields_a_sample(boolean withKernel) throws Exception {
         try (ScriptedServer server = ScriptedServer.telling(0)) {
             long before = Machine.ticker().nanos();
             Reply reply = client(withKernel, TIMEOUT).request(server.socketAddress());
@@ -89,7 +89,7 @@ class NtpClientTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void only_foreign_packets_are_no_answer(boolean withKernel) throws Exception {
+    void unrelated_packets_are_not_a_response(boolean withKernel) throws Exception {
         try (ScriptedServer server = new ScriptedServer(question -> Stream.of(new byte[NtpPacket.BYTES]))) {
             Reply reply = client(withKernel, Duration.ofMillis(200)).request(server.socketAddress());
             assertThat(reply.errorMessage())

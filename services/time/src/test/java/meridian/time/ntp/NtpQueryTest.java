@@ -30,7 +30,7 @@ class NtpQueryTest {
     }
 
     @Test
-    void most_servers_outvote_a_liar() throws Exception {
+    void a_majority_outvotes_a_falseticker() throws Exception {
         try (ScriptedServer one = ScriptedServer.telling(0);
                 ScriptedServer other = ScriptedServer.telling(0);
                 ScriptedServer liar = ScriptedServer.telling(60)) {
@@ -52,7 +52,7 @@ class NtpQueryTest {
         assertThat(report.verdict()).isEmpty();
     }
 
-    /** Nothing in between takes ten seconds, but the servers are an hour and a minute off. */
+    /** No exchange takes ten seconds, but the servers are off by an hour and by a minute. */
     private static void assertNear(Duration offset, Duration expected) {
         assertThat(offset.minus(expected).abs()).isLessThan(Duration.ofSeconds(10));
     }

@@ -31,7 +31,7 @@ class NtpRequestTest {
     }
 
     @Test
-    void an_answer_is_two_times_of_ours_and_two_of_the_server() {
+    void a_response_yields_four_timestamps() {
         Reply reply = read(response());
         assertThat(reply).isInstanceOf(Reply.Response.class);
         Exchange exchange = ((Reply.Response) reply).exchange();
@@ -102,7 +102,7 @@ class NtpRequestTest {
     }
 
     @Test
-    void only_servers_answer() {
+    void only_server_mode_responses_are_accepted() {
         for (int mode = 0; mode < 8; mode++) {
             Response response = response();
             response.mode = mode;
@@ -113,7 +113,7 @@ class NtpRequestTest {
     }
 
     @Test
-    void only_versions_that_are_known_count() {
+    void only_known_versions_are_accepted() {
         for (int version = 0; version < 8; version++) {
             Response response = response();
             response.version = version;
@@ -125,7 +125,7 @@ class NtpRequestTest {
     }
 
     @Test
-    void a_server_that_does_not_know_the_time_says_so() {
+    void an_unsynchronised_server_is_recognised() {
         Response lost = response();
         lost.leap = Leap.UNSYNCHRONISED;
         assertThat(read(lost).errorMessage()).isEqualTo("it is not synchronised");
@@ -146,7 +146,7 @@ class NtpRequestTest {
         assertThat(read(kiss("RSTR")).errorMessage()).isEqualTo("it denies us access (RSTR)");
         assertThat(read(kiss("INIT")).errorMessage()).isEqualTo("it has no answer for us (INIT)");
         assertThat(read(kiss("\n\u001b[A")))
-                .as("what a stranger sends is not written out")
+                .as("what a outsider sends is not written out")
                 .isEqualTo(new Reply.Kiss("A"));
     }
 
@@ -164,7 +164,7 @@ class NtpRequestTest {
     }
 
     @Test
-    void a_server_that_may_be_wrong_by_very_much_is_not_used() {
+    void a_server_with_a_large_root_distance_is_not_used() {
         Response vague = response();
         vague.dispersion = NtpTime.nanosToShort(15_999_000_000L);
         assertThat(read(vague)).isInstanceOf(Reply.Response.class);
@@ -184,7 +184,7 @@ class NtpRequestTest {
     }
 
     @Test
-    void no_packet_breaks_the_reading_and_none_without_the_number_is_an_answer() {
+    void random_packets_neither_crash_the_parser_nor_pass_as_a_response() {
         SeededRandomness randomness = new SeededRandomness(5);
         byte[] good = response().bytes();
         int responses = 0;
@@ -234,7 +234,7 @@ class NtpRequestTest {
         return new Response();
     }
 
-    /** A good answer, of which a test changes what it is about. */
+    /** A valid response, which each test modifies. */
     private static final class Response {
         private Leap leap = Leap.NONE;
         private int version = NtpPacket.VERSION;

@@ -59,7 +59,7 @@ class NtpResponderTest {
     }
 
     @Test
-    void an_unsynchronised_server_says_so() {
+    void an_unsynchronised_server_reports_it() {
         NtpPacket response = answerTo(question()).orElseThrow();
         assertThat(response.leap()).isEqualTo(Leap.UNSYNCHRONISED);
         assertThat(response.stratum()).isZero();
@@ -70,7 +70,7 @@ class NtpResponderTest {
     }
 
     @Test
-    void its_answers_are_understood() {
+    void responses_are_accepted_by_the_client() {
         learn();
         NtpRequest question = new NtpRequest(77);
         ByteBuffer packet = ByteBuffer.wrap(question.packet());
@@ -144,8 +144,8 @@ class NtpResponderTest {
         assertThat(answerer.respond(roomy(wrong), CLIENT, ticker::nanos).grant())
                 .isEqualTo(ClientRateLimit.Grant.SILENCE);
         SharedKey unknown = SharedKey.parse("8 SHA1 letters");
-        byte[] stranger = new NtpRequest(77, new PacketAuthenticator.ByKey(unknown)).packet();
-        assertThat(answerer.respond(roomy(stranger), CLIENT, ticker::nanos).grant())
+        byte[] outsider = new NtpRequest(77, new PacketAuthenticator.ByKey(unknown)).packet();
+        assertThat(answerer.respond(roomy(outsider), CLIENT, ticker::nanos).grant())
                 .isEqualTo(ClientRateLimit.Grant.SILENCE);
     }
 
@@ -154,7 +154,7 @@ class NtpResponderTest {
     }
 
     @Test
-    void only_client_requests_are_answered() {
+    void only_client_requests_get_a_response() {
         for (int mode = 0; mode < 8; mode++) {
             assertThat(answerTo(question(NtpPacket.VERSION, mode)).isPresent())
                     .as("mode %d", mode)

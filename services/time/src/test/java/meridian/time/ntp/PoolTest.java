@@ -55,7 +55,7 @@ class PoolTest {
     }
 
     @Test
-    void a_server_that_answers_is_asked_again() throws Exception {
+    void a_responsive_server_is_kept() throws Exception {
         PoolContact contact = new PoolContact(pool);
         for (int i = 0; i < 3 * PoolContact.FAILURES_MAX; i++) {
             assertThat(requested(contact)).isEqualTo("10.0.0.1");
@@ -65,7 +65,7 @@ class PoolTest {
     }
 
     @Test
-    void one_that_is_silent_or_contradicts_the_others_is_replaced() throws Exception {
+    void a_silent_server_or_a_falseticker_is_replaced() throws Exception {
         for (Reply reply : List.of(new Reply.Silence(), GOOD)) {
             taken.clear();
             PoolContact contact = new PoolContact(pool());
@@ -89,7 +89,7 @@ class PoolTest {
     }
 
     @Test
-    void where_there_is_no_other_it_stays() throws Exception {
+    void a_server_is_kept_if_there_is_no_replacement() throws Exception {
         known = List.of("10.0.0.1");
         PoolContact contact = new PoolContact(pool);
         requested(contact);
@@ -112,7 +112,7 @@ class PoolTest {
     }
 
     @Test
-    void not_all_that_ever_refused_are_remembered() throws Exception {
+    void the_list_of_refusing_servers_is_bounded() throws Exception {
         PoolContact contact = new PoolContact(pool);
         for (int i = 0; i < 3 * Pool.REFUSED_MOST; i++) {
             known = List.of("10.0.1." + i);

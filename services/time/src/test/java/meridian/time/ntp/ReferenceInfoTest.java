@@ -28,7 +28,7 @@ class ReferenceInfoTest {
     }
 
     @Test
-    void what_a_server_follows_can_be_read() {
+    void the_reference_id_is_readable() {
         assertThat(RESPONSE.upstream().referenceText()).isEqualTo("1.2.3.4");
         assertThat(new Exchange.Upstream(1, Leap.NONE, 0, 0, 0, 0x4750_5300).referenceText())
                 .isEqualTo("GPS");

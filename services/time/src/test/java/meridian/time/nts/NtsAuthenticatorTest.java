@@ -111,7 +111,7 @@ class NtsAuthenticatorTest {
 
     @Test
     @Tag("long")
-    void a_million_packets_of_any_kind_do_not_break_it() {
+    void a_million_random_packets_do_not_crash_it() {
         SeededRandomness randomness = new SeededRandomness(3);
         NtpRequest question = question(grant);
         byte[] response = respond(unique, remote, 2);

@@ -33,7 +33,7 @@ class NtsContactTest {
     }
 
     @Test
-    void keys_are_got_once_and_again_when_the_cookies_are_spent() throws IOException {
+    void the_key_exchange_is_repeated_when_the_cookies_are_used_up() throws IOException {
         assertThat(contact.next().server().getPort()).isEqualTo(123);
         contact.next();
         assertThat(exchanges).isEqualTo(1);
@@ -73,7 +73,7 @@ class NtsContactTest {
         for (int i = 0; i < 3; i++) {
             contact.received(new Reply.Silence(), false);
         }
-        assertThatThrownBy(contact::next).hasMessage("it does not answer with the keys that it gave us");
+        assertThatThrownBy(contact::next).hasMessage("it does not use the keys from its NTS key exchange");
         assertThat(exchanges).isEqualTo(2);
     }
 }

@@ -38,7 +38,7 @@ import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 import org.junit.jupiter.api.Test;
 
-/** With a server of TLS on loopback that answers as a test wants. */
+/** With a TLS server on loopback whose response each test chooses. */
 class NtsKeyExchangeTest {
     private static final byte[] GOOD = HexFormat.of().parseHex("80010002000080040002000f000500040102030480000000");
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -126,7 +126,7 @@ class NtsKeyExchangeTest {
         void run(OutputStream out) throws IOException;
     }
 
-    /** Takes one client. */
+    /** Accepts one client. */
     private static final class Server {
         private final SSLServerSocket socket;
         private final X509Certificate certificate;

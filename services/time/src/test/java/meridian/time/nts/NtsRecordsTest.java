@@ -26,14 +26,14 @@ class NtsRecordsTest {
     }
 
     @Test
-    void an_answer_gives_cookies() throws IOException {
+    void a_response_provides_cookies() throws IOException {
         NtsRecords.Offer offer = read(NTP + SIV + COOKIE + COOKIE + END);
         assertThat(offer.server()).isEqualTo(FALLBACK);
         assertThat(offer.cookies()).hasSize(2).first().isEqualTo(new byte[] {1, 2, 3, 4});
     }
 
     @Test
-    void it_may_send_us_to_another_server() throws IOException {
+    void a_response_may_name_another_server() throws IOException {
         NtsRecords.Offer offer = read(NTP + SIV + COOKIE + "800600016e" + "800700020400" + END);
         assertThat(offer.server()).isEqualTo(new Address("n", 1024));
     }
@@ -50,7 +50,7 @@ class NtsRecordsTest {
     }
 
     @Test
-    void an_answer_that_grants_nothing_says_why() {
+    void an_error_response_is_reported_with_its_reason() {
         assertRefused("800200020001" + END, "error 1");
         assertRefused("800300020005" + END, "warning 5");
         assertRefused(NTP + COOKIE + END, "AES-SIV-CMAC-256");
@@ -74,7 +74,7 @@ class NtsRecordsTest {
 
     @Test
     @Tag("long")
-    void a_million_answers_of_any_kind_do_not_break_it() {
+    void a_million_random_responses_do_not_crash_it() {
         SeededRandomness randomness = new SeededRandomness(4);
         byte[] model = HexFormat.of().parseHex(NTP + SIV + COOKIE + "800600016e" + "800700020400" + END);
         for (int i = 0; i < MILLION; i++) {

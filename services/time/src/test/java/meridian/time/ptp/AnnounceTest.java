@@ -27,7 +27,7 @@ class AnnounceTest {
     }
 
     @Test
-    void the_better_clock_is_the_better_one_both_ways() {
+    void the_comparison_is_antisymmetric() {
         for (int i = 0; i < BEST_FIRST.size(); i++) {
             for (int j = 0; j < BEST_FIRST.size(); j++) {
                 assertThat(BEST_FIRST.get(i).isBetterThan(BEST_FIRST.get(j)))

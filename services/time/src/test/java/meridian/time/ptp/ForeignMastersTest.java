@@ -15,7 +15,7 @@ class ForeignMastersTest {
     }
 
     @Test
-    void a_clock_counts_once_it_was_heard_twice() {
+    void a_master_qualifies_after_two_announcements() {
         foreigners.receive(announce(1, 0, 0), 0);
         assertThat(foreigners.best(0)).isEmpty();
         foreigners.receive(announce(1, 0, 0), 2 * SECOND);
@@ -23,14 +23,14 @@ class ForeignMastersTest {
     }
 
     @Test
-    void a_clock_that_is_heard_too_rarely_does_not_count() {
+    void a_master_that_announces_too_rarely_does_not_qualify() {
         foreigners.receive(announce(1, 0, 0), 0);
         foreigners.receive(announce(1, 0, 0), 9 * SECOND);
         assertThat(foreigners.best(9 * SECOND)).isEmpty();
     }
 
     @Test
-    void a_clock_that_falls_silent_is_gone_after_three_intervals() {
+    void a_silent_master_expires_after_three_intervals() {
         foreigners.receive(announce(1, 0, 0), 0);
         foreigners.receive(announce(1, 0, 0), 2 * SECOND);
         assertThat(foreigners.best(8 * SECOND)).isPresent();
@@ -38,7 +38,7 @@ class ForeignMastersTest {
     }
 
     @Test
-    void of_several_the_best_is_taken() {
+    void the_best_master_is_selected() {
         for (int i = 0; i < 2; i++) {
             foreigners.receive(announce(7, 0, 0), 0);
             foreigners.receive(announce(5, 0, 0), 0);
@@ -48,7 +48,7 @@ class ForeignMastersTest {
     }
 
     @Test
-    void what_goes_round_in_circles_or_is_said_by_the_way_is_not_heard() {
+    void looping_and_alternate_master_announcements_are_ignored() {
         for (int i = 0; i < 2; i++) {
             foreigners.receive(announce(1, 255, 0), 0);
             foreigners.receive(announce(2, 0, Header.ALTERNATE), 0);
@@ -57,7 +57,7 @@ class ForeignMastersTest {
     }
 
     @Test
-    void the_most_recently_heard_clocks_are_kept() {
+    void the_most_recently_announced_masters_are_kept() {
         for (int i = 0; i < 2; i++) {
             foreigners.receive(announce(1, 0, 0), 0);
             foreigners.receive(announce(2, 0, 0), 1);

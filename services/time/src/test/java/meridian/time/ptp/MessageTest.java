@@ -96,7 +96,7 @@ class MessageTest {
     }
 
     @Test
-    void a_clock_is_named_by_its_card() {
+    void the_clock_identity_derives_from_the_mac_address() {
         assertThat(PortIdentity.ofCard(new byte[] {0, 0x11, 0x22, 0x33, 0x44, 0x55}))
                 .isEqualTo(US);
         assertThat(US).hasToString("001122.fffe.334455-1");

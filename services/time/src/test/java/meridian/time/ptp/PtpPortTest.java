@@ -25,7 +25,7 @@ class PtpPortTest {
     private static final int MILLION = 1_000_000;
     private static final int RESPONSE_MAX = 128;
 
-    /** Where an answer's data lie in its packet, or the code of an error. */
+    /** The offset of a response's data in its packet, or an error code. */
     private static final int DATA_AT = 54;
 
     private static final int ERROR_AT = 53;
@@ -89,7 +89,7 @@ class PtpPortTest {
     }
 
     @Test
-    void it_falls_silent_when_the_time_is_not_known_any_more() {
+    void it_stops_transmitting_when_it_becomes_unsynchronised() {
         transmit();
         bound = Optional.empty();
         sent.clear();
@@ -189,7 +189,7 @@ class PtpPortTest {
     }
 
     @Test
-    void it_hears_only_the_clock_that_it_follows() {
+    void it_accepts_messages_only_from_its_master() {
         announceTwice(MASTER, 1);
         receive(new Message.Sync(new Header(Header.SYNC, 0, 0, 0, ASKER, 6, 0), 503 * SECOND));
         receive(new Message.Sync(new Header(Header.SYNC, 1, 0, 0, MASTER, 6, 0), 503 * SECOND));
@@ -201,12 +201,12 @@ class PtpPortTest {
     }
 
     @Test
-    void it_says_when_the_clock_that_it_follows_falls_silent() {
+    void it_reports_a_timeout_of_its_master() {
         announceTwice(MASTER, 1);
         live(5);
         assertThat(missed).containsExactly("the announced master sends no Sync messages");
         live(10);
-        assertThat(missed).contains("no better clock announces itself any more");
+        assertThat(missed).contains("no better master is announced");
         assertThat(port.state()).isEqualTo(PtpPort.State.TRANSMITTING);
     }
 
@@ -308,7 +308,7 @@ class PtpPortTest {
     }
 
     @Test
-    void who_wants_only_the_times_keeps_nobody_from_hearing_of_worse_ones() {
+    void a_sync_only_subscriber_does_not_delay_the_announcement_of_lower_quality() {
         transmit();
         from = FRIEND;
         request(Signaling.Clause.request(Header.SYNC, 0, 100));
@@ -404,7 +404,7 @@ class PtpPortTest {
 
     @Test
     @Tag("long")
-    void a_million_packets_of_any_kind_neither_break_it_nor_fill_the_memory() {
+    void a_million_random_packets_neither_crash_it_nor_exhaust_memory() {
         for (boolean transmits : List.of(true, false)) {
             port = port(transmits);
             from = FRIEND;
@@ -434,7 +434,7 @@ class PtpPortTest {
         return new Signaling(header, US, Collections.nCopies(20, wanted)).bytes();
     }
 
-    /** Some bytes are others, and some are missing or too many. */
+    /** Some bytes are changed, removed or added. */
     private byte[] broken(byte[] model) {
         byte[] packet = randomness.chance(0.1) ? new byte[randomness.nextInt(200)] : model.clone();
         if (randomness.chance(0.3)) {
@@ -480,7 +480,7 @@ class PtpPortTest {
         port.onMessage(ByteBuffer.wrap(message.bytes()), from, new Stamp(now, 3, true));
     }
 
-    /** What goes out is looked at, and never larger than the largest message there is. */
+    /** Sent packets are checked, and never exceed the maximum message size. */
     private final class Recorder implements PtpTransport, MeasurementListener {
         @Override
         public Stamp sendStamped(byte[] packet, InetAddress to) {
@@ -498,7 +498,7 @@ class PtpPortTest {
 
         @Override
         public void follows(Announce master) {
-            // The port says so itself.
+            // The port reports it.
         }
 
         @Override

@@ -38,7 +38,7 @@ class SignalingTest {
     }
 
     @Test
-    void a_very_long_time_is_a_long_time() {
+    void a_very_long_duration_does_not_overflow() {
         assertThat(read("00040006" + "b001ffffffff"))
                 .containsExactly(Signaling.Clause.request(Header.ANNOUNCE, 1, Integer.MAX_VALUE));
     }

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Timeout;
 class KernelResponseSocketTest {
     /** While one is queued, the kernel keeps waking the thread that waits for a request. */
     @Test
-    void stamps_that_came_late_are_gone_before_it_waits() throws Exception {
+    void late_timestamps_are_drained_before_it_waits() throws Exception {
         Optional<Kernel> kernel = Kernel.load();
         assumeThat(kernel).as("the kernel stamps packets").isPresent();
         Address port = ScriptedServer.nobody();

@@ -113,7 +113,7 @@ record CacheSuite(RedisProtocol redis, Kind kind) implements Suite {
     @Override
     public String arrivals() {
         return kind == Kind.LARGE
-                ? "Requests are due at a fixed rate, and their latency counts from then: a stall is seen by all that it holds up."
+                ? "Requests are scheduled at a fixed rate, and latency is measured from the scheduled time, which avoids coordinated omission."
                 : Suite.super.arrivals();
     }
 
@@ -127,7 +127,7 @@ record CacheSuite(RedisProtocol redis, Kind kind) implements Suite {
                                 : "50; with -16, each sends 16 commands together",
                 "copies",
                         kind == Kind.REPLICATED
-                                ? "two, whose nodes' processor time counts; clients talk to the owner; failover is from its kill to a read on another node"
+                                ? "two, whose CPU time is included; clients connect to the primary; failover is measured from its kill to a read on another node"
                                 : "none: one node next to one redis-server without persistence");
     }
 }

@@ -148,10 +148,10 @@ record CacheWorkload(Measure measure, RedisProtocol protocol, int keys, boolean 
                     idle.add(client);
                     sendDue();
                 } else if (client.missing < 0) {
-                    throw new BenchFailure("The cache answers more than it was asked.");
+                    throw new BenchFailure("The cache sent more replies than there were commands.");
                 }
             } catch (IOException e) {
-                throw new BenchFailure("The cache ended a connection: " + e.getMessage(), e);
+                throw new BenchFailure("The cache closed a connection: " + e.getMessage(), e);
             }
         }
     }

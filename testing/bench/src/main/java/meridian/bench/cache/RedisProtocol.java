@@ -43,7 +43,7 @@ record RedisProtocol(int offset, Ticker ticker) implements Protocol {
     static Optional<String> attempt(Address cache, byte[] command, String expected) {
         try (Socket socket = connect(cache)) {
             String response = request(socket, command).readLine();
-            return expected.equals(response) ? Optional.empty() : Optional.of("it answered with " + response);
+            return expected.equals(response) ? Optional.empty() : Optional.of("it replied with " + response);
         } catch (IOException e) {
             return Optional.of(String.valueOf(e.getMessage()));
         }
@@ -76,7 +76,7 @@ record RedisProtocol(int offset, Ticker ticker) implements Protocol {
                     .orElseThrow();
             return new Address(first.host(), Integer.parseInt(port.substring(1)) - offset);
         } catch (IOException | UncheckedIOException e) {
-            throw new BenchFailure("The cache does not tell who owns it: " + e.getMessage(), e);
+            throw new BenchFailure("The cache does not report its primary: " + e.getMessage(), e);
         }
     }
 }

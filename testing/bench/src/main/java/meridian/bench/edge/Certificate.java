@@ -59,7 +59,7 @@ record Certificate(Path certificate, Path key, Path both) {
                     Folders.write(folder.resolve("key.pem"), key),
                     Folders.write(folder.resolve("both.pem"), certificate + key));
         } catch (IOException | GeneralSecurityException e) {
-            throw new BenchFailure("Cannot read the certificate that keytool made: " + e.getMessage(), e);
+            throw new BenchFailure("Cannot read the certificate that keytool created: " + e.getMessage(), e);
         }
     }
 

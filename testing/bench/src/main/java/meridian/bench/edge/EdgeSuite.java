@@ -110,8 +110,6 @@ record EdgeSuite(double rate, List<ListenerKind> doors, H2load.Tool tool, Ticker
 
     @Override
     public String arrivals() {
-        return "Where CPU is compared, requests are sent at a fixed rate, evenly, by clients that begin one after the"
-                + " other; a client whose last answer is late sends the next request late, and its wait is not in the"
-                + " latency. Where requests per second are compared, every client asks again as soon as it is answered.";
+        return "Where CPU is compared, requests are sent at a fixed rate by clients with staggered starts; a client whose last response is late sends the next request late, and that wait is not in the latency. Where requests per second are compared, clients run in a closed loop.";
     }
 }

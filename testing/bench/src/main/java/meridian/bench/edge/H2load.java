@@ -109,7 +109,7 @@ final class H2load implements Traffic {
                 }
             }
         } catch (IOException e) {
-            throw new BenchFailure("Cannot read what h2load noted down: " + e.getMessage(), e);
+            throw new BenchFailure("Cannot read the log of h2load: " + e.getMessage(), e);
         }
         return new Window(latencies, Duration.of(closedMicros - openedMicros, ChronoUnit.MICROS), errors);
     }

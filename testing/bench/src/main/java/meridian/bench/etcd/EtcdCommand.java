@@ -27,7 +27,7 @@ public final class EtcdCommand implements Callable<Integer> {
     @Mixin
     private KeyOptions keys = new KeyOptions();
 
-    @Option(names = "--access", description = "turn access control on and let the clients send a token")
+    @Option(names = "--access", description = "enable access control; clients send a token")
     private boolean controlled;
 
     @Spec

@@ -59,7 +59,7 @@ public record EtcdProtocol(Access access, Ticker ticker) implements Protocol {
         return endpoints.stream()
                 .filter(this::leads)
                 .findFirst()
-                .orElseThrow(() -> new BenchFailure("None of " + endpoints + " says that it leads."));
+                .orElseThrow(() -> new BenchFailure("None of " + endpoints + " reports that it is the leader."));
     }
 
     private boolean leads(Address endpoint) {
@@ -70,7 +70,7 @@ public record EtcdProtocol(Access access, Ticker ticker) implements Protocol {
                     .status(StatusRequest.getDefaultInstance());
             return status.getLeader() == status.getHeader().getMemberId();
         } catch (StatusRuntimeException e) {
-            throw new BenchFailure(endpoint + " does not tell its status: " + CallObserver.reason(e), e);
+            throw new BenchFailure(endpoint + " does not report its status: " + CallObserver.reason(e), e);
         }
     }
 }

@@ -77,7 +77,7 @@ public record EtcdSuite(Protocol protocol, KeySpace space, Access access, Progre
                 "the fill (transactions of up to 100 puts), the first " + FIRST_LOAD_LENGTH.toSeconds()
                         + " s of the warm-up, and the windows that follow them");
         if (access == Access.CONTROLLED) {
-            facts.put("access control", "on; the clients show a token of root");
+            facts.put("access control", "on; the clients send a token of root");
         }
         return facts;
     }

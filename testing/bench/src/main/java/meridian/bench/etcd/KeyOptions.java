@@ -6,10 +6,7 @@ import picocli.CommandLine.Option;
 public final class KeyOptions {
     private static final long QUICK_KEYS_MAX = 10_000;
 
-    @Option(
-            names = "--keys",
-            defaultValue = "1000000",
-            description = "how many keys there are (default: ${DEFAULT-VALUE})")
+    @Option(names = "--keys", defaultValue = "1000000", description = "number of keys (default: ${DEFAULT-VALUE})")
     private long keys;
 
     @Option(

@@ -67,6 +67,6 @@ public record KeyValueWorkload(Measure measure, Kind kind, int clients, KeySpace
     private Optional<String> problem(RangeResponse response) {
         boolean complete =
                 response.getKvsCount() == 1 && response.getKvs(0).getValue().size() == space.valueBytes();
-        return complete ? Optional.empty() : Optional.of("a key that was written before is missing or cut short");
+        return complete ? Optional.empty() : Optional.of("a previously written key is missing or truncated");
     }
 }

@@ -59,7 +59,7 @@ public final class LoadCommand implements Callable<Integer> {
                         outcome.keys(), verb, outcome.length().toMillis() / 1e3, outcome.keysPerSecond());
         outcome.errors()
                 .forEach((text, count) ->
-                        spec.commandLine().getOut().printf("  met %d times, then overcome: %s%n", count, text));
+                        spec.commandLine().getOut().printf(" occurred %d times, and was retried: %s%n", count, text));
     }
 
     private static Address address(String text) {

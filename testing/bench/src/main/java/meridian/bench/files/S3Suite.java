@@ -133,7 +133,7 @@ record S3Suite(int portStep) implements Suite, Protocol {
                 .isPresent()) {
             running.requireAlive();
             if (Machine.ticker().since(begin).compareTo(TIMEOUT) > 0) {
-                throw new BenchFailure("No bucket could be made.");
+                throw new BenchFailure("Failed to create a bucket.");
             }
             LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
         }
@@ -163,6 +163,6 @@ record S3Suite(int portStep) implements Suite, Protocol {
     public Map<String, String> facts() {
         return Map.of(
                 "load",
-                "presigned requests without a checksum, all to one port; the last number of a name is that of the clients; gets are of one object, which is in memory; Ceph waits for three copies, Meridian for two");
+                "presigned requests without a checksum, all to one port; the last number of a name is the number of clients; gets read one object, which is in memory; Ceph waits for three replicas, Meridian for two");
     }
 }

@@ -78,7 +78,7 @@ record LogSuite(Kafka kafka, boolean delays) implements Suite {
                 "messages",
                 "100 bytes, and 1 KiB where there are 100 partitions; acknowledged by two of three replicas",
                 "delayed",
-                "10,000 messages a second, and how long after their time a consumer has them; plain Kafka gets them without a delay",
+                "10,000 messages a second, measured from the scheduled delivery time to the consumer; plain Kafka gets them without a delay",
                 "clients",
                 "1,000 that each wait for their acknowledgement, 16 for the latency, over one producer");
     }

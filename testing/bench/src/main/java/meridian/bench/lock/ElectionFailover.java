@@ -65,7 +65,7 @@ record ElectionFailover(Measure measure, JetcdLibrary elections, Ticker ticker) 
             throw new BenchFailure("The only candidate was not elected: " + CallObserver.reason(e), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new BenchFailure("Interrupted during a drill.", e);
+            throw new BenchFailure("Interrupted during a failover test.", e);
         }
     }
 
@@ -93,10 +93,10 @@ record ElectionFailover(Measure measure, JetcdLibrary elections, Ticker ticker) 
                 LockSupport.parkNanos(PAUSE.toNanos());
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                throw new BenchFailure("Interrupted during a drill.", e);
+                throw new BenchFailure("Interrupted during a failover test.", e);
             }
         }
-        throw new BenchFailure("Nobody was elected within " + RECOVERY_WAIT_MAX.toSeconds()
+        throw new BenchFailure("No leader was elected within " + RECOVERY_WAIT_MAX.toSeconds()
                 + " s after the leader was killed; the last problem was: " + lastProblem);
     }
 }

@@ -38,7 +38,7 @@ record HandOverWorkload(Measure measure, LockLibrary library, int clients, Ticke
                     if (failure != null) {
                         completion.failed(CallObserver.reason(failure));
                     } else if (took.isEmpty()) {
-                        completion.failed("somebody else held it at the same time");
+                        completion.failed("another client held it at the same time");
                     } else {
                         completion.succeededAfter(took.getAsLong());
                     }

@@ -92,7 +92,7 @@ final class JetcdClients implements LockClients {
             return response.orTimeout(RESPONSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
                     .join();
         } catch (CompletionException e) {
-            throw new BenchFailure("A client of jetcd got no answer: " + CallObserver.reason(e), e);
+            throw new BenchFailure("A jetcd client got no response: " + CallObserver.reason(e), e);
         }
     }
 

@@ -52,14 +52,14 @@ record ZooKeeperProtocol(Ticker ticker) implements Protocol {
         return endpoints.stream()
                 .filter(ZooKeeperProtocol::leads)
                 .findFirst()
-                .orElseThrow(() -> new BenchFailure("None of " + endpoints + " says that it leads."));
+                .orElseThrow(() -> new BenchFailure("None of " + endpoints + " reports that it is the leader."));
     }
 
     private static boolean leads(Address endpoint) {
         try {
             return mode(request(endpoint)).equals(Optional.of("leader"));
         } catch (IOException e) {
-            throw new BenchFailure(endpoint + " does not tell its mode: " + e.getMessage(), e);
+            throw new BenchFailure(endpoint + " does not report its mode: " + e.getMessage(), e);
         }
     }
 

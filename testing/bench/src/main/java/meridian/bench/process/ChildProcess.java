@@ -79,14 +79,14 @@ public final class ChildProcess implements AutoCloseable {
     /** It is still running, or exited successfully. */
     public void requireNoFailure() {
         if (!process.isAlive() && process.exitValue() != 0) {
-            throw new BenchFailure(command + " ended with code " + process.exitValue() + ". " + lastWords());
+            throw new BenchFailure(command + " exited with code " + process.exitValue() + ". " + lastWords());
         }
     }
 
     /** It still runs. */
     public void requireAlive() {
         if (!process.isAlive()) {
-            throw new BenchFailure(command + " ended with code " + process.exitValue() + ". " + lastWords());
+            throw new BenchFailure(command + " exited with code " + process.exitValue() + ". " + lastWords());
         }
     }
 
@@ -95,7 +95,7 @@ public final class ChildProcess implements AutoCloseable {
         try {
             if (process.waitFor(duration.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new BenchFailure(
-                        command + " ended too early, with code " + process.exitValue() + ". " + lastWords());
+                        command + " exited prematurely with code " + process.exitValue() + ". " + lastWords());
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -128,7 +128,7 @@ public final class ChildProcess implements AutoCloseable {
             List<String> lines = Files.readAllLines(log);
             return lines.stream()
                     .skip(Math.max(0, lines.size() - TAIL_LINES))
-                    .collect(Collectors.joining("\n  ", "It said last:\n  ", ""));
+                    .collect(Collectors.joining("\n  ", "Its last output was:\n ", ""));
         } catch (IOException e) {
             return "Its log " + log + " cannot be read: " + e.getMessage();
         }

@@ -70,7 +70,7 @@ public final class ProcessMemory {
             }
         }
         if (to == 0) {
-            throw new BenchFailure("The JVM did not say where its heap is: " + description);
+            throw new BenchFailure("The JVM did not report its heap address: " + description);
         }
         return new Heap(from, to);
     }

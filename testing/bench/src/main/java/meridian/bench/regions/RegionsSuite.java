@@ -175,7 +175,7 @@ record RegionsSuite(String kind, Ticker ticker) implements Suite, Drill {
             }
             LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
-        throw new BenchFailure("Waited in vain until " + what + ".");
+        throw new BenchFailure("Timed out waiting until " + what + ".");
     }
 
     @Override

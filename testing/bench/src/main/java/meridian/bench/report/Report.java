@@ -23,7 +23,7 @@ public record Report(
         Map<String, SystemFacts> systems,
         Comparison comparison) {
     private static final String NO_MEASUREMENT =
-            "This was a quick try, not a measurement: the windows are short and nothing was warm.";
+            "This was a quick run, not a measurement: the windows are short and there was no warm-up.";
 
     public record SystemFacts(String version, String commandLine) {}
 

@@ -23,7 +23,8 @@ import picocli.CommandLine.Spec;
 /** {@code bench bound}: the error bounds and actual errors of a node and of chrony. */
 @Command(
         name = "bound",
-        description = "Lets chronyd and a node's clock follow one server that tells this machine's time, side by side.")
+        description =
+                "Synchronises chronyd and a node's clock with one server that serves this machine's time, side by side.")
 public final class BoundCommand implements Callable<Integer> {
     private static final Duration POLL = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofSeconds(5);
@@ -97,8 +98,8 @@ public final class BoundCommand implements Callable<Integer> {
 
     private Table table() {
         Table table = new Table("µs", "meridian", "min – max", "chrony", "min – max", "ratio of medians");
-        add(table, "how wrong it may be: bound and root distance", ourBounds, theirBounds);
-        add(table, "how wrong it is: offset from the source", ourErrors, theirErrors);
+        add(table, "error bound and root distance", ourBounds, theirBounds);
+        add(table, "actual offset from the source", ourErrors, theirErrors);
         return table;
     }
 

@@ -57,7 +57,7 @@ final class ChronyFollower implements AutoCloseable {
                 .orElse("")
                 .split(",", -1);
         if (words.length != WORDS) {
-            throw new BenchFailure("chronyc does not say how chronyd tracks the time, but " + List.of(words));
+            throw new BenchFailure("chronyc did not print tracking data, but " + List.of(words));
         }
         double distance = Double.parseDouble(words[ROOT_DELAY]) / 2 + Double.parseDouble(words[ROOT_DISPERSION]);
         return new Tracking(Math.abs(Double.parseDouble(words[OFFSET])), distance);

@@ -76,7 +76,7 @@ public final class ClockCommand implements Callable<Integer> {
         polls.put("the monotonic clock", ticker::nanos);
         polls.put("the machine's clock", machine::unixNanos);
         polls.put("the node's clock", kept::unixNanos);
-        polls.put("now(): both ends of the span", () -> keeper.now().earliest());
+        polls.put("now(): both bounds of the interval", () -> keeper.now().earliest());
         polls.put("a timestamp, by the node's clock", () -> hybrid.next().bits());
         polls.put("a timestamp, by the machine's", () -> plain.next().bits());
         return polls;

@@ -28,11 +28,11 @@ final class TimeRequest {
     /** Why a response has no valid time, if so. */
     static Optional<String> problem(ByteBuffer response) {
         if (response.limit() < BYTES) {
-            return Optional.of("an answer of " + response.limit() + " bytes");
+            return Optional.of("a response of " + response.limit() + " bytes");
         }
         int leap = (response.get(0) & 0xff) >>> 6;
         if (leap == UNSYNCHRONISED || response.get(STRATUM) == 0) {
-            return Optional.of("it does not know the time, or does not want to tell");
+            return Optional.of("it is unsynchronised, or refuses the request");
         }
         return Optional.empty();
     }

@@ -45,7 +45,7 @@ record TimeSuite(Ticker ticker) implements Suite {
 
     @Override
     public Map<String, String> facts() {
-        return Map.of("each client has", "one question under way; all share a socket and a thread");
+        return Map.of("each client has", "one request in flight; all share a socket and a thread");
     }
 
     private record Querying(Measure measure, int clients) implements ClientWorkload {

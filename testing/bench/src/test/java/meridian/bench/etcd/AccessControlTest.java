@@ -79,7 +79,7 @@ class AccessControlTest {
 
     private Window run(Workload workload) {
         try (Traffic traffic = workload.begin(endpoints, Machine.ticker())) {
-            // A busy machine may answer nothing within a window.
+            // A busy machine may complete no request within a window.
             for (int left = WINDOWS_MAX; left > 0; left--) {
                 traffic.run(WINDOW);
                 Window window = traffic.closeWindow();

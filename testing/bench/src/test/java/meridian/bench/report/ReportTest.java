@@ -41,7 +41,7 @@ class ReportTest {
     }
 
     @Test
-    void a_quick_try_says_so_wherever_it_is_read() throws Exception {
+    void a_quick_run_is_marked_in_every_format() throws Exception {
         Report report = report(true, BOTH);
 
         assertThat(report.text()).contains("not a measurement");

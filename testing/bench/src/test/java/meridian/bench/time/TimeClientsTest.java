@@ -35,7 +35,7 @@ class TimeClientsTest {
         try (FakeServer server = new FakeServer(UNSYNCHRONISED_SERVER)) {
             Window window = request(server, 2);
             assertThat(window.operations()).isZero();
-            assertThat(window.errors()).containsOnlyKeys("it does not know the time, or does not want to tell");
+            assertThat(window.errors()).containsOnlyKeys("it is unsynchronised, or refuses the request");
         }
     }
 
@@ -45,7 +45,7 @@ class TimeClientsTest {
                 ByteBuffer.allocate(TimeRequest.BYTES).put(0, SERVER).put(1, (byte) 2);
         assertThat(TimeRequest.problem(response)).isEmpty();
         assertThat(TimeRequest.problem(response.put(1, (byte) 0))).isPresent();
-        assertThat(TimeRequest.problem(ByteBuffer.allocate(4))).isEqualTo(Optional.of("an answer of 4 bytes"));
+        assertThat(TimeRequest.problem(ByteBuffer.allocate(4))).isEqualTo(Optional.of("a response of 4 bytes"));
     }
 
     private static Window request(FakeServer server, int clients) {

@@ -16,7 +16,7 @@ public enum Attack {
     UNFINISHED_CALLS("calls with large headers that never send a request") {
         @Override
         void strike(Target target) throws IOException {
-            try (Line line = Line.ofStranger(target.client(), TIMEOUT)) {
+            try (RawConnection line = RawConnection.unauthenticated(target.client(), TIMEOUT)) {
                 line.ignoreResponses();
                 line.send(Frames.hello());
                 for (int i = 0; i < 30_000; i++) {
@@ -102,7 +102,7 @@ public enum Attack {
         }
     },
 
-    KAFKA_SIZES("Kafka requests that announce megabytes and never come") {
+    KAFKA_SIZES("Kafka requests that declare megabytes and never complete") {
         @Override
         void strike(Target target) throws IOException {
             ProtocolAttacks.kafkaSizes(target);
@@ -144,7 +144,7 @@ public enum Attack {
                     List.of("/admin/a", "//admin/a", "/%2fadmin/a", "/x/..%2fadmin/a", "/x/%2e%2e/admin/a")) {
                 String response = respond(target.gateway(), Texts.get(path));
                 if (!response.startsWith("HTTP/1.1 4")) {
-                    throw new ChaosFailure("The gateway let a stranger have " + path + ": " + response);
+                    throw new ChaosFailure("The gateway let an unauthenticated client have " + path + ": " + response);
                 }
             }
         }
@@ -185,7 +185,7 @@ public enum Attack {
     }
 
     static String respond(Address to, String request) {
-        try (Line line = Line.ofStranger(to, TIMEOUT)) {
+        try (RawConnection line = RawConnection.unauthenticated(to, TIMEOUT)) {
             line.send(request);
             return line.readToEnd();
         } catch (IOException e) {
@@ -194,10 +194,10 @@ public enum Attack {
     }
 
     static void hold(Address to, int connections, String begun) throws IOException {
-        List<Line> lines = new ArrayList<>();
+        List<RawConnection> lines = new ArrayList<>();
         try {
             for (int i = 0; i < connections; i++) {
-                Line line = Line.ofStranger(to, TIMEOUT);
+                RawConnection line = RawConnection.unauthenticated(to, TIMEOUT);
                 lines.add(line);
                 line.ignoreResponses();
                 try {
@@ -208,7 +208,7 @@ public enum Attack {
             }
             Await.pause(HOLD);
         } finally {
-            for (Line line : lines) {
+            for (RawConnection line : lines) {
                 line.close();
             }
         }
@@ -220,7 +220,7 @@ public enum Attack {
             System.arraycopy(frame, 0, all, i * frame.length, frame.length);
         }
         for (int i = 0; i < connections; i++) {
-            try (Line line = Line.ofStranger(to, TIMEOUT)) {
+            try (RawConnection line = RawConnection.unauthenticated(to, TIMEOUT)) {
                 line.ignoreResponses();
                 line.send(Frames.hello());
                 line.send(all);

@@ -185,7 +185,7 @@ public final class LegitimateClient implements AutoCloseable {
     }
 
     private static String send(Address port, String request) {
-        try (Line line = Line.ofCustomer(port, TIMEOUT)) {
+        try (RawConnection line = RawConnection.ofCustomer(port, TIMEOUT)) {
             line.send(request);
             return line.readToEnd();
         } catch (IOException e) {

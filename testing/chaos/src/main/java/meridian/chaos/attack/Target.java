@@ -1,7 +1,7 @@
 package meridian.chaos.attack;
 
 import meridian.base.Address;
-import meridian.chaos.Place;
+import meridian.chaos.NodeLayout;
 
 /**
  * A node as attackers see it.
@@ -10,7 +10,7 @@ import meridian.chaos.Place;
  * @param pid of the node's process
  * @param guestToken the API token of the user {@link #GUEST}, who has no permissions
  */
-public record Target(Place place, Address gateway, long pid, String guestToken) {
+public record Target(NodeLayout place, Address gateway, long pid, String guestToken) {
     public static final String GUEST = "guest";
 
     Address client() {

@@ -20,7 +20,7 @@ public final class Await {
         long begin = TICKER.nanos();
         while (!condition.getAsBoolean()) {
             if (TICKER.since(begin).compareTo(max) > 0) {
-                throw new ChaosFailure("Waited " + max.toSeconds() + " s in vain: " + what);
+                throw new ChaosFailure("Waited " + max.toSeconds() + " s without success: " + what);
             }
             pause(POLL_AGAIN);
         }
@@ -32,7 +32,7 @@ public final class Await {
         Optional<T> found = supplier.get();
         while (found.isEmpty()) {
             if (TICKER.since(begin).compareTo(max) > 0) {
-                throw new ChaosFailure("Waited " + max.toSeconds() + " s in vain: " + what);
+                throw new ChaosFailure("Waited " + max.toSeconds() + " s without success: " + what);
             }
             pause(POLL_AGAIN);
             found = supplier.get();

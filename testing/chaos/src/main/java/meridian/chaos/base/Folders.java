@@ -67,7 +67,7 @@ public final class Folders {
         try {
             return Files.size(file);
         } catch (IOException e) {
-            throw new ChaosFailure("Cannot look at " + file + ": " + e.getMessage(), e);
+            throw new ChaosFailure("Cannot inspect " + file + ": " + e.getMessage(), e);
         }
     }
 

@@ -47,8 +47,8 @@ record BitFlip() implements Injection {
         }
         String words = victim.output().substring(before.length());
         if (victim.awaitExit() == 0 || !words.contains("--rejoin " + victim.id())) {
-            throw new ChaosFailure(
-                    victim.id() + " ended with " + damage + " and did not say how to rejoin it, but: " + words);
+            throw new ChaosFailure(victim.id() + " exited with " + damage
+                    + " without instructions to rejoin it; its output was: " + words);
         }
         return false;
     }

@@ -23,6 +23,6 @@ record ClockDrift() implements Injection {
         Await.pause(scene.randomness().between(LENGTH_MIN, LENGTH_MAX));
         String outage = scene.awaitWrite(scene.nodes());
         clock.correct();
-        return victim.id() + " at " + percent + " % of the right pace; " + outage;
+        return victim.id() + " at " + percent + " % of the correct rate; " + outage;
     }
 }

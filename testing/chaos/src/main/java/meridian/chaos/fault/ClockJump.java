@@ -29,6 +29,6 @@ record ClockJump() implements Injection {
         }
         String outage = scene.awaitWrite(scene.nodes());
         clock.correct();
-        return victim.id() + " by " + jump.toSeconds() + " s" + (reset ? ", started anew; " : "; ") + outage;
+        return victim.id() + " by " + jump.toSeconds() + " s" + (reset ? ", restarted; " : "; ") + outage;
     }
 }

@@ -14,7 +14,7 @@ record FailingDisk() implements Injection {
         NodeProcess victim = scene.any();
         scene.host(victim).disk().fail();
         String outage = scene.awaitWrite(scene.cluster().others(victim));
-        Await.until(victim.id() + " ends, because its disk fails", END_MAX, () -> !victim.isRunning());
+        Await.until(victim.id() + " exits because its disk fails", END_MAX, () -> !victim.isRunning());
         victim.kill();
         scene.host(victim).disk().powerLoss();
         victim.start();

@@ -99,7 +99,7 @@ public final class Faults {
             "powerloss",
             "powerloss-one",
             2,
-            "a node's machine loses its power, and what it had not synced",
+            "a node's machine loses power and its unsynced writes",
             Set.of(Mechanism.DISKS),
             new PowerLoss(scene -> List.of(scene.any())));
     public static final Fault POWER_LOSS_ALL = new Fault(
@@ -115,7 +115,7 @@ public final class Faults {
             "diskstall",
             "diskstall",
             2,
-            "a node's disk takes no writes for some seconds",
+            "a node's disk stalls for some seconds",
             Set.of(Mechanism.STALLS),
             new StuckDisk());
     public static final Fault FAILING_DISK =
@@ -124,14 +124,14 @@ public final class Faults {
             "clockjump",
             "clockjump",
             2,
-            "a node's time of day jumps by up to an hour, and back",
+            "a node's wall clock jumps by up to an hour, and back",
             Set.of(Mechanism.CLOCKS),
             new ClockJump());
     public static final Fault CLOCK_DRIFT = new Fault(
             "clockdrift",
             "clockdrift",
             1,
-            "a node's time of day passes too slowly or too fast, and jumps back",
+            "a node's wall clock drifts, and jumps back",
             Set.of(Mechanism.CLOCKS),
             new ClockDrift());
 

@@ -20,13 +20,13 @@ record FullDisk() implements Injection {
         // A node whose write has just failed takes a while to exit.
         Await.pause(MAKE_UP_ITS_MIND);
         Await.until(
-                victim.id() + " serves again or ends, now that there is space on its disk",
+                victim.id() + " serves again or exits, now that there is space on its disk",
                 VERDICT_MAX,
                 () -> !victim.isRunning() || scene.cluster().isHealthy(victim));
         boolean survived = victim.isRunning();
         if (!survived) {
             victim.start();
         }
-        return victim.id() + (survived ? ", it went on; " : ", it ended; ") + outage;
+        return victim.id() + (survived ? ", it continued; " : ", it exited; ") + outage;
     }
 }

@@ -37,7 +37,7 @@ final class CleanupProcess implements AutoCloseable {
             return new CleanupProcess(process, String.join(" ", arguments));
         } catch (IOException e) {
             throw new ChaosFailure(
-                    "Cannot start the custodian of " + String.join(" ", arguments) + ": " + e.getMessage(), e);
+                    "Cannot start the cleanup process of " + String.join(" ", arguments) + ": " + e.getMessage(), e);
         }
     }
 
@@ -48,14 +48,14 @@ final class CleanupProcess implements AutoCloseable {
             process.getOutputStream().close();
             if (!process.waitFor(END_MAX.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new ChaosFailure(
-                        "The custodian of " + task + " did not end within " + END_MAX.toSeconds() + " s");
+                        "The cleanup process of " + task + " did not end within " + END_MAX.toSeconds() + " s");
             }
             if (process.exitValue() != 0) {
-                throw new ChaosFailure("The custodian of " + task + " ended with " + process.exitValue() + ": "
+                throw new ChaosFailure("The cleanup process of " + task + " exited with " + process.exitValue() + ": "
                         + new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip());
             }
         } catch (IOException e) {
-            throw new ChaosFailure("The custodian of " + task + " cannot be told to work: " + e.getMessage(), e);
+            throw new ChaosFailure("The cleanup process of " + task + " cannot be triggered: " + e.getMessage(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ChaosFailure("Interrupted.", e);

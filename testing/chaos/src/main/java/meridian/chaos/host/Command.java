@@ -114,7 +114,7 @@ public record Command(List<String> line, String input, Duration max) {
     record Result(Command command, int code, String output) {
         String orThrow() {
             if (code != 0) {
-                throw new ChaosFailure(command + " ended with " + code + ": " + output
+                throw new ChaosFailure(command + " exited with " + code + ": " + output
                         + (command.input().isEmpty() ? "" : "\nIt had read:\n" + command.input()));
             }
             return output;

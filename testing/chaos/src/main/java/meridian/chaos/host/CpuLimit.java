@@ -49,7 +49,7 @@ public final class CpuLimit implements AutoCloseable {
         Path group = root.resolve("meridian-chaos-" + ProcessHandle.current().pid() + "-" + host);
         CleanupProcess custodian = CleanupProcess.start(REMOVE, group.toString());
         try {
-            Attempt.to("make the control group " + group, () -> Files.createDirectory(group));
+            Attempt.to("create the control group " + group, () -> Files.createDirectory(group));
             return new CpuLimit(group, first.isEmpty(), custodian);
         } catch (ChaosFailure e) {
             custodian.close();
@@ -79,7 +79,7 @@ public final class CpuLimit implements AutoCloseable {
 
     /** Limits all its processes together to this fraction of a core. */
     public void hold(double cores) {
-        Invariant.check(cores >= CORES_MIN, "%s of a core is too little for the kernel to give", cores);
+        Invariant.check(cores >= CORES_MIN, "%s of a core is below the kernel's minimum quota", cores);
         set(Long.toString(Math.round(cores * PERIOD_MICROS)));
     }
 

@@ -54,7 +54,7 @@ public final class IsolatedHost {
     }
 
     private ChaosFailure unused(Mechanism mechanism) {
-        return new ChaosFailure(name + " was made without " + mechanism + ", which nobody had asked for");
+        return new ChaosFailure(name + " was created without " + mechanism + ", which was not requested");
     }
 
     /** The command line for running there. It stays one process, with one pid. */

@@ -36,7 +36,7 @@ public final class Isolation {
     /** Throws unless this process is isolated. */
     static void require() {
         missing().ifPresent(reason -> {
-            throw new ChaosFailure("There are no namespaces of our own: " + reason);
+            throw new ChaosFailure("Cannot create namespaces: " + reason);
         });
     }
 

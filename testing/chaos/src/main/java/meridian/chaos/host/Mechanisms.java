@@ -91,8 +91,8 @@ public final class Mechanisms {
             Folders.write(lost, "unsynced");
             disk.powerLoss();
             if (!Files.exists(kept) || Files.exists(lost)) {
-                throw new ChaosFailure("The shutdown of an ext4 file system does not keep what was synced and lose what"
-                        + " was not on this kernel");
+                throw new ChaosFailure(
+                        "On this kernel, shutting down an ext4 file system does not discard exactly the unsynced writes");
             }
         }
     }

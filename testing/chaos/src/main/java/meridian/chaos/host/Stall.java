@@ -83,7 +83,7 @@ public final class Stall {
 
     private String limited(String what, Attempt<String> reading) {
         CompletableFuture<String> reported = CompletableFuture.supplyAsync(
-                () -> Attempt.to("read what the process that thaws says", reading), Thread::startVirtualThread);
+                () -> Attempt.to("read the output of the thaw process", reading), Thread::startVirtualThread);
         try {
             return reported.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {

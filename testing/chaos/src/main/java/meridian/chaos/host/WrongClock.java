@@ -71,7 +71,7 @@ public final class WrongClock {
      * rate setting would make timed waits in a JVM last for years.
      */
     public synchronized void drift(double times) {
-        Invariant.check(times > 0 && times <= RATE_MAX, "time does not pass %s times as fast", times);
+        Invariant.check(times > 0 && times <= RATE_MAX, "invalid clock rate %s", times);
         rebase();
         rate = times;
         drifting = Thread.startVirtualThread(this::step);

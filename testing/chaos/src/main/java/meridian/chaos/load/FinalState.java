@@ -91,7 +91,7 @@ public record FinalState(long start, long end, Map<NodeId, List<Change>> histori
             List<Change> first = histories.getOrDefault(witness(), List.of());
             histories.forEach((node, reported) -> Finding.require(
                     reported.equals(first),
-                    "%s and %s tell different histories, from %s on",
+                    "%s and %s have different histories, from %s on",
                     witness(),
                     node,
                     firstDifference(first, reported)));
@@ -104,7 +104,7 @@ public record FinalState(long start, long end, Map<NodeId, List<Change>> histori
      * hour off must not drag the others along.
      */
     public Finding timeliness(Instant now) {
-        return Finding.of("revisions go with the time", () -> {
+        return Finding.of("revisions follow the wall clock", () -> {
             Instant newest = Instant.ofEpochMilli(new Timestamp(end).unixMillis());
             Finding.require(
                     newest.isBefore(now.plus(AHEAD_MAX)) && newest.isAfter(now.minus(BEHIND_MAX)),

@@ -58,7 +58,7 @@ final class HistoryRecorder {
         return history.operations();
     }
 
-    /** The number of answered requests. */
+    /** The number of completed requests. */
     long responses() {
         return responses.get();
     }

@@ -36,15 +36,15 @@ final class KeyValueChecker {
         this.witness = witness;
     }
 
-    /** @param responsesMin the minimum of answered writes and of reads, or the run proves nothing */
+    /** @param responsesMin the minimum of completed writes and of reads, or the run proves nothing */
     List<Finding> check(long responsesMin) {
         return List.of(
                 Finding.of("enough puts and gets", () -> requireTraffic(responsesMin)),
                 Finding.of("linearizable, by search", this::requireLinearizable),
                 Finding.of("linearizable, by replay", this::requireReplay),
-                Finding.of("acknowledged writes are there", this::requireAcknowledged),
-                Finding.of("refused writes are not", this::requireRefusedAbsent),
-                Finding.of("nothing else happened", this::requireNothingElse));
+                Finding.of("acknowledged writes are present", this::requireAcknowledged),
+                Finding.of("refused writes are absent", this::requireRefusedAbsent),
+                Finding.of("no unexpected writes", this::requireNothingElse));
     }
 
     /** For stores without a change history. */
@@ -67,7 +67,7 @@ final class KeyValueChecker {
         long reads = evidence.responded(false);
         Finding.require(
                 writes >= responsesMin && reads >= responsesMin,
-                "only %d writes and %d reads were answered, not %d each",
+                "only %d writes and %d reads completed, not %d each",
                 writes,
                 reads,
                 responsesMin);
@@ -131,7 +131,7 @@ final class KeyValueChecker {
         Map<Bytes, Change> puts = putsByValue();
         for (NumberedRequest question : evidence.refused()) {
             Optional<Change> change = question.value().map(puts::get);
-            Finding.require(change.isEmpty(), "was refused as not done, but it was: %s by %s", change, question);
+            Finding.require(change.isEmpty(), "was refused, but was applied: %s by %s", change, question);
         }
     }
 
@@ -142,7 +142,7 @@ final class KeyValueChecker {
         for (Change change : history) {
             Finding.require(
                     change.isDelete() || requested.remove(change.value()),
-                    "nobody asked for it, or only once: %s",
+                    "was not requested, or was applied twice: %s",
                     change);
         }
         long deletesRequested = evidence.operations().stream()
@@ -150,7 +150,7 @@ final class KeyValueChecker {
                 .count();
         long deletes = history.stream().filter(Change::isDelete).count();
         Finding.require(
-                deletes <= deletesRequested, "%d deletes happened, %d were asked for", deletes, deletesRequested);
+                deletes <= deletesRequested, "%d deletes were applied, %d were requested", deletes, deletesRequested);
     }
 
     private Map<Bytes, Change> putsByValue() {

@@ -22,7 +22,7 @@ public final class KeyValueWorkload implements Workload {
     private static final int KEYS = 3;
     /** More would make the linearizability search too large. */
     private static final int CLIENTS_PER_KEY = 4;
-    /** The minimum of answered writes and of reads, or the round proves nothing. */
+    /** The minimum of completed writes and of reads, or the round proves nothing. */
     private static final long RESPONSES_MIN = 100;
 
     private static final int RACERS_PER_KEY = 3;

@@ -55,10 +55,11 @@ final class LeaseChecker {
     void requireTrueNews() {
         for (Life life : lives) {
             life.renewals().stream().filter(it -> !it.alive()).forEach(gone -> {
-                requireFullTime(life, life.granted(), gone.responded(), "was called gone");
+                requireFullTime(life, life.granted(), gone.responded(), "was reported as expired");
                 life.renewals().stream()
                         .filter(Renewal::alive)
-                        .forEach(it -> requireFullTime(life, it.requested(), gone.responded(), "was called gone"));
+                        .forEach(it ->
+                                requireFullTime(life, it.requested(), gone.responded(), "was reported as expired"));
             });
         }
     }
@@ -84,7 +85,7 @@ final class LeaseChecker {
             Optional.ofNullable(ends.get(life.key()))
                     .ifPresent(end -> Finding.require(
                             end <= latest,
-                            "the lease of %s went %d ms after its owner, and %d ms too late: %s",
+                            "the lease of %s expired %d ms after its owner stopped, %d ms too late: %s",
                             life.key(),
                             Duration.ofNanos(end - life.left()).toMillis(),
                             Duration.ofNanos(end - latest).toMillis(),

@@ -23,7 +23,7 @@ final class LeaseHistory {
     }
 
     /**
-     * An answered renewal.
+     * A completed renewal.
      *
      * @param alive whether the lease was reported to exist
      */

@@ -67,9 +67,10 @@ public final class LeaseWorkload implements Workload {
         any.retryNow();
         try {
             Await.until(
-                    "all keys on leases go", max, () -> any.keys(stage.own()).isEmpty());
+                    "all leased keys expire", max, () -> any.keys(stage.own()).isEmpty());
         } catch (ChaosFailure _) {
-            leftOver = any.keys(stage.own()) + " are still there " + max.toSeconds() + " s after their owners had gone";
+            leftOver =
+                    any.keys(stage.own()) + " are still there " + max.toSeconds() + " s after their owners had stopped";
         }
     }
 
@@ -88,18 +89,17 @@ public final class LeaseWorkload implements Workload {
                 .toList();
         LeaseChecker check = new LeaseChecker(LeaseOwner.TIME_TO_LIVE, notes.lives(), ends(), calamities);
         return List.of(
-                Finding.of("enough leases ended", () -> requireTraffic(check)),
-                Finding.of("leases live their full time", check::requireFullTime),
-                Finding.of("no lease that lives is called gone", check::requireTrueNews),
-                Finding.of("leases end in time", () -> {
+                Finding.of("enough leases expired", () -> requireTraffic(check)),
+                Finding.of("leases last for their TTL", check::requireFullTime),
+                Finding.of("no live lease is reported as expired", check::requireTrueNews),
+                Finding.of("leases expire in time", () -> {
                     check.requirePromptExpiry(LATE_MAX);
                     Finding.require(leftOver.isEmpty(), "%s", leftOver);
                 }));
     }
 
     private static void requireTraffic(LeaseChecker check) {
-        Finding.require(
-                check.silentExpiries() >= ENDS_MIN, "%d leases ended by themselves only", check.silentExpiries());
+        Finding.require(check.silentExpiries() >= ENDS_MIN, "only %d leases expired", check.silentExpiries());
     }
 
     private Map<Bytes, Long> ends() {

@@ -47,21 +47,21 @@ final class LockHistoryChecker {
     /** @param holdsMin the minimum of acquisitions, or the run proves nothing */
     List<Finding> check(int holdsMin) {
         return List.of(
-                Finding.of("the lock was got often enough", () -> requireTraffic(holdsMin)),
+                Finding.of("the lock was acquired often enough", () -> requireTraffic(holdsMin)),
                 Finding.of("fences grow", checker::requireGrowingFences),
-                Finding.of("who was told to hold did", checker::requireTrueHolds),
+                Finding.of("acknowledged acquisitions held the lock", checker::requireTrueHolds),
                 Finding.of("only the holder writes", checker::requireHoldersWrite),
-                Finding.of("writes ended as told", checker::requireWritesAsReported));
+                Finding.of("write outcomes match the responses", checker::requireWritesAsReported));
     }
 
     private void requireTraffic(int holdsMin) {
         Finding.require(
                 notes.holds().size() >= holdsMin,
-                "the lock was got %d times only",
+                "the lock was acquired only %d times",
                 notes.holds().size());
         Finding.require(
-                notes.count(Completion.DONE) >= holdsMin, "%d writes were done only", notes.count(Completion.DONE));
-        Finding.require(notes.count(Completion.REFUSED) > 0, "nobody wrote with a stale fence");
+                notes.count(Completion.DONE) >= holdsMin, "only %d writes were applied", notes.count(Completion.DONE));
+        Finding.require(notes.count(Completion.REFUSED) > 0, "no write had a stale fencing token");
     }
 
     /** For debugging a failure. */

@@ -97,7 +97,7 @@ final class NodeWatcher implements AutoCloseable {
     /** Throws if the node cancelled the watch permanently. */
     private synchronized void requireNotRefused() {
         if (!refusal.isEmpty()) {
-            throw new ChaosFailure(node + " ended a watch: " + refusal);
+            throw new ChaosFailure(node + " canceled a watch: " + refusal);
         }
     }
 

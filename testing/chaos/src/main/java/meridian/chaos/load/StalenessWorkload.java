@@ -108,9 +108,10 @@ final class StalenessWorkload implements Workload {
 
     @Override
     public List<Finding> verify(FinalState truth) {
-        return List.of(Finding.of("no read is older than it says", () -> {
+        return List.of(Finding.of("no read exceeds its staleness bound", () -> {
             Finding.require(
-                    checker.reads().stream().anyMatch(read -> read.age().isPositive()), "no node answered by itself");
+                    checker.reads().stream().anyMatch(read -> read.age().isPositive()),
+                    "no node served a read locally");
             checker.require();
         }));
     }

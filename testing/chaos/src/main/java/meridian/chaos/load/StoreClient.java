@@ -160,7 +160,7 @@ public final class StoreClient implements KeyValueClient {
 
         @Override
         public void onCompleted() {
-            reply.complete(new Reply.Unknown<>("the stream ended without an answer"));
+            reply.complete(new Reply.Unknown<>("the stream closed without a response"));
         }
     }
 

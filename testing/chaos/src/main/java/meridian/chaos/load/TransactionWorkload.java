@@ -70,7 +70,7 @@ public final class TransactionWorkload implements Workload {
                 Finding.of(
                         "transactions are strictly serializable",
                         () -> ListAppend.require(notes.lists().everything())),
-                Finding.of("the bank has all its money", this::requireMoney));
+                Finding.of("the total balance is constant", this::requireMoney));
     }
 
     private void requireTraffic() {

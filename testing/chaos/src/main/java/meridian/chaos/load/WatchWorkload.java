@@ -88,8 +88,8 @@ public final class WatchWorkload implements Workload {
     @Override
     public List<Finding> verify(FinalState truth) {
         return List.of(
-                Finding.of("enough was told", () -> requireTraffic(truth)),
-                Finding.of("watches told everything", () -> requireEverything(truth)));
+                Finding.of("enough events were delivered", () -> requireTraffic(truth)),
+                Finding.of("watches delivered all events", () -> requireEverything(truth)));
     }
 
     private void requireTraffic(FinalState truth) {

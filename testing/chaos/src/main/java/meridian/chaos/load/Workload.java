@@ -38,7 +38,7 @@ public interface Workload extends AutoCloseable {
     /**
      * Operation counts.
      *
-     * @param operations that were answered
+     * @param operations that completed
      * @param unknown with an unknown outcome
      */
     record Count(long operations, long unknown) {

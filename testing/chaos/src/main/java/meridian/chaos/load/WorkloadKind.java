@@ -19,7 +19,7 @@ public enum WorkloadKind {
     SPACES("the same keys in two spaces with different homes, and reads of bounded age (only if named)"),
     PAXOS("the clients of kv in a Paxos space (only if named)"),
     FILES("the clients of kv, with objects of S3 as their values (only if named)"),
-    LOG("producers of a topic, and a transactional consumer that passes on each message (only if named)"),
+    LOG("producers of a topic, and a transactional consumer that forwards each message (only if named)"),
     CACHE("writers and readers of the cache (only if named, and where nodes share a machine)");
 
     private final String meaning;

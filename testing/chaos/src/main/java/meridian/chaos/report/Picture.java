@@ -105,7 +105,7 @@ final class Picture {
     private void throughput(int top) {
         int most =
                 Math.max(1, seconds.stream().mapToInt(Second::responses).max().orElse(1));
-        frame(top, "answers per second");
+        frame(top, "responses per second");
         for (int mark = 0; mark <= MARKS; mark++) {
             double y = top + PANEL - PANEL * mark / (double) MARKS;
             mark(y, Integer.toString(most * mark / MARKS));
@@ -117,7 +117,7 @@ final class Picture {
     }
 
     private void latency(int top) {
-        frame(top, "time from question to answer, ms: median (blue) and what 99 of 100 stay below (red)");
+        frame(top, "latency, ms: median (blue) and 99th percentile (red)");
         for (double power = LOG_MIN; power <= LOG_MAX; power++) {
             double milli = Math.pow(10, power);
             mark(latencyY(top, milli), milli < 1 ? "0.1" : Integer.toString((int) milli));

@@ -37,7 +37,7 @@ class ChildLauncherTest {
         }
     }
 
-    /** Threads end while we look. */
+    /** Threads may exit during the iteration. */
     private static String read(Path file) {
         try {
             return Files.readString(file).strip();

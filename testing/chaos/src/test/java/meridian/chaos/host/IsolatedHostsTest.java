@@ -80,7 +80,7 @@ class IsolatedHostsTest {
     }
 
     @Test
-    void a_host_that_cannot_be_made_leaves_nothing() {
+    void a_host_that_cannot_be_created_leaves_nothing() {
         IsolatedHosts hosts = IsolatedHosts.create(temporary.resolve("hosts"), Set.of(Mechanism.CPU_LIMITS));
         hosts.add("n1", temporary.resolve("n1"));
         Folders.write(temporary.resolve("file"), "");

@@ -37,7 +37,7 @@ class IsolationTest {
     }
 
     @Test
-    void without_root_the_command_runs_as_it_is_and_is_told_why() {
+    void without_root_the_command_runs_unisolated_and_gets_the_reason() {
         Needs.require(Set.of(Mechanism.HOSTS));
         String reported = Command.of(
                         "setpriv",

@@ -33,7 +33,7 @@ class MechanismsTest {
     }
 
     @Test
-    void without_root_it_says_why_nothing_is_there() {
+    void without_root_it_reports_why_no_mechanism_is_available() {
         Command.Result result = probe("-u", "MERIDIAN_OUTSIDE", "MERIDIAN_NOT_ISOLATED=that needs root");
         assertThat(result.output().lines())
                 .contains("DISKS: There are no namespaces of our own: that needs root")

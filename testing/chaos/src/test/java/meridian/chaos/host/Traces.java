@@ -56,7 +56,7 @@ final class Traces {
         return found;
     }
 
-    /** Processes and devices come and go while we look. */
+    /** Processes and devices may appear and disappear during the scan. */
     private static String read(Path file) {
         try {
             return Files.exists(file) ? Files.readString(file) : "";

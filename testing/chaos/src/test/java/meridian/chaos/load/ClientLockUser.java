@@ -50,7 +50,7 @@ public final class ClientLockUser implements Runnable {
 
     public static LockWorkload.Crowd all(LockWorkload.Task task, int count) {
         List<Meridian> clients = IntStream.range(0, count)
-                .mapToObj(_ -> Meridian.builder(ClientAnswerer.addresses(task.endpoints()))
+                .mapToObj(_ -> Meridian.builder(JavaKeyValueClient.addresses(task.endpoints()))
                         .timeLimit(TIME_LIMIT)
                         .connect())
                 .toList();
@@ -75,7 +75,7 @@ public final class ClientLockUser implements Runnable {
     }
 
     private void live(Session session) throws InterruptedException {
-        Bytes lock = ClientAnswerer.own(task.lock());
+        Bytes lock = JavaKeyValueClient.own(task.lock());
         long requested = TICKER.nanos();
         Optional<LockHold> got =
                 client.lock(lock, session).tryLock(randomness.between(LOCK_TIMEOUT_MIN, LOCK_TIMEOUT_MAX));
@@ -117,7 +117,7 @@ public final class ClientLockUser implements Runnable {
     }
 
     private LockChecker.Completion ending(LockHold hold, meridian.base.Bytes value) {
-        Operation put = Operation.put(ClientAnswerer.own(task.guarded()), ClientAnswerer.own(value));
+        Operation put = Operation.put(JavaKeyValueClient.own(task.guarded()), JavaKeyValueClient.own(value));
         try {
             boolean done = client.kv().txn().ifHeld(hold).then(put).commit().succeeded();
             return done ? LockChecker.Completion.DONE : LockChecker.Completion.REFUSED;

@@ -25,7 +25,7 @@ class TimelineTest {
     }
 
     @Test
-    void the_answers_of_each_second_are_counted_and_measured() {
+    void the_responses_of_each_second_are_counted_and_measured() {
         respond(0.5, 0.01, true);
         respond(0.6, 0.02, false);
         respond(0.7, 0.3, false);

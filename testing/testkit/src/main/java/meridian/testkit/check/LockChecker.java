@@ -99,11 +99,11 @@ public final class LockChecker {
     public void requireGrowingFences() {
         Set<Long> seen = new HashSet<>();
         for (Held held : holds) {
-            require(seen.add(held.fence), "two were told the same fence: %s", held);
+            require(seen.add(held.fence), "two holders got the same fencing token: %s", held);
             for (Held earlier : holds) {
                 require(
                         earlier.responded >= held.requested || earlier.fence < held.fence,
-                        "a smaller fence came later: %s after %s",
+                        "a smaller fencing token was issued later: %s after %s",
                         held,
                         earlier);
             }
@@ -114,7 +114,7 @@ public final class LockChecker {
     public void requireTrueHolds() {
         for (Held held : holds) {
             long holder = holderAt(held.revision);
-            require(holder == held.fence, "was told to hold while the holder was %d: %s", holder, held);
+            require(holder == held.fence, "acquired while the holder was %d: %s", holder, held);
         }
     }
 
@@ -135,8 +135,8 @@ public final class LockChecker {
     public void requireWritesAsReported() {
         for (Write write : writes) {
             boolean isThere = written.contains(write.value);
-            require(isThere || write.ending != Completion.DONE, "was done, but is not there: %s", write);
-            require(!isThere || write.ending != Completion.REFUSED, "was refused, but is there: %s", write);
+            require(isThere || write.ending != Completion.DONE, "was acknowledged, but is absent: %s", write);
+            require(!isThere || write.ending != Completion.REFUSED, "was refused, but is present: %s", write);
         }
     }
 

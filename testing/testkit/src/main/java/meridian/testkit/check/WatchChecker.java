@@ -60,7 +60,7 @@ public final class WatchChecker<E> {
             for (E event : batch.events) {
                 long revision = revisionOf.applyAsLong(event);
                 if (!reported.add(event)) {
-                    throw new AssertionError("told twice: " + event);
+                    throw new AssertionError("delivered twice: " + event);
                 }
                 if (revision <= upTo) {
                     throw new AssertionError("told after all up to " + upTo + " had been told: " + event);

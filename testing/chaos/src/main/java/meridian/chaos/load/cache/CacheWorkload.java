@@ -160,12 +160,12 @@ public final class CacheWorkload implements Workload {
         return List.of(
                 checkReads(read, written),
                 checkDurable(durable),
-                Finding.of("all nodes show the same cache", () -> Await.until("they do", CALM_MAX, this::isSame)));
+                Finding.of("all nodes return the same values", () -> Await.until("they do", CALM_MAX, this::isSame)));
     }
 
     /** @param reads each a key, a space and the reply */
     static Finding checkReads(Collection<String> reads, Set<String> written) {
-        return Finding.of("the cache shows only what was written", () -> {
+        return Finding.of("the cache returns only written values", () -> {
             for (String each : reads) {
                 int blank = each.indexOf(' ');
                 String value = each.substring(blank + 1);
@@ -191,7 +191,7 @@ public final class CacheWorkload implements Workload {
             long responded = history.operations().stream()
                     .filter(History.Operation::hasResponse)
                     .count();
-            Finding.require(responded >= DURABLE_RESPONSES_MIN, "only %d answers came", responded);
+            Finding.require(responded >= DURABLE_RESPONSES_MIN, "only %d responses arrived", responded);
             Linearizability.requireByKey(new KeyValueModel(), history.operations(), Input::key);
         });
     }

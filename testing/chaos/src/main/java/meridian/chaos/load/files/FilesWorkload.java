@@ -61,9 +61,9 @@ public final class FilesWorkload implements Workload {
 
     @Override
     public void start() {
-        until("there is an access key", _ -> createKey());
+        until("an access key exists", _ -> createKey());
         until(
-                "there is a bucket",
+                "the bucket exists",
                 s3 -> s3.send("PUT", S3KeyValueClient.BUCKET, Map.of(), Map.of(), S3Client.NO_BODY)
                                 .status()
                         == 409);
@@ -105,7 +105,7 @@ public final class FilesWorkload implements Workload {
                                 .build())
                 .await();
         until(
-                "all chunks have all their copies",
+                "all chunks are fully replicated",
                 s3 ->
                         s3
                                 .call("POST", ObjectName.parse(""), Map.of("repair", ""), S3Client.NO_BODY)

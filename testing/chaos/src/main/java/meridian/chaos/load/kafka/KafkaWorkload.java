@@ -93,7 +93,7 @@ public final class KafkaWorkload implements Workload {
         try (StoreClient client = new StoreClient(stage.endpoints().getFirst())) {
             client.request(new Input.Put(USE, USE), RESPONSE_MAX);
         }
-        Await.until("there are topics", READY_MAX, this::createTopics);
+        Await.until("the topics exist", READY_MAX, this::createTopics);
         for (int i = 0; i < PRODUCERS; i++) {
             String name = "p" + i;
             producers.add(Thread.ofPlatform().start(() -> produce(name)));
@@ -300,14 +300,14 @@ public final class KafkaWorkload implements Workload {
                 .map(each -> new Sent(each.producer(), each.number(), each.partition(), OptionalLong.empty()))
                 .toList();
         return List.of(
-                Finding.of("what was acknowledged is there, once and in order", () -> {
+                Finding.of("acknowledged messages are present, once and in order", () -> {
                     Finding.require(acknowledged >= SENT_MIN, "only %d messages were sent", acknowledged);
                     content(LogChecker.problems(sent, there));
                 }),
-                Finding.of("each message was passed on once and in order", () -> {
+                Finding.of("each message was forwarded once and in order", () -> {
                     content(LogChecker.problems(toPassOn, passedOn));
                     Finding.require(
-                            passedOn.size() == there.size(), "%d of %d were passed on", passedOn.size(), there.size());
+                            passedOn.size() == there.size(), "%d of %d were forwarded", passedOn.size(), there.size());
                 }));
     }
 

@@ -11,7 +11,7 @@ import meridian.testkit.SeededRandomness;
  * @param bodyBytes the size of its body
  * @param responseBytes the requested response size
  */
-record Question(String id, Method method, int bodyBytes, int responseBytes) {
+record TracedRequest(String id, Method method, int bodyBytes, int responseBytes) {
     private static final int SMALL_MAX = 2_000;
     private static final int LARGE_MAX = 300_000;
     private static final double LARGE_SHARE = 0.1;
@@ -27,9 +27,9 @@ record Question(String id, Method method, int bodyBytes, int responseBytes) {
         }
     }
 
-    static Question any(String id, SeededRandomness randomness) {
+    static TracedRequest any(String id, SeededRandomness randomness) {
         Method method = Method.values()[randomness.nextInt(Method.values().length)];
-        return new Question(id, method, method == Method.GET ? 0 : length(randomness), length(randomness));
+        return new TracedRequest(id, method, method == Method.GET ? 0 : length(randomness), length(randomness));
     }
 
     private static int length(SeededRandomness randomness) {

@@ -13,19 +13,19 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
 /** An HTTP/2 client over TLS; several share a connection. */
-final class StreamAsker implements Asker {
+final class Http2Client implements SequentialClient {
     private final HttpClient client;
     private final URI uri;
     private final Duration maxWait;
 
-    StreamAsker(HttpClient client, int port, Duration maxWait) {
+    Http2Client(HttpClient client, int port, Duration maxWait) {
         this.client = client;
         this.uri = URI.create("https://localhost:" + port + "/");
         this.maxWait = maxWait;
     }
 
     @Override
-    public Outcome request(Question question) {
+    public Outcome request(TracedRequest question) {
         HttpRequest request = HttpRequest.newBuilder(uri)
                 .timeout(maxWait)
                 .header("x-id", question.id())
@@ -40,7 +40,7 @@ final class StreamAsker implements Asker {
                 byte[] all = body.readAllBytes();
                 return response.statusCode() == 200
                         ? new Outcome.Responded(
-                                header(response, "x-id"), header(response, "x-heard"), Question.sum(all))
+                                header(response, "x-id"), header(response, "x-heard"), TracedRequest.sum(all))
                         : new Outcome.Refused(response.statusCode(), new String(all, StandardCharsets.UTF_8));
             }
         } catch (HttpTimeoutException _) {

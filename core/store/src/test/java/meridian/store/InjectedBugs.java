@@ -14,16 +14,17 @@ import meridian.testkit.SimulatedGroup;
  * @param replicator inserted between the store and the log
  * @param ownClock whether a node times leases by its wall clock
  */
-record Flaws(SimulatedGroup.InjectedBug group, UnaryOperator<Replicator> replicator, boolean ownClock) {
-    static final Flaws NONE = new Flaws(SimulatedGroup.InjectedBug.NONE, UnaryOperator.identity(), false);
-    static final Flaws OWN_CLOCK = new Flaws(SimulatedGroup.InjectedBug.NONE, UnaryOperator.identity(), true);
+record InjectedBugs(SimulatedGroup.InjectedBug group, UnaryOperator<Replicator> replicator, boolean ownClock) {
+    static final InjectedBugs NONE = new InjectedBugs(SimulatedGroup.InjectedBug.NONE, UnaryOperator.identity(), false);
+    static final InjectedBugs OWN_CLOCK =
+            new InjectedBugs(SimulatedGroup.InjectedBug.NONE, UnaryOperator.identity(), true);
 
-    static Flaws of(SimulatedGroup.InjectedBug group) {
-        return new Flaws(group, UnaryOperator.identity(), false);
+    static InjectedBugs of(SimulatedGroup.InjectedBug group) {
+        return new InjectedBugs(group, UnaryOperator.identity(), false);
     }
 
-    static Flaws of(FaultyReplicator.Mistake mistake) {
-        return new Flaws(SimulatedGroup.InjectedBug.NONE, mistake, false);
+    static InjectedBugs of(FaultyReplicator.Mistake mistake) {
+        return new InjectedBugs(SimulatedGroup.InjectedBug.NONE, mistake, false);
     }
 
     /** A ticker that behaves like a wall clock: too fast, too slow, and backwards. */

@@ -21,7 +21,7 @@ import org.redisson.config.Config;
 /** Guarantees beyond one primary's memory: regions, durable keys, warm start. */
 @Tag("node")
 @Timeout(240)
-class CachePromisesTest {
+class CacheGuaranteesTest {
     @Test
     void a_region_that_is_cut_off_continues_and_all_converge() {
         try (CacheNodes nodes = CacheNodes.start("regions: active, shards: 2", "eu", "eu", "us")) {
@@ -121,7 +121,7 @@ class CachePromisesTest {
         assertThat(client.request("eval", "return redis.call('del', 'd:lock')", "1", "d:n"))
                 .asString()
                 .contains("reaches beyond");
-        assertThat(client.request("blpop", "d:list", "0")).asString().contains("nobody can wait");
+        assertThat(client.request("blpop", "d:list", "0")).asString().contains("too many clients are waiting");
         assertThat(client.request("set", "d:large", "x".repeat(2 << 20)))
                 .asString()
                 .contains("the store refuses");

@@ -17,7 +17,7 @@ import meridian.bench.report.Sample;
 import meridian.bench.report.Window;
 
 /** One system's turn in one round: the running system is filled and warmed up if necessary, and measured. */
-final class Turn {
+final class SystemRound {
     private final BenchmarkRun.Plan plan;
     private final Contender contender;
     private final RunningSystem running;
@@ -27,7 +27,7 @@ final class Turn {
     private final Ticker ticker;
 
     /** @param warm whether the same processes had a turn before */
-    Turn(
+    SystemRound(
             BenchmarkRun.Plan plan,
             Contender contender,
             RunningSystem running,

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Limits on the resources that unauthenticated clients can occupy. */
 @Tag("node")
-class StrangersTest {
+class UnauthenticatedTest {
     private static final int UNFINISHED_BYTES = 2 << 20;
     private static final int CONNECTIONS = 100;
     private static final int TIMEOUT_SECONDS = 60;
@@ -42,14 +42,14 @@ class StrangersTest {
     private static final int RST_STREAM = 3;
     private static final int SETTINGS = 4;
 
-    private FaceFixture fixture;
+    private EtcdFixture fixture;
 
     @BeforeEach
     void start(@TempDir Path folder) {
         EtcdLimits usual = EtcdLimits.DEFAULT;
-        fixture = new FaceFixture(
+        fixture = new EtcdFixture(
                 folder,
-                FaceFixture.CONFIG.with(new EtcdLimits(
+                EtcdFixture.CONFIG.with(new EtcdLimits(
                         usual.requestBytes(),
                         usual.responseBytes(),
                         UNFINISHED_BYTES,
@@ -69,7 +69,7 @@ class StrangersTest {
     }
 
     private void requireService() {
-        ManagedChannel channel = FaceFixture.channelTo(fixture.etcdServer());
+        ManagedChannel channel = EtcdFixture.channelTo(fixture.etcdServer());
         try {
             ByteString large = ByteString.copyFrom(new byte[1 << 19]);
             KVGrpc.KVBlockingStub keys =
@@ -88,7 +88,7 @@ class StrangersTest {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("filler", Metadata.ASCII_STRING_MARSHALLER), "x".repeat(7_000));
         List<CompletableFuture<Status>> ends = new ArrayList<>();
-        ManagedChannel channel = FaceFixture.channelTo(fixture.etcdServer());
+        ManagedChannel channel = EtcdFixture.channelTo(fixture.etcdServer());
         try {
             // Once it is connected, calls go out in their order.
             KVGrpc.newBlockingStub(channel)

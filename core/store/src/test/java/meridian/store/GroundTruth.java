@@ -20,7 +20,7 @@ import meridian.testkit.StateHashes;
  * The ground truth, as the replicas report it while applying. The first replica to apply an entry defines it; all
  * others, even after a restart, must report the same.
  */
-final class Truth {
+final class GroundTruth {
     private static final int ENTRIES_PER_HASH = 8;
 
     private final Simulation simulation;
@@ -32,7 +32,7 @@ final class Truth {
     private final Map<Long, Duration> ended = new HashMap<>();
     private final Map<Long, Long> endings = new HashMap<>();
 
-    Truth(Simulation simulation) {
+    GroundTruth(Simulation simulation) {
         this.simulation = simulation;
     }
 

@@ -11,32 +11,32 @@ import java.time.Duration;
 import meridian.base.Address;
 
 /** A raw connection. */
-final class Line implements AutoCloseable {
+final class RawConnection implements AutoCloseable {
     private static final String UNAUTHENTICATED = "127.0.0.2";
     private static final String CUSTOMER = "127.0.0.1";
 
     private final Socket socket;
 
-    private Line(Socket socket) {
+    private RawConnection(Socket socket) {
         this.socket = socket;
     }
 
-    static Line ofStranger(Address to, Duration timeout) throws IOException {
+    static RawConnection unauthenticated(Address to, Duration timeout) throws IOException {
         return open(UNAUTHENTICATED, to, timeout);
     }
 
-    static Line ofCustomer(Address to, Duration timeout) throws IOException {
+    static RawConnection ofCustomer(Address to, Duration timeout) throws IOException {
         return open(CUSTOMER, to, timeout);
     }
 
-    private static Line open(String from, Address to, Duration timeout) throws IOException {
+    private static RawConnection open(String from, Address to, Duration timeout) throws IOException {
         Socket socket = new Socket();
         try {
             int millis = Math.toIntExact(timeout.toMillis());
             socket.bind(new InetSocketAddress(InetAddress.getByName(from), 0));
             socket.connect(new InetSocketAddress(to.host(), to.port()), millis);
             socket.setSoTimeout(millis);
-            return new Line(socket);
+            return new RawConnection(socket);
         } catch (IOException e) {
             socket.close();
             throw e;

@@ -14,7 +14,7 @@ import meridian.testkit.SimulatedDisk;
 import meridian.testkit.SimulatedTicker;
 
 /** Test-controlled dependencies of guards. */
-final class World {
+final class GuardFixture {
     private static final Path FOLDER = Path.of("/edge");
 
     final SimulatedTicker ticker = new SimulatedTicker();
@@ -22,7 +22,7 @@ final class World {
     final SimulatedDisk disk = new SimulatedDisk(new SeededRandomness(1));
     final Ports ports;
 
-    World() {
+    GuardFixture() {
         SeededRandomness randomness = new SeededRandomness(2);
         ports = new Ports(clock, ticker, randomness, disk, new LocalQuotas(ticker, randomness));
     }

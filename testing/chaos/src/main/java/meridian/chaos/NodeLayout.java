@@ -25,7 +25,7 @@ import meridian.testkit.FreePorts;
  *
  * @param ports see {@link Endpoint}
  */
-public record Place(
+public record NodeLayout(
         NodeId id,
         Address client,
         Address peer,
@@ -37,13 +37,13 @@ public record Place(
     private static final int PORTS = 3;
 
     /** Places with unused ports, and folders that do not exist yet. */
-    static List<Place> find(int count, Path parent) {
+    static List<NodeLayout> find(int count, Path parent) {
         List<Address> addresses = freeAddresses(count * PORTS);
-        List<Place> places = new ArrayList<>();
+        List<NodeLayout> places = new ArrayList<>();
         for (int i = 0; i < count; i++) {
             NodeId id = new NodeId("n" + (i + 1));
             List<Address> own = addresses.subList(i * PORTS, (i + 1) * PORTS);
-            places.add(new Place(
+            places.add(new NodeLayout(
                     id,
                     own.get(0),
                     own.get(1),
@@ -77,7 +77,7 @@ public record Place(
         } catch (IOException e) {
             throw new ChaosFailure("No free port on loopback: " + e.getMessage(), e);
         } finally {
-            held.forEach(Place::release);
+            held.forEach(NodeLayout::release);
         }
     }
 

@@ -20,7 +20,7 @@ import meridian.store.state.StoreMachine;
 import meridian.testkit.SimulatedGroup;
 
 /** The etcd server on a real store with a single-node log that applies immediately. */
-public final class FaceFixture implements AutoCloseable {
+public final class EtcdFixture implements AutoCloseable {
     public static final EtcdConfig CONFIG = EtcdConfig.of(new Address("127.0.0.1", 0));
 
     private static final StorageConfig SMALL = new StorageConfig(4 << 20, 4 << 20, 64 << 10, 1);
@@ -32,15 +32,15 @@ public final class FaceFixture implements AutoCloseable {
     private final EtcdServer etcdServer;
     private final ManagedChannel channel;
 
-    public FaceFixture(Path folder) {
+    public EtcdFixture(Path folder) {
         this(folder, CONFIG);
     }
 
-    public FaceFixture(Path folder, EtcdConfig config) {
+    public EtcdFixture(Path folder, EtcdConfig config) {
         this(folder, config, Machine.clock(), AuditTrail.NONE);
     }
 
-    public FaceFixture(Path folder, EtcdConfig config, Clock clock, AuditTrail audit) {
+    public EtcdFixture(Path folder, EtcdConfig config, Clock clock, AuditTrail audit) {
         machine = StoreMachine.open(folder, SMALL, Machine.disk());
         replicator = SimulatedGroup.immediate(machine, Machine.clock());
         store = ReplicatedStore.open(

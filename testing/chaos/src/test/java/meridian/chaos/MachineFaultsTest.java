@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("process")
 @Tag("long")
-class MachineTroubleTest {
+class MachineFaultsTest {
     private static final List<Fault> OF_ONE_MACHINE = List.of(
             Faults.LOSE_PACKETS,
             Faults.SLOW_CPU,

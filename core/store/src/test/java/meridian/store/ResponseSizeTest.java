@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** No response exceeds a node's memory, whatever it consists of. */
-class AnswerSizeTest {
+class ResponseSizeTest {
     @TempDir
     Path folder;
 

@@ -8,17 +8,17 @@ import java.util.List;
 import meridian.base.ByteReader;
 import meridian.base.Bytes;
 import meridian.store.StoreConfig;
-import meridian.store.lease.LeaseQuestion.LeaseResponse;
+import meridian.store.lease.LeaseRpc.LeaseResponse;
 import meridian.testkit.Gen;
 import meridian.testkit.Property;
 import org.junit.jupiter.api.Test;
 
-class LeaseQuestionTest {
+class LeaseRpcTest {
     @Test
     void requests_round_trip() {
         Property.forAll(Gen.longs(), id -> {
-            for (LeaseQuestion question : List.of(new LeaseQuestion.Renew(id), new LeaseQuestion.Remaining(id))) {
-                assertThat(LeaseQuestion.decode(question.encode())).isEqualTo(question);
+            for (LeaseRpc question : List.of(new LeaseRpc.Renew(id), new LeaseRpc.Remaining(id))) {
+                assertThat(LeaseRpc.decode(question.encode())).isEqualTo(question);
             }
         });
     }
@@ -30,8 +30,7 @@ class LeaseQuestionTest {
                 new LeaseResponse.Alive(Duration.ZERO),
                 new LeaseResponse.Ended(),
                 new LeaseResponse.NotLeading())) {
-            assertThat(LeaseQuestion.decodeResponse(LeaseQuestion.encode(response)))
-                    .isEqualTo(response);
+            assertThat(LeaseRpc.decodeResponse(LeaseRpc.encode(response))).isEqualTo(response);
         }
     }
 
@@ -39,12 +38,12 @@ class LeaseQuestionTest {
     void invalid_bytes_are_malformed() {
         Property.forAll(Gen.bytes(), bytes -> {
             try {
-                LeaseQuestion.decode(bytes);
-                LeaseQuestion.decodeResponse(bytes);
+                LeaseRpc.decode(bytes);
+                LeaseRpc.decodeResponse(bytes);
             } catch (ByteReader.Malformed expected) {
                 assertThat(expected).hasMessageContaining("malformed");
             }
         });
-        assertThatThrownBy(() -> LeaseQuestion.decode(Bytes.EMPTY)).isInstanceOf(ByteReader.Malformed.class);
+        assertThatThrownBy(() -> LeaseRpc.decode(Bytes.EMPTY)).isInstanceOf(ByteReader.Malformed.class);
     }
 }

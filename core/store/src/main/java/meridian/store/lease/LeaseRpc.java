@@ -7,14 +7,14 @@ import meridian.base.ByteWriter;
 import meridian.base.Bytes;
 
 /** Lease requests from nodes to the leader. The two sides may run different versions, so tags keep their meaning. */
-sealed interface LeaseQuestion {
+sealed interface LeaseRpc {
     long id();
 
     /** Resets the lease's TTL. */
-    record Renew(long id) implements LeaseQuestion {}
+    record Renew(long id) implements LeaseRpc {}
 
     /** Queries the remaining TTL. */
-    record Remaining(long id) implements LeaseQuestion {}
+    record Remaining(long id) implements LeaseRpc {}
 
     /** The leader's response. */
     sealed interface LeaseResponse {
@@ -43,7 +43,7 @@ sealed interface LeaseQuestion {
         return Bytes.wrap(new ByteWriter(CAPACITY).u8(tag).varint(id()).toArray());
     }
 
-    static LeaseQuestion decode(Bytes bytes) {
+    static LeaseRpc decode(Bytes bytes) {
         ByteReader reader = new ByteReader(bytes.array());
         int tag = reader.u8();
         return switch (tag) {

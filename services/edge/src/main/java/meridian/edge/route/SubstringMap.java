@@ -4,12 +4,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** A map that looks up substrings without allocating them. */
-final class Words<T> {
+final class SubstringMap<T> {
     private static final int FACTOR = 31;
 
     private final @Nullable Slot<T>[] slots;
 
-    Words(Map<String, T> values) {
+    SubstringMap(Map<String, T> values) {
         // At most half full, so that misses are fast.
         slots = slots(Integer.highestOneBit(Math.max(1, values.size())) * 4);
         values.forEach((word, value) -> {

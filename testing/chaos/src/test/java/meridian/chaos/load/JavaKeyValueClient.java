@@ -19,12 +19,12 @@ import meridian.testkit.KeyValueModel.Input;
 import meridian.testkit.KeyValueModel.Output;
 
 /** Sends requests through the Java client, which knows all nodes and retries unapplied requests. */
-public final class ClientAnswerer implements KeyValueClient {
+public final class JavaKeyValueClient implements KeyValueClient {
     private static final Duration TIME_LIMIT = Duration.ofMillis(2500);
 
     private final Meridian client;
 
-    private ClientAnswerer(List<Endpoint> endpoints) {
+    private JavaKeyValueClient(List<Endpoint> endpoints) {
         this.client =
                 Meridian.builder(addresses(endpoints)).timeLimit(TIME_LIMIT).connect();
     }
@@ -32,7 +32,7 @@ public final class ClientAnswerer implements KeyValueClient {
     /** Several clients, so that one client's view of the nodes does not apply to all. */
     public static List<KeyValueClient> several(List<Endpoint> endpoints) {
         return endpoints.stream()
-                .<KeyValueClient>map(_ -> new ClientAnswerer(endpoints))
+                .<KeyValueClient>map(_ -> new JavaKeyValueClient(endpoints))
                 .toList();
     }
 

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Ambiguous responses. After each, the client sends another request, and must get exactly its response. */
 @Tag("node")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-class AnswerTableTest {
+class ResponseTableTest {
     private static final String NEXT = "GET /next HTTP/1.1\nHost: a\n\n";
     private static final String CLOSES = "✂";
 

@@ -10,11 +10,11 @@ import meridian.base.Address;
  * @param weight relative to the other endpoints of its service
  * @param region a name, or empty if unspecified
  */
-public record Place(Address address, int weight, String region) {
+public record EndpointInfo(Address address, int weight, String region) {
     private static final int WEIGHT_MAX = 1_000;
     private static final Pattern WORDS = Pattern.compile("\\s+");
 
-    public Place {
+    public EndpointInfo {
         if (weight < 0 || weight > WEIGHT_MAX) {
             throw new IllegalArgumentException(
                     "weight " + weight + " of " + address + " is not from 0 to " + WEIGHT_MAX);
@@ -22,7 +22,7 @@ public record Place(Address address, int weight, String region) {
     }
 
     /** Parses {@code 10.0.0.1:80} or {@code 10.0.0.1:80 weight 2 region eu}. */
-    public static Place parse(String text) {
+    public static EndpointInfo parse(String text) {
         List<String> words = WORDS.splitAsStream(text.strip()).toList();
         int weight = 1;
         String region = "";
@@ -34,6 +34,6 @@ public record Place(Address address, int weight, String region) {
                 default -> throw new IllegalArgumentException("'" + words.get(i) + "' is neither weight nor region");
             }
         }
-        return new Place(Address.parse(words.getFirst()), weight, region);
+        return new EndpointInfo(Address.parse(words.getFirst()), weight, region);
     }
 }

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 /** Responses that exceed the client's size limit. */
 @Tag("node")
-class AnswerSizeTest extends WithServedStore {
+class ResponseSizeTest extends WithServedStore {
     private static final int BYTES_MAX = 10_000;
 
     private Meridian narrow;

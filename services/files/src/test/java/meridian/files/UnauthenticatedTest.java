@@ -34,7 +34,7 @@ import software.amazon.awssdk.http.auth.aws.signer.AwsV4HttpSigner;
 import software.amazon.awssdk.identity.spi.AwsCredentialsIdentity;
 
 /** Requests that are tampered with, too large, too slow, or unsigned. */
-class StrangersTest extends WithFiles {
+class UnauthenticatedTest extends WithFiles {
     private static final ObjectName KEY = new ObjectName("box", "k");
 
     /** By AWS's own signer. Only over TLS does it leave a body unsigned. */

@@ -1,8 +1,8 @@
 package meridian.edge.faults;
 
 /** A client that sends requests sequentially. */
-interface Asker extends AutoCloseable {
-    Outcome request(Question question);
+interface SequentialClient extends AutoCloseable {
+    Outcome request(TracedRequest question);
 
     @Override
     void close();

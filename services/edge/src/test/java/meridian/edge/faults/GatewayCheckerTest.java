@@ -4,23 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.ArrayList;
 import java.util.List;
-import meridian.edge.faults.Question.Method;
+import meridian.edge.faults.TracedRequest.Method;
 import org.junit.jupiter.api.Test;
 
 /** The checker must detect gateway errors. */
-class JudgeTest {
-    private static final Question GET = new Question("1", Method.GET, 0, 5);
-    private static final Question POST = new Question("2", Method.POST, 3, 5);
+class GatewayCheckerTest {
+    private static final TracedRequest GET = new TracedRequest("1", Method.GET, 0, 5);
+    private static final TracedRequest POST = new TracedRequest("2", Method.POST, 3, 5);
 
     private long now;
     private final Testimony testimony = new Testimony(() -> now);
 
-    private List<String> check(Question question, Outcome outcome) {
+    private List<String> check(TracedRequest question, Outcome outcome) {
         testimony.saw(question, outcome, now);
-        return Judge.complaints(testimony);
+        return GatewayChecker.complaints(testimony);
     }
 
-    private static Outcome respond(Question question) {
+    private static Outcome respond(TracedRequest question) {
         return new Outcome.Responded(question.id(), question.bodySum(), question.answerSum());
     }
 
@@ -79,7 +79,7 @@ class JudgeTest {
         List<String> complaints = new ArrayList<>();
         losses.forEach(loss -> complaints.addAll(check(GET, loss)));
         assertThat(complaints).isNotEmpty();
-        assertThat(Judge.complaints(testimony)).hasSameSizeAs(losses);
+        assertThat(GatewayChecker.complaints(testimony)).hasSameSizeAs(losses);
     }
 
     @Test

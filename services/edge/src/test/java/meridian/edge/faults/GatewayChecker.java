@@ -12,7 +12,7 @@ import meridian.edge.faults.Testimony.Sight;
  * Checker for a gateway's history. One origin was always healthy, so each idempotent request must get a response;
  * others may fail only because of a fault, and are delivered once.
  */
-final class Judge {
+final class GatewayChecker {
     /** Connections may still be affected after a fault has ended. */
     private static final long AFTERMATH_NANOS = Duration.ofMillis(500).toNanos();
 
@@ -20,19 +20,19 @@ final class Judge {
     private final List<Fault> faults;
     private final List<String> complaints = new ArrayList<>();
 
-    private Judge(Testimony testimony) {
+    private GatewayChecker(Testimony testimony) {
         this.testimony = testimony;
         this.faults = testimony.faults();
     }
 
     static List<String> complaints(Testimony testimony) {
-        Judge check = new Judge(testimony);
+        GatewayChecker check = new GatewayChecker(testimony);
         testimony.sights().forEach(check::check);
         return check.complaints;
     }
 
     private void check(Sight sight) {
-        Question question = sight.question();
+        TracedRequest question = sight.question();
         int received = testimony.timesHeard(question.id());
         if (received > 1 && !question.method().isRepeatable()) {
             reportError(sight, "was done " + received + " times");
@@ -56,7 +56,7 @@ final class Judge {
     }
 
     private void compare(Sight sight, Outcome.Responded responded) {
-        Question question = sight.question();
+        TracedRequest question = sight.question();
         if (!responded.id().equals(question.id())) {
             reportError(sight, "got the answer to another question");
         } else if (!responded.sum().equals(question.answerSum())) {

@@ -12,20 +12,20 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** An HTTP/1.1 client that reuses one connection as long as possible. */
-final class PlainAsker implements Asker {
+final class Http1Client implements SequentialClient {
     private final int port;
     private final Duration timeout;
     private @Nullable Socket socket;
     private Message.@Nullable Reader in;
 
     /** @param timeout longer than the gateway takes at worst */
-    PlainAsker(int port, Duration timeout) {
+    Http1Client(int port, Duration timeout) {
         this.port = port;
         this.timeout = timeout;
     }
 
     @Override
-    public Outcome request(Question question) {
+    public Outcome request(TracedRequest question) {
         boolean hasBegun = false;
         try {
             Message.Reader responses = connect();
@@ -43,7 +43,7 @@ final class PlainAsker implements Asker {
                 close();
             }
             return head.status() == 200
-                    ? new Outcome.Responded(head.header("x-id"), head.header("x-heard"), Question.sum(body))
+                    ? new Outcome.Responded(head.header("x-id"), head.header("x-heard"), TracedRequest.sum(body))
                     : new Outcome.Refused(head.status(), new String(body, StandardCharsets.UTF_8));
         } catch (SocketTimeoutException _) {
             close();
@@ -65,7 +65,7 @@ final class PlainAsker implements Asker {
         return in;
     }
 
-    private void send(Question question) throws IOException {
+    private void send(TracedRequest question) throws IOException {
         ByteArrayOutputStream all = new ByteArrayOutputStream();
         all.writeBytes((question.method() + " / HTTP/1.1\r\nhost: a\r\nx-id: " + question.id() + "\r\nx-want: "
                         + question.responseBytes() + "\r\ncontent-length: " + question.bodyBytes() + "\r\n\r\n")

@@ -16,10 +16,11 @@ import picocli.CommandLine.Option;
 
 /** Runs unauthenticated attacks on a cluster with access control, and reports their effect on ordinary clients. */
 @Command(
-        name = "strangers",
+        name = "attacks",
+        aliases = "strangers",
         description =
                 "Attacks all ports of a cluster, unauthenticated and as a user without permissions, while ordinary clients must be served throughout.")
-final class StrangersCommand implements Callable<Integer> {
+final class AttacksCommand implements Callable<Integer> {
     /** The longest allowed outage for an ordinary client. */
     private static final Duration WAIT_MAX = Duration.ofSeconds(2);
 
@@ -39,9 +40,9 @@ final class StrangersCommand implements Callable<Integer> {
     public Integer call() {
         List<Attack> chosen = attacks.isEmpty()
                 ? List.of(Attack.values())
-                : attacks.stream().map(StrangersCommand::parse).toList();
+                : attacks.stream().map(AttacksCommand::parse).toList();
         long seed = Experiment.requestedSeed();
-        new Experiment("strangers", seed, NODES, AttackRun.SETTINGS, Set.of(), "./meridian chaos strangers")
+        new Experiment("attacks", seed, NODES, AttackRun.SETTINGS, Set.of(), "./meridian chaos attacks")
                 .run(setting -> repeat(setting, chosen));
         return CommandLine.ExitCode.OK;
     }
