@@ -57,7 +57,7 @@ public record Report(
 
     private String howToRead() {
         return String.format("""
-                Ratios are %s divided by the system named beside it, each from the same round; the middle one of all \
+                Ratios are %s divided by the system named beside it, each from the same round; the median of all \
                 rounds is given, with the smallest and the greatest. %s CPU is the processor time of all processes of a \
                 system, JIT compiler and garbage collector included; memory is the sum of their resident sizes. The \
                 load generator runs on the same machine.
