@@ -36,7 +36,7 @@ public final class CoordinationScenarios {
                 new Canary(
                         lock("lock-without-rechecking-the-lease", TrustingStore::new, true),
                         60,
-                        List.of("was told to hold while the holder was")));
+                        List.of("acquired while the holder was")));
     }
 
     /** The bugs that users of the other recipes must find. */

@@ -17,7 +17,6 @@ import picocli.CommandLine.Option;
 /** Runs unauthenticated attacks on a cluster with access control, and reports their effect on ordinary clients. */
 @Command(
         name = "attacks",
-        aliases = "strangers",
         description =
                 "Attacks all ports of a cluster, unauthenticated and as a user without permissions, while ordinary clients must be served throughout.")
 final class AttacksCommand implements Callable<Integer> {

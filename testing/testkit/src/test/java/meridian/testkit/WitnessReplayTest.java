@@ -35,7 +35,7 @@ class WitnessReplayTest {
     void a_response_that_contradicts_the_model_is_detected() {
         write(1, 0, 1, "a");
         read(1, 2, 3, "b");
-        assertThatThrownBy(this::require).hasMessageContaining("at revision 1 the model answers");
+        assertThatThrownBy(this::require).hasMessageContaining("at revision 1 the model returns");
     }
 
     @Test

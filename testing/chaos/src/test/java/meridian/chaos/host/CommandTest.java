@@ -20,7 +20,7 @@ class CommandTest {
                         .withInput("rules")
                         .run())
                 .isInstanceOf(ChaosFailure.class)
-                .hasMessageContainingAll("`sh -c echo out", "ended with 7", "out\nerr", "rules");
+                .hasMessageContainingAll("`sh -c echo out", "exited with 7", "out\nerr", "rules");
     }
 
     @Test

@@ -37,7 +37,7 @@ class FinalStateTest {
     @Test
     void nodes_with_other_histories_are_found_with_the_first_difference() {
         assertThat(truth(List.of(ONE, OTHER), List.of(ONE), 7).agreement().problem())
-                .isEqualTo("n1 and n2 tell different histories, from " + OTHER + " / nothing on");
+                .isEqualTo("n1 and n2 have different histories, from " + OTHER + " / nothing on");
     }
 
     @Test

@@ -52,28 +52,28 @@ class KeyValueCheckerTest {
     void a_lost_write_is_found_even_without_reads() {
         responded(put("a"), CHANGED, 11);
         happened();
-        assertThat(wrong()).containsExactly("acknowledged writes are there");
+        assertThat(wrong()).containsExactly("acknowledged writes are present");
     }
 
     @Test
     void a_refused_write_that_was_done_is_found() {
         refused.add(new NumberedRequest(1, put("a")));
         happened(PUT_A);
-        assertThat(wrong()).containsExactly("refused writes are not", "nothing else happened");
+        assertThat(wrong()).containsExactly("refused writes are absent", "no unexpected writes");
     }
 
     @Test
     void a_write_that_was_done_twice_is_found() {
         unknown(put("a"));
         happened(PUT_A, new Change(12, KEY, Bytes.utf8("a"), 2));
-        assertThat(wrong()).containsExactly("nothing else happened");
+        assertThat(wrong()).containsExactly("no unexpected writes");
     }
 
     @Test
     void an_unrequested_delete_is_found() {
         responded(put("a"), CHANGED, 11);
         happened(PUT_A, DELETE);
-        assertThat(wrong()).containsExactly("nothing else happened");
+        assertThat(wrong()).containsExactly("no unexpected writes");
     }
 
     @Test

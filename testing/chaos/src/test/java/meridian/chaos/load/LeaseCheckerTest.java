@@ -67,7 +67,7 @@ class LeaseCheckerTest {
     @Test
     void a_lease_reported_expired_within_its_ttl_is_found() {
         assertThatThrownBy(check(life(Farewell.SILENT, 3, renewal(2, true), renewal(3, false)), 9)::requireTrueNews)
-                .hasMessageContaining("was called gone 1100 ms after it was promised 3000 ms");
+                .hasMessageContaining("was reported as expired 1100 ms after it was promised 3000 ms");
         assertThatCode(check(life(Farewell.SILENT, 6, renewal(2, true), renewal(6, false)), 5.5)::requireTrueNews)
                 .doesNotThrowAnyException();
     }
@@ -75,7 +75,7 @@ class LeaseCheckerTest {
     @Test
     void a_lease_that_outlives_its_owner_for_too_long_is_found() {
         assertThatThrownBy(() -> check(life(Farewell.SILENT, 4), 9.5).requirePromptExpiry(LATE_MAX))
-                .hasMessageContaining("went 5500 ms after its owner, and 500 ms too late");
+                .hasMessageContaining("expired 5500 ms after its owner stopped, 500 ms too late");
     }
 
     @Test

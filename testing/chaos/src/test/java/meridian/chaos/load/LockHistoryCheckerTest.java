@@ -80,7 +80,7 @@ class LockHistoryCheckerTest {
         comes(Bytes.utf8("job/eve"), 18);
         goes(Bytes.utf8("job/eve"), 19);
         reported(Bytes.utf8("job/eve"), 18, 20);
-        assertThat(wrong()).containsExactly("who was told to hold did");
+        assertThat(wrong()).containsExactly("acknowledged acquisitions held the lock");
     }
 
     @Test
@@ -91,7 +91,7 @@ class LockHistoryCheckerTest {
         written(11, "b", 13);
         wrote(11, "b", Completion.DONE);
         wrote(7, "stale", Completion.REFUSED);
-        assertThat(wrong()).containsExactly("who was told to hold did", "only the holder writes");
+        assertThat(wrong()).containsExactly("acknowledged acquisitions held the lock", "only the holder writes");
     }
 
     @Test
@@ -106,13 +106,13 @@ class LockHistoryCheckerTest {
     void writes_that_contradict_their_reported_outcome_are_found() {
         goodRun();
         wrote(11, "lost", Completion.DONE);
-        assertThat(wrong()).containsExactly("writes ended as told");
+        assertThat(wrong()).containsExactly("write outcomes match the responses");
         notes.add(new LockChecker.Write(11, Bytes.utf8("11 b"), Completion.REFUSED), 0);
-        assertThat(wrong()).containsExactly("writes ended as told");
+        assertThat(wrong()).containsExactly("write outcomes match the responses");
     }
 
     @Test
     void a_run_in_which_nothing_happened_proves_nothing() {
-        assertThat(wrong()).containsExactly("the lock was got often enough");
+        assertThat(wrong()).containsExactly("the lock was acquired often enough");
     }
 }

@@ -64,14 +64,14 @@ class LockCheckerTest {
         goodRun();
         events.add(new Event.Gone(BOB, 18));
         reported(ADA, 9, 18);
-        wrong("a smaller fence came later");
+        wrong("a smaller fencing token was issued later");
     }
 
     @Test
     void two_holdings_with_the_same_fence_are_found() {
         goodRun();
         reported(BOB, 11, 16);
-        wrong("two were told the same fence");
+        wrong("two holders got the same fencing token");
     }
 
     @Test
@@ -90,7 +90,7 @@ class LockCheckerTest {
         events.add(new Event.Came(ADA, 10));
         events.add(new Event.Came(BOB, 11));
         reported(BOB, 11, 12);
-        wrong("was told to hold while the holder was 10");
+        wrong("acquired while the holder was 10");
     }
 
     @Test
@@ -98,7 +98,7 @@ class LockCheckerTest {
         events.add(new Event.Came(ADA, 10));
         events.add(new Event.Gone(ADA, 11));
         reported(ADA, 10, 11);
-        wrong("was told to hold while the holder was 0");
+        wrong("acquired while the holder was 0");
     }
 
     @Test
@@ -112,9 +112,9 @@ class LockCheckerTest {
     void a_write_that_contradicts_its_reported_outcome_is_found() {
         goodRun();
         wrote(11, "lost", Completion.DONE);
-        wrong("was done, but is not there");
+        wrong("was acknowledged, but is absent");
         writes.removeLast();
         wrote(11, "b", Completion.REFUSED);
-        wrong("was refused, but is there");
+        wrong("was refused, but is present");
     }
 }

@@ -44,7 +44,7 @@ class WatchCheckerTest {
 
     @Test
     void duplicate_and_reordered_events_are_detected() {
-        wrong("told twice", List.of(batch(1, A1), batch(2, A1, A2, B2)));
+        wrong("delivered twice", List.of(batch(1, A1), batch(2, A1, A2, B2)));
         wrong("told behind revision 2", List.of(batch(2, A2, B2, A1)));
     }
 
