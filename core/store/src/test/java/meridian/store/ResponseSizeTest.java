@@ -72,6 +72,26 @@ class ResponseSizeTest {
                 .hasSize((int) (RangeReader.RESPONSE_BYTES_MAX >> 20) + 1);
     }
 
+    @Test
+    void a_page_that_is_too_large_is_shortened() {
+        String large = "x".repeat(1 << 20);
+        int keys = (int) (RangeReader.RESPONSE_BYTES_MAX >> 20) + 5;
+        IntStream.range(0, keys).forEach(i -> store.put("large/%03d".formatted(i), large));
+        RangeQuery query = RangeQuery.of(KeyRange.prefix(bytes("large/")));
+
+        Result.Read page = value(store.read(query.withLimit(10_000)));
+
+        assertThat(page.more()).isTrue();
+        assertThat(page.count()).isEqualTo(keys);
+        assertThat(page.keyValues())
+                .extracting(each -> each.key().toUtf8())
+                .isEqualTo(
+                        IntStream.range(0, 15).mapToObj("large/%03d"::formatted).toList());
+        assertThat(value(store.read(query.withLimit(20))).keyValues())
+                .as("a page that fits")
+                .hasSize(20);
+    }
+
     private static RangeQuery keysOnly(RangeQuery query) {
         return new RangeQuery(
                 query.range(), 0, 0, query.sortTarget(), query.sortOrder(), true, false, 0, 0, 0, 0, false);

@@ -18,6 +18,8 @@ public final class RangeReader {
     /** Memory limit of one response; several are built concurrently. */
     public static final long RESPONSE_BYTES_MAX = 96L << 20;
 
+    /** The size of a page that is shorter than its limit, because the whole would exceed {@link #RESPONSE_BYTES_MAX}. */
+    private static final long SHORT_PAGE_BYTES = 16 << 20;
     /** Per-key overhead besides key and value bytes, here and in the resulting message. */
     private static final long KEY_OVERHEAD_BYTES = 200;
 
@@ -43,10 +45,21 @@ public final class RangeReader {
         if (query.countOnly()) {
             return Optional.of(new Result.Read(List.of(), count(cursor), false));
         }
-        return reader.sorts ? reader.readSorted(cursor) : reader.readInOrder(cursor);
+        return reader.sorts ? reader.readSorted(cursor) : reader.readInOrder(cursor, false);
     }
 
-    /** As above, for sorted keys in memory. */
+    /**
+     * As {@link #read}, but a page in key order that is too large is shortened and has {@code more} set. Kubernetes
+     * requests 10,000 objects at once, and never retries with fewer.
+     */
+    static Optional<Result.Read> readPage(KeyCursor cursor, RangeQuery query, Values values) {
+        RangeReader reader = new RangeReader(query, values, RESPONSE_BYTES_MAX);
+        return query.limit() > 0 && !query.countOnly() && !reader.sorts
+                ? reader.readInOrder(cursor, true)
+                : read(cursor, query, values, RESPONSE_BYTES_MAX);
+    }
+
+    /** As {@link #read}, for sorted keys in memory. */
     public static Result.Read of(List<KeyValue> keys, RangeQuery query) {
         KeyCursor cursor = new KeyCursor() {
             private int place = -1;
@@ -89,25 +102,32 @@ public final class RangeReader {
         return count;
     }
 
-    private Optional<Result.Read> readInOrder(KeyCursor cursor) {
-        List<KeyValue> found = new ArrayList<>();
+    private Optional<Result.Read> readInOrder(KeyCursor cursor, boolean mayShorten) {
+        List<Version> found = new ArrayList<>();
+        int shortPage = 1;
         boolean more = false;
         long count = 0;
         while (!more && cursor.next()) {
             count++;
             Version version = cursor.version();
-            if (isWanted(version)) {
-                more = found.size() == keep;
-                bytes += more ? 0 : size(version);
-                if (bytes > bytesMax) {
+            if (!isWanted(version)) {
+                continue;
+            }
+            more = found.size() == keep;
+            if (!more) {
+                found.add(version);
+                bytes += size(version);
+                shortPage = bytes <= SHORT_PAGE_BYTES ? found.size() : shortPage;
+            }
+            if (bytes > bytesMax) {
+                if (!mayShorten) {
                     return Optional.empty();
                 }
-                if (!more) {
-                    found.add(shape(version));
-                }
+                found = found.subList(0, shortPage);
+                more = true;
             }
         }
-        return Optional.of(new Result.Read(found, count + count(cursor), more));
+        return Optional.of(new Result.Read(found.stream().map(this::shape).toList(), count + count(cursor), more));
     }
 
     /** Top-N selection: keeps no more than the limit in memory. */

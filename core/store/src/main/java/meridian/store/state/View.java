@@ -156,9 +156,7 @@ public final class View implements AutoCloseable {
 
     private Reply<Result.Read> readRange(RangeQuery query, boolean past) {
         try (KeyCursor cursor = past ? stored.past(query.range(), query.revision()) : stored.latest(query.range())) {
-            return RangeReader.read(cursor, query, stored, RangeReader.RESPONSE_BYTES_MAX)
-                    .map(this::done)
-                    .orElseGet(View::tooLarge);
+            return RangeReader.readPage(cursor, query, stored).map(this::done).orElseGet(View::tooLarge);
         }
     }
 

@@ -12,6 +12,7 @@ final class Watch {
     final boolean wantsProgress;
     final boolean wantsFragments;
     final Watcher watcher;
+    private final long startRevision;
 
     /** Whether it is in the stream's ready queue. Set by the thread that enqueues it. */
     final AtomicBoolean queued = new AtomicBoolean();
@@ -36,7 +37,13 @@ final class Watch {
         this.id = id;
         this.wantsProgress = wantsProgress;
         this.wantsFragments = wantsFragments;
+        this.startRevision = query.startRevision();
         this.watcher = store.watch(query, _ -> ready.accept(this));
         this.seen = watcher.createdRevision();
+    }
+
+    /** A client resumes after the reported revision, and must not get events from before its start. */
+    boolean mayReportProgress(long revision) {
+        return revision >= startRevision - 1;
     }
 }

@@ -279,7 +279,9 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
             drop(watch, watch.watcher.ending().get());
         } else if (watch.owesProgress) {
             watch.owesProgress = false;
-            call.sendMessage(replies.progress(watch.id, watch.seen));
+            if (watch.mayReportProgress(watch.seen)) {
+                call.sendMessage(replies.progress(watch.id, watch.seen));
+            }
         }
     }
 
@@ -303,10 +305,12 @@ final class WatchStream extends RequestListener<WatchRequest> implements OpenStr
         }
         if (progressRequested && ready.isEmpty() && onDisk.isEmpty() && call.isReady()) {
             progressRequested = false;
-            call.sendMessage(
-                    watches.isEmpty()
-                            ? replies.progressOfStore()
-                            : replies.progress(WatchReplies.NO_WATCH, leastSeen()));
+            long revision = leastSeen();
+            if (watches.isEmpty()) {
+                call.sendMessage(replies.progressOfStore());
+            } else if (watches.values().stream().allMatch(watch -> watch.mayReportProgress(revision))) {
+                call.sendMessage(replies.progress(WatchReplies.NO_WATCH, revision));
+            }
         }
     }
 

@@ -178,6 +178,22 @@ class WatchTest {
     }
 
     @Test
+    void progress_is_not_reported_below_the_start_of_a_watch() {
+        long now = put("a", "1");
+        request(begin(withId(watch("a").setStartRevision(Long.MAX_VALUE / 2).setProgressNotify(true), 1)));
+        stream.send(requestProgress());
+
+        // The notifications of a second watch show that the first has had its turns.
+        assertThat(request(begin(withId(watch("b").setProgressNotify(true), 2))).getCreated())
+                .isTrue();
+        for (int i = 0; i < 2; i++) {
+            WatchResponse progress = stream.next();
+            assertThat(progress.getWatchId()).isEqualTo(2);
+            assertThat(progress.getHeader().getRevision()).isGreaterThanOrEqualTo(now);
+        }
+    }
+
+    @Test
     void progress_of_a_stream_without_watches_is_that_of_the_store() {
         long now = put("a", "1");
         assertThat(request(requestProgress()).getHeader().getRevision()).isEqualTo(now);
