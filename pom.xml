@@ -19,6 +19,7 @@
   <modules>
     <module>protocol</module>
     <module>client</module>
+    <module>junit</module>
     <module>core/base</module>
     <module>core/server</module>
     <module>core/access</module>

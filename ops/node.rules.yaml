@@ -205,4 +205,4 @@ groups:
         labels: {severity: info}
         annotations:
           summary: "{{ $labels.instance }} is reachable without TLS and authentication"
-          description: "{{ $value }} ports, because `client.allow-insecure` is set. Configure `client.tls` and remove the setting."
+          description: "{{ $value }} ports, because `node.allow-insecure` is set. Configure `client.tls` and remove the setting."

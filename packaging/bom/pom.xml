@@ -24,6 +24,11 @@
       </dependency>
       <dependency>
         <groupId>io.meridian</groupId>
+        <artifactId>meridian-junit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
         <artifactId>meridian-protocol</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -3,6 +3,6 @@
 node:
   id: "${env:MERIDIAN_NODE:-n1}"
   data: /var/lib/meridian
+  allow-insecure: "${env:MERIDIAN_ALLOW_INSECURE:-false}"
 client:
   listen: "${env:MERIDIAN_CLIENT_LISTEN:-127.0.0.1:2379}"
-  allow-insecure: "${env:MERIDIAN_ALLOW_INSECURE:-false}"

@@ -1,6 +1,9 @@
 #!/bin/bash
-# kcat. Run by `.ci/run e2e`, against three nodes on the usual ports.
+# kcat and kafka-python. Run by `.ci/run e2e`, against three nodes on the usual ports.
 . .ci/lib.sh
+
+# The first use, with the client's default timeouts.
+/usr/bin/python3 -c 'import kafka; kafka.KafkaAdminClient(bootstrap_servers="127.0.0.1:9092").create_topics([kafka.admin.NewTopic("first", 1, 3)])'
 
 ./meridian kafka topic create orders --partitions 6
 seq 1 1000 | ./meridian kafka topic produce orders

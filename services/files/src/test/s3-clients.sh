@@ -43,6 +43,26 @@ assert b"EntityTooLarge" in post("100001") and b"EntityTooSmall" in post("up/emp
 assert b"AccessDenied" in post("100000", key="other") and b"AccessDenied" in post("100000", acl="private")
 assert b"SignatureDoesNotMatch" in post("100000", policy="e30=")
 assert curl(s3.generate_presigned_url("get_object", {"Bucket": "clients", "Key": "form/f"})) == data[:100000]
+
+# With its defaults boto3 signs links and forms with Signature Version 2.
+s3 = boto3.client("s3", endpoint_url=url, verify=authority or None)
+link = s3.generate_presigned_url("get_object", {"Bucket": "clients", "Key": "1/a b/ü+&.bin", "ResponseContentType": "a/b"})
+assert "AWSAccessKeyId" in link and curl(link) == open("up/a b/ü+&.bin", "rb").read()
+assert b"SignatureDoesNotMatch" in curl(link + "&acl") and b"SignatureDoesNotMatch" in curl(link.replace("Expires=", "Expires=1"))
+assert b"expired" in curl(s3.generate_presigned_url("get_object", {"Bucket": "clients", "Key": "boto"}, ExpiresIn=-10))
+form = s3.generate_presigned_post("clients", "form/v2")
+assert post("100000") == b"" and b"SignatureDoesNotMatch" in post("100000", policy="e30=")
+try:
+    s3.get_object(Bucket="clients", Key="boto", ChecksumMode="ENABLED", IfNoneMatch=s3.head_object(Bucket="clients", Key="boto")["ETag"])
+    sys.exit("expected 304")
+except s3.exceptions.ClientError as error:
+    assert error.response["Error"]["Code"] == "304"
+assert curl("-f", url + "/minio/health/live") == b""
 EOF
+mkdir v2; "${s3cmd[@]}" --signature-v2 sync 2/ s3://clients/v2/
+"${s3cmd[@]}" --signature-v2 sync s3://clients/v2/ v2/
+diff -r up v2
+"${s3cmd[@]}" setacl --acl-public s3://clients/v2/large
+curl -sSf -m 60 ${authority:+--cacert "$authority"} "$url/clients/v2/large" | cmp - up/large
 "${s3cmd[@]}" rb --recursive --force s3://clients
 echo "aws, rclone, s3cmd and boto3 work with $url"

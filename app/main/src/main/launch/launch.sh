@@ -8,9 +8,11 @@
 settings=tool options=
 case " $* " in
   " edge run "*) settings=edge ;;
+  # Small and quick to start, rather than fast under load.
+  " dev "*) settings=node options="-XX:+UseSerialGC -Xms64m -Xmx512m -XX:TieredStopAtLevel=1" ;;
   " aot-train "* | *" --foreground "*) settings=node ;;
 esac
-[ $settings = tool ] || options=${MERIDIAN_JAVA_OPTIONS-}
+[ $settings = tool ] || options="$options ${MERIDIAN_JAVA_OPTIONS-}"
 cache=$build/node.aot
 [ $settings != tool ] || cache=$build/tool.aot
 set -- meridian.main.Main "$@"

@@ -23,6 +23,7 @@ import meridian.cli.local.ClusterOptions;
 import meridian.cli.local.Installation;
 import meridian.cli.local.LocalCluster;
 import meridian.cli.local.LocalNode;
+import meridian.command.DurationConverter;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.Json;

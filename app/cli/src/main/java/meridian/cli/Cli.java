@@ -99,6 +99,7 @@ public final class Cli implements Runnable {
         return root.setOut(screen.out())
                 .setErr(screen.err())
                 .setCaseInsensitiveEnumValuesAllowed(true)
+                .setExpandAtFiles(false)
                 .setParameterExceptionHandler((bad, _) -> reportError(bad, screen))
                 .setExecutionExceptionHandler((error, _, _) -> explain(error, cli.verbose, screen));
     }

@@ -9,6 +9,8 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 import meridian.base.Disk;
 import meridian.cli.certificate.CertCommand;
+import meridian.cli.dev.DevCommand;
+import meridian.cli.dev.EnvCommand;
 import meridian.cli.local.DownCommand;
 import meridian.cli.local.Installation;
 import meridian.cli.local.LocalNodesOptions;
@@ -94,6 +96,7 @@ final class Commands implements CommandContext {
                 HelpTopic.CLUSTER,
                 List.of(
                         CommandEntry.of("up", () -> new UpCommand(installation, screen, disk)),
+                        CommandEntry.of("dev", () -> DevCommand.create(components, environment, screen, disk)),
                         CommandEntry.of("down", () -> new DownCommand(installation, screen, disk)),
                         CommandEntry.of("status", () -> {
                             RemoteOptions remote = remote();
@@ -124,6 +127,7 @@ final class Commands implements CommandContext {
                 List.of(
                         CommandEntry.group(
                                 "context", "Selects the cluster that commands connect to.", this::contextCommands),
+                        CommandEntry.of("env", () -> new EnvCommand(components, remote(), passwords, screen)),
                         CommandEntry.group("config", "Checks and documents the configuration.", this::configuration),
                         CommandEntry.of("completion", () -> new CompletionCommand(screen, this::everything)),
                         CommandEntry.of("version", () -> new VersionCommand(screen)),

@@ -1,5 +1,6 @@
 package meridian.cli;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import io.grpc.Channel;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
@@ -45,7 +46,7 @@ final class RemoteOptions implements Remote {
     private static final Duration CONNECT_MAX = Duration.ofMillis(500);
     private static final int MESSAGE_BYTES_MAX = 1 << 30;
     private static final String ENDPOINT_DEFAULT = "127.0.0.1:2379";
-    private static final String ENDPOINTS = "MERIDIAN_ENDPOINTS";
+    private static final String ENDPOINTS = Installation.ENDPOINTS;
     private static final String OPEN = "A write may have happened or not: read before you repeat it.";
     private static final Metadata.Key<String> OUTCOME =
             Metadata.Key.of("meridian-outcome", Metadata.ASCII_STRING_MARSHALLER);
@@ -211,8 +212,46 @@ final class RemoteOptions implements Remote {
         return candidates.stream()
                 .filter(RemoteOptions::accepts)
                 .findFirst()
-                .orElseThrow(() -> new Failure("None of " + candidates
-                        + " can be reached. Start a cluster with ./meridian up, or name one with --endpoints."));
+                .orElseThrow(() -> unreachable(candidates));
+    }
+
+    private static Failure unreachable(List<Address> candidates) {
+        return new Failure("None of " + candidates
+                + " can be reached. Start a cluster with ./meridian up, or name one with --endpoints.");
+    }
+
+    @Override
+    public List<Address> reachableEndpoints() {
+        complete();
+        List<Address> reachable =
+                candidates().stream().filter(RemoteOptions::accepts).toList();
+        if (reachable.isEmpty()) {
+            throw unreachable(candidates());
+        }
+        return reachable;
+    }
+
+    @Override
+    public List<JsonNode> localStatuses() {
+        complete();
+        try {
+            return endpoints == null || namesLocalNodes()
+                    ? local().request("/status", STATUS_MAX).values().stream()
+                            .flatMap(Optional::stream)
+                            .toList()
+                    : List.of();
+        } catch (Failure _) {
+            // There are no nodes here.
+            return List.of();
+        }
+    }
+
+    /** Whether the endpoints are exactly the running local nodes, as for a command that {@code dev} runs. */
+    private boolean namesLocalNodes() {
+        return LocalCluster.clientUrls(cluster.folder(installation), disk).stream()
+                .map(url -> parse(url).connectable())
+                .toList()
+                .equals(candidates());
     }
 
     private List<Address> candidates() {

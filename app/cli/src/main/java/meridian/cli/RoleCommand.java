@@ -278,8 +278,8 @@ final class RoleCommand {
         @Override
         public Integer call() {
             remote.with(names.areKeys() ? this::grantKeys : this::grantOthers);
-            screen.print(role + " may " + action + " '" + name + "'"
-                    + (names.prefix ? " and all names with this prefix." : "."));
+            screen.print("Granted " + action + " on " + names.kind + (names.prefix ? " with the prefix '" : " '") + name
+                    + "' to role " + role + ".");
             return ExitCode.OK;
         }
 

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import meridian.command.DurationConverter;
 import meridian.command.ExitCode;
 import meridian.command.Failure;
 import meridian.command.Json;
@@ -146,7 +147,7 @@ final class TokenCommand {
                 }
                 case text -> {
                     List<List<String>> rows = new ArrayList<>();
-                    rows.add(List.of("ID", "USER", "NAME", "CREATED", "ENDS"));
+                    rows.add(List.of("ID", "USER", "NAME", "CREATED", "EXPIRES"));
                     tokens.forEach(token -> rows.add(List.of(
                             token.getId(),
                             token.getUser(),

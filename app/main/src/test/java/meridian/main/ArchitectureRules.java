@@ -53,7 +53,7 @@ final class ArchitectureRules {
             Map.entry(
                     "coordination",
                     List.of("protocol", "base", "server", "access", "store", "command", "cluster", "component")),
-            Map.entry("edge", List.of("base", "server", "store", "command", "cluster", "component")),
+            Map.entry("edge", List.of("base", "server", "access", "store", "command", "cluster", "component")),
             Map.entry("s3", List.of("base", "server", "access", "command")),
             Map.entry(
                     "backup",
@@ -124,6 +124,7 @@ final class ArchitectureRules {
                             "access",
                             "raft",
                             "store",
+                            "command",
                             "component",
                             "coordination")),
             Map.entry(

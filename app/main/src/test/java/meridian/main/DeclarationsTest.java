@@ -1,6 +1,7 @@
 package meridian.main;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -15,6 +16,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import meridian.base.Machine;
 import meridian.component.Component;
+import meridian.component.PortSpec;
+import meridian.node.NodeConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -84,6 +87,20 @@ class DeclarationsTest {
             })
     void a_component_name_is_detected(String source) {
         assertThat(names(source, "cache")).isTrue();
+    }
+
+    @Test
+    void a_port_beyond_loopback_needs_tls_or_the_insecure_setting() {
+        for (Component<?> component : services()) {
+            for (PortSpec port : component.ports()) {
+                String yaml = "%s: {%s: '0.0.0.0:1'}".formatted(component.name(), port.key());
+                assertThatThrownBy(() -> NodeConfig.read(yaml, ROOT, Components.ALL))
+                        .hasMessageContaining(component.name() + ".tls");
+                assertThat(NodeConfig.read(yaml + "\nnode: {allow-insecure: true}", ROOT, Components.ALL)
+                                .openPorts())
+                        .containsExactly(component.name() + ".listen 0.0.0.0:1");
+            }
+        }
     }
 
     @Test

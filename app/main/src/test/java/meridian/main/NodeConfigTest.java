@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import meridian.access.AccessConfig;
+import meridian.access.AccessKey;
 import meridian.access.AuditConfig;
 import meridian.backup.BackupConfig;
 import meridian.base.Address;
@@ -68,7 +69,8 @@ class NodeConfigTest {
                         FOLDER.resolve("data/n1"),
                         Duration.ofSeconds(10),
                         0,
-                        2L << 30));
+                        2L << 30,
+                        false));
         assertThat(config.cluster()).isEqualTo(new NodeConfig.Cluster("meridian", List.of(), Duration.ofSeconds(10)));
         assertThat(config.peer().port()).isEqualTo(plain("127.0.0.1:2380"));
         assertThat(config.client()).isEqualTo(plain("127.0.0.1:2379"));
@@ -80,7 +82,7 @@ class NodeConfigTest {
     @Test
     void every_key_maps_to_its_setting() {
         String yaml = """
-                node: {id: n2, region: eu, zone: a, data: /var/lib/meridian, stop-timeout: 20s, event-loops: 3, disk-reserve: 5GiB}
+                node: {id: n2, region: eu, zone: a, data: /var/lib/meridian, stop-timeout: 20s, event-loops: 3, disk-reserve: 5GiB, allow-insecure: true}
                 cluster:
                   name: orders
                   dead-after: 17s
@@ -203,6 +205,7 @@ class NodeConfigTest {
                   startup: always
                   enabled: false
                   listen: 10.0.0.2:6380
+                  advertised-host: cache.example.org
                   tls: {certificate: j.pem, key: k.pem, authorities: l.pem}
                   memory: 1GiB
                   eviction: volatile-ttl
@@ -220,6 +223,7 @@ class NodeConfigTest {
                   enabled: false
                   listen: 10.0.0.2:9001
                   master-key: q.key
+                  extra-keys: ["id:secret"]
                   tls: {certificate: m.pem, key: n.pem}
                   domain: s3.example.org
                   requests-max: 9
@@ -258,7 +262,8 @@ class NodeConfigTest {
                                 Path.of("/var/lib/meridian"),
                                 Duration.ofSeconds(20),
                                 3,
-                                5L << 30),
+                                5L << 30,
+                                true),
                         new NodeConfig.Cluster("orders", List.of(member(2), member(3)), Duration.ofSeconds(17)),
                         new NodeConfig.Peer(
                                 new PortConfig(Address.parse("10.0.0.2:2380"), tls("a.pem", "b.pem", "/c.pem")),
@@ -354,6 +359,7 @@ class NodeConfigTest {
                                 new CacheConfig(
                                         Startup.NEVER,
                                         new PortConfig(Address.parse("10.0.0.2:6380"), tls("j.pem", "k.pem", "l.pem")),
+                                        Optional.of("cache.example.org"),
                                         1 << 30,
                                         Eviction.VOLATILE_TTL,
                                         3 << 20,
@@ -374,6 +380,7 @@ class NodeConfigTest {
                                                         Optional.empty()))),
                                         "s3.example.org",
                                         Optional.of(FOLDER.resolve("q.key")),
+                                        List.of(new AccessKey("id", "secret")),
                                         9,
                                         1 << 30,
                                         3 << 20,

@@ -60,6 +60,10 @@ public final class ApiTokens {
     }
 
     public Tokens.Reading read(String secret, Access access) {
+        return read(secret, access, clock);
+    }
+
+    public static Tokens.Reading read(String secret, Access access, Clock clock) {
         Matcher spelled = SPELLING.matcher(secret);
         Optional<Access.Token> known = spelled.matches() ? access.token(spelled.group(1)) : Optional.empty();
         return known.filter(_ -> access.enabled())

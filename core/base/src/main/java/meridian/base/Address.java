@@ -50,6 +50,16 @@ public record Address(String host, int port) {
         }
     }
 
+    /** Whether it stands for all addresses of a machine. */
+    public boolean isWildcard() {
+        return host.equals("0.0.0.0") || host.equals("::");
+    }
+
+    /** Where a process of the same machine reaches a listener on this address. */
+    public Address connectable() {
+        return isWildcard() ? new Address("127.0.0.1", port) : this;
+    }
+
     @Override
     public String toString() {
         return host.contains(":") ? "[" + host + "]:" + port : host + ":" + port;

@@ -37,25 +37,28 @@ public interface Remote {
     /** The nodes of this machine. */
     LocalNodes local();
 
-    /**
-     * A component's addresses: its default port on the configured hosts, or the addresses that the local nodes report.
-     */
+    /** The client ports that accept connections; throws {@link Failure} if there is none. */
+    List<Address> reachableEndpoints();
+
+    /** The status of each node that responds, if the selected cluster runs on this machine. */
+    List<JsonNode> localStatuses();
+
+    /** A component's addresses: those that the local nodes report, or its default port on the configured hosts. */
     default List<Address> listening(String component, int port) {
-        if (!hosts().isEmpty()) {
-            return hosts().stream().map(host -> new Address(host, port)).toList();
-        }
-        try {
-            List<Address> reported = local().request("/status", STATUS_MAX).values().stream()
-                    .flatMap(Optional::stream)
-                    .map(status -> status.at("/components/" + component + "/details/listen"))
-                    .filter(JsonNode::isTextual)
-                    .map(listen -> Address.parse(listen.asText()))
-                    .toList();
-            return reported.isEmpty() ? List.of(new Address(LOOPBACK, port)) : reported;
-        } catch (Failure _) {
-            // There are no nodes here.
-            return List.of(new Address(LOOPBACK, port));
-        }
+        List<Address> reported = reported(localStatuses(), component);
+        List<String> hosts = hosts().isEmpty() ? List.of(LOOPBACK) : hosts();
+        return reported.isEmpty()
+                ? hosts.stream().map(host -> new Address(host, port)).toList()
+                : reported;
+    }
+
+    /** A component's addresses in the statuses of nodes. */
+    static List<Address> reported(List<JsonNode> statuses, String component) {
+        return statuses.stream()
+                .map(status -> status.at("/components/" + component + "/details/listen"))
+                .filter(JsonNode::isTextual)
+                .map(listen -> Address.parse(listen.asText()))
+                .toList();
     }
 
     /** PEM files. */

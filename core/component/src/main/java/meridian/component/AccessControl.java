@@ -4,8 +4,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import meridian.access.Access;
 import meridian.access.AccessProblem;
+import meridian.access.ApiTokens;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
+import meridian.access.Tokens;
 import meridian.base.Clock;
 import meridian.store.Accounts;
 import meridian.store.GroupControl;
@@ -76,6 +78,14 @@ public final class AccessControl {
                     ? CompletableFuture.completedFuture(caller)
                     : accounts.login(name, secret, host).thenCompose(login -> identify(login, name));
         });
+    }
+
+    /** The user of a valid API token, by the state that this node has applied. Never blocks. */
+    public Optional<Access.User> userOf(String apiToken) {
+        Access access = store.access();
+        return ApiTokens.read(apiToken, access, clock) instanceof Tokens.Reading.Valid(Caller caller)
+                ? access.user(Caller.nameOf(caller))
+                : Optional.empty();
     }
 
     /** Revokes a login token on this node. Returns whether it was a login token. */

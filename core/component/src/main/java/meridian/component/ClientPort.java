@@ -9,6 +9,6 @@ import meridian.server.PortConfig;
 public interface ClientPort {
     PortConfig port();
 
-    /** Whether the client and admin ports may listen beyond loopback without TLS. */
+    /** As {@code node.allow-insecure}, for this port and the admin port only. */
     boolean allowInsecure();
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
+import meridian.server.PortConfig;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
 
@@ -44,6 +45,16 @@ public interface Component<C> {
     /** The ports for its clients. */
     default List<PortSpec> ports() {
         return List.of();
+    }
+
+    /** Its first port as configured. The node refuses one that other machines reach without TLS. */
+    default Optional<PortConfig> port(C config) {
+        return Optional.empty();
+    }
+
+    /** What {@code meridian env}, {@code up} and {@code dev} need to know about its clients. */
+    default Optional<ClientProtocol> protocol() {
+        return Optional.empty();
     }
 
     default Optional<ConsolePage> page() {

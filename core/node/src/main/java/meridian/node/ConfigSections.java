@@ -35,7 +35,8 @@ record ConfigSections(List<Component<?>> components, String text) {
         Address metrics =
                 file.group("metrics", ConfigSections::readMetrics, "The port for metrics, health and status.");
         List<ConfiguredComponent<?>> configured = new ArrayList<>();
-        components.forEach(component -> configured.add(ConfiguredComponent.read(component, file)));
+        components.forEach(
+                component -> configured.add(ConfiguredComponent.read(component, file, self.allowInsecure())));
         NodeConfig.Store store = file.group("store", ConfigSections::readStore, "The key-value store and its limits.");
         AccessConfig access = file.group("access", AccessConfig::read, "Logins, once access control is on.");
         AuditConfig audit = file.group("audit", AuditConfig::read, "The audit log, `audit.jsonl` in the data folder.");
@@ -104,7 +105,12 @@ record ConfigSections(List<Component<?>> components, String text) {
                         "disk-reserve",
                         Kinds.BYTES,
                         "2GiB",
-                        "Free space reserved for the store and the logs; at most a tenth of the disk. At the reserve all components refuse writes; only the store continues."));
+                        "Free space reserved for the store and the logs; at most a tenth of the disk. At the reserve all components refuse writes; only the store continues."),
+                fields.value(
+                        "allow-insecure",
+                        Kinds.YES_OR_NO,
+                        "false",
+                        "Allows all ports except `peer.listen` beyond loopback without TLS: traffic can be intercepted, and while access control is off every client has full access. The log and `meridian status` warn about it. For containers in development, fully trusted networks, or behind an authenticating proxy."));
     }
 
     private static NodeConfig.Cluster readCluster(Fields fields) {
@@ -158,7 +164,7 @@ record ConfigSections(List<Component<?>> components, String text) {
                 "listen",
                 Kinds.ADDRESS,
                 "127.0.0.1:2381",
-                "HTTP for the console, `/health`, `/version`, `/metrics` and `/status`. Beyond loopback it requires `client.tls` and uses HTTPS.");
+                "HTTP for the console, `/health`, `/ready`, `/version`, `/metrics` and `/status`. Beyond loopback it requires `client.tls` and uses HTTPS.");
     }
 
     private static NodeConfig.Links readLinks(Fields fields) {

@@ -1,9 +1,12 @@
 package meridian.node;
 
+import java.util.Optional;
+import meridian.component.ClientPort;
 import meridian.component.Component;
 import meridian.component.NodeContext;
 import meridian.component.Reloadable;
 import meridian.component.RunningComponent;
+import meridian.server.PortConfig;
 import meridian.server.config.Fields;
 
 /**
@@ -12,9 +15,21 @@ import meridian.server.config.Fields;
  * @param <C> its configuration
  */
 public record ConfiguredComponent<C>(Component<C> component, C config) {
-    static <C> ConfiguredComponent<C> read(Component<C> component, Fields file) {
-        return new ConfiguredComponent<>(
-                component, file.group(component.name(), component::configure, component.meaning()));
+    /** @param allowInsecure whether its port may listen beyond loopback without TLS */
+    static <C> ConfiguredComponent<C> read(Component<C> component, Fields file, boolean allowInsecure) {
+        String name = component.name();
+        Fields.Part<C> section = fields -> {
+            C config = component.configure(fields);
+            if (!allowInsecure && !(config instanceof ClientPort client && client.allowInsecure())) {
+                component.port(config).ifPresent(port -> port.requireClosed(name + ".listen", name + ".tls"));
+            }
+            return config;
+        };
+        return new ConfiguredComponent<>(component, file.group(name, section, component.meaning()));
+    }
+
+    public Optional<PortConfig> port() {
+        return component.port(config);
     }
 
     RunningComponent start(NodeContext node) throws InterruptedException {

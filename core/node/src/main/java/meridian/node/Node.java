@@ -212,6 +212,8 @@ public final class Node implements AutoCloseable {
                 Map.of(
                         "GET /health",
                         new HealthPage(new HealthCheck(store)),
+                        "GET /ready",
+                        new ReadyPage(new HealthCheck(store), this::statuses),
                         "GET /status",
                         AdminHandler.of(status::show),
                         "GET /metrics",
@@ -220,7 +222,7 @@ public final class Node implements AutoCloseable {
                         new LinkPage(config.links(), transport)));
         config.openPorts()
                 .forEach(port -> LOG.warn(
-                        "{} can be reached from other machines WITHOUT TLS AND LOGIN, because client.allow-insecure is set: traffic can be intercepted, and while access control is off every client has full access. Configure client.tls and remove the setting",
+                        "{} can be reached from other machines WITHOUT TLS AND LOGIN, because node.allow-insecure is set: traffic can be intercepted, and while access control is off every client has full access. Configure TLS and remove the setting",
                         port));
         LOG.info(
                 "{} started: client={} admin={}",

@@ -3,12 +3,12 @@ package meridian.node;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import meridian.access.AccessConfig;
 import meridian.access.AuditConfig;
 import meridian.base.Address;
@@ -48,9 +48,10 @@ public record NodeConfig(
     public NodeConfig {
         components = List.copyOf(components);
         List<NodeId> ids = cluster.members().stream().map(ConfiguredMember::id).toList();
-        Optional<String> exposure = clientPort(components).allowInsecure()
-                ? Optional.empty()
-                : metrics.exposure("metrics.listen", "client.tls");
+        Optional<String> exposure =
+                node.allowInsecure() || clientPort(components).allowInsecure()
+                        ? Optional.empty()
+                        : metrics.exposure("metrics.listen", "client.tls");
         new Checks()
                 .unless(
                         ids.isEmpty() || ids.contains(node.id()),
@@ -102,17 +103,28 @@ public record NodeConfig(
         }
     }
 
-    /** The ports that other machines reach without TLS and a login, because {@code client.allow-insecure} lets them. */
+    /** The ports that other machines reach without TLS, because {@code node.allow-insecure} lets them. */
     public List<String> openPorts() {
-        return Stream.of(Map.entry("client.listen", client()), Map.entry("metrics.listen", metrics))
+        Map<String, PortConfig> ports = new LinkedHashMap<>();
+        components.forEach(
+                each -> each.port().ifPresent(port -> ports.put(each.component().name(), port)));
+        ports.put("metrics", metrics);
+        return ports.entrySet().stream()
                 .filter(port -> port.getValue().isOpen())
-                .map(port -> port.getKey() + " " + port.getValue().listen())
+                .map(port -> port.getKey() + ".listen " + port.getValue().listen())
                 .toList();
     }
 
     /** This node's identity. */
     public record Self(
-            NodeId id, String region, String zone, Path data, Duration stopTimeout, int eventLoops, long diskReserve) {}
+            NodeId id,
+            String region,
+            String zone,
+            Path data,
+            Duration stopTimeout,
+            int eventLoops,
+            long diskReserve,
+            boolean allowInsecure) {}
 
     /** @param members the initial members of a new cluster; empty for this node alone */
     public record Cluster(String name, List<ConfiguredMember> members, Duration deadAfter) {

@@ -27,6 +27,7 @@ public final class NodeProcess {
     private final CountDownLatch stop = new CountDownLatch(1);
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final AtomicBoolean failed = new AtomicBoolean();
+    private volatile Runnable onSignal = () -> {};
     private @Nullable Thread starting = Thread.currentThread();
 
     /**
@@ -37,6 +38,11 @@ public final class NodeProcess {
         this.config = config;
         this.errors = errors;
         this.console = console;
+    }
+
+    /** Runs this after a signal, before the node stops. */
+    public void onSignal(Runnable action) {
+        onSignal = action;
     }
 
     /** Returns the exit code once the node has stopped. Must be called by the thread that created this object. */
@@ -64,7 +70,7 @@ public final class NodeProcess {
         } catch (InterruptedException e) {
             LOG.info("stopped while it was starting");
         } catch (RuntimeException e) {
-            brokeOff(e);
+            aborted(e);
         } finally {
             stopped.countDown();
         }
@@ -72,7 +78,7 @@ public final class NodeProcess {
     }
 
     /** An interrupted start may also fail on a file or socket that the interrupt closed. */
-    private void brokeOff(RuntimeException failure) {
+    private void aborted(RuntimeException failure) {
         if (stop.getCount() == 0) {
             LOG.info("stopped while it was starting ({})", failure.toString());
         } else {
@@ -132,6 +138,7 @@ public final class NodeProcess {
 
     /** Signal handler. The process exits when this returns, so it waits until the node has stopped or timed out. */
     private void stopOrderly() {
+        onSignal.run();
         stop();
         try {
             Duration limit = config.node().stopTimeout();

@@ -13,6 +13,7 @@ public enum S3Error {
     InvalidPart(400),
     InvalidPartOrder(400),
     InvalidRequest(400),
+    InvalidStorageClass(400),
     InvalidTag(400),
     KeyTooLongError(400),
     MalformedPolicy(400),

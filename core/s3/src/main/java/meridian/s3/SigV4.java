@@ -11,6 +11,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
@@ -99,10 +100,15 @@ public final class SigV4 {
     }
 
     public static void require(String computed, String given) {
+        requireAny(List.of(computed), given);
+    }
+
+    public static void requireAny(List<String> computed, String given) {
         S3Error.SignatureDoesNotMatch.unless(
-                MessageDigest.isEqual(
-                        Bytes.utf8(computed).array(), Bytes.utf8(given).array()),
-                "The signature is not that of this request: check the secret key.");
+                computed.stream()
+                        .anyMatch(each -> MessageDigest.isEqual(
+                                Bytes.utf8(each).array(), Bytes.utf8(given).array())),
+                "The signature does not match the request: check the secret key.");
     }
 
     public static String sha256(String text) {

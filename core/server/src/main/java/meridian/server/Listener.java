@@ -5,6 +5,8 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.nio.NioChannelOption;
+import io.netty.channel.unix.UnixChannelOption;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -13,6 +15,7 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
@@ -216,6 +219,23 @@ public final class Listener implements AutoCloseable {
         return bound == null
                 ? address
                 : new Address(address.host(), ((InetSocketAddress) bound.localAddress()).getPort());
+    }
+
+    /** Lets another process of this user bind the port too, with {@code SO_REUSEPORT}, so that it can take over. */
+    public synchronized void share() {
+        if (server != null && server.isOpen()) {
+            // Each transport ignores the other's option.
+            server.config().setOption(UnixChannelOption.SO_REUSEPORT, true);
+            server.config().setOption(NioChannelOption.of(StandardSocketOptions.SO_REUSEPORT), true);
+        }
+    }
+
+    /** Releases the port, and keeps the connections. */
+    public synchronized void unbind() {
+        closed.countDown();
+        if (server != null) {
+            server.close().awaitUninterruptibly();
+        }
     }
 
     /** Closes all connections too. */

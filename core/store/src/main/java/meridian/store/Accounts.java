@@ -65,6 +65,7 @@ public interface Accounts {
     /**
      * Returns a token that every node accepts. Slow, and slower after failures.
      *
+     * @param password or an API token of the user
      * @param from the client's address
      */
     CompletableFuture<Reply<String>> login(String name, String password, String from);

@@ -23,6 +23,10 @@ import org.slf4j.LoggerFactory;
 final class Housekeeper implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Housekeeper.class);
     private static final Duration TICK = Duration.ofSeconds(1);
+    /** A new cluster has no spaces until it has its feature level, so that is polled more often at first. */
+    private static final Duration EARLY_TICK = Duration.ofMillis(50);
+
+    private static final int EARLY_POLLS = 20;
 
     /**
      * History is compacted in steps of this fraction of the retention, because each compaction costs work on all nodes.
@@ -56,6 +60,22 @@ final class Housekeeper implements AutoCloseable {
 
     void start() {
         threads.later(TICK, this::poll);
+        threads.later(EARLY_TICK, () -> pollFeatureLevel(EARLY_POLLS));
+    }
+
+    private void pollFeatureLevel(int remaining) {
+        if (closed || !choosesLevel || remaining == 0) {
+            return;
+        }
+        try (View view = machine.view()) {
+            if (view.state().featureLevel() != FeatureLevel.FIRST) {
+                return;
+            }
+        }
+        threads.later(EARLY_TICK, () -> pollFeatureLevel(remaining - 1));
+        if (replicator.status().role() == Role.LEADER && proposal.isDone()) {
+            raiseFeatureLevel(FeatureLevel.FIRST);
+        }
     }
 
     void leaveFeatureLevel() {
@@ -95,7 +115,7 @@ final class Housekeeper implements AutoCloseable {
             if (common <= current) {
                 return CompletableFuture.completedFuture(null);
             }
-            LOG.info("all members support feature level {}: using it", common);
+            LOG.info("Raising the feature level to {}, which all members support", common);
             return submit(new StoreCommand.RaiseFeatureLevel(common));
         });
     }

@@ -89,6 +89,11 @@ final class Logins implements AutoCloseable {
         if (!access.enabled()) {
             return refused(new StoreError.AccessRefused(AccessProblem.NOT_ENABLED));
         }
+        // For clients that only know passwords. The API token is its own login token, and so stays revocable.
+        if (apiTokens.read(attempt.password, access) instanceof Tokens.Reading.Valid(Caller caller)
+                && Caller.nameOf(caller).equals(attempt.name)) {
+            return CompletableFuture.completedFuture(new Reply.Done<>(attempt.password, header));
+        }
         AddressBlock client = AddressBlock.of(attempt.from);
         if (failures.isLockedOut(attempt.name, client)) {
             return refused(new StoreError.AccessRefused(AccessProblem.LOCKED_OUT));

@@ -15,6 +15,7 @@ import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.raft.Replicator;
 import meridian.raft.StateMachine;
+import meridian.store.state.FeatureLevel;
 import meridian.store.state.StoreMachine;
 import meridian.store.state.View;
 import meridian.testkit.SimulatedGroup;
@@ -22,6 +23,7 @@ import meridian.testkit.check.WatchChecker;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The whole store on one node, with real threads. */
@@ -37,11 +39,22 @@ class ReplicatedStoreTest {
     private ReplicatedStore store;
 
     @BeforeEach
-    void open() {
+    @Timeout(TIMEOUT_SECONDS)
+    void open() throws InterruptedException {
         machine = StoreMachine.open(folder.resolve("store"), MachineFixture.SMALL, Machine.disk());
         replicator = SimulatedGroup.immediate(machine, Machine.clock());
         store = ReplicatedStore.open(
                 machine, replicator, StoreConfig.DEFAULT, Machine.clock(), Machine.ticker(), Machine.randomness());
+        // Raising the feature level takes an entry, and some tests count entries.
+        while (featureLevel() == FeatureLevel.FIRST) {
+            TimeUnit.MILLISECONDS.sleep(5);
+        }
+    }
+
+    private int featureLevel() {
+        try (View view = machine.view()) {
+            return view.state().featureLevel();
+        }
     }
 
     @AfterEach

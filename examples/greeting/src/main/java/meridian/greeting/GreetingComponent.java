@@ -34,11 +34,14 @@ public final class GreetingComponent implements Component<PortConfig> {
 
     @Override
     public PortConfig configure(Fields section) {
-        PortConfig port = new PortConfig(
+        return new PortConfig(
                 PORT.read(section, "Where HTTP clients connect. Beyond loopback it requires `greeting.tls`."),
                 section.optionalGroup("tls", tls -> TlsFiles.read(tls, Optional.empty()), "TLS for HTTP clients."));
-        port.requireClosed("greeting.listen", "greeting.tls");
-        return port;
+    }
+
+    @Override
+    public Optional<PortConfig> port(PortConfig config) {
+        return Optional.of(config);
     }
 
     @Override

@@ -78,7 +78,9 @@ final class GreetingService implements RunningComponent {
                                 .identify(
                                         request.token(),
                                         request.certified(),
-                                        port.listen().isLoopback() ? Caller.ANONYMOUS : Caller.UNAUTHENTICATED)
+                                        port.listen().isLoopback() || port.isOpen()
+                                                ? Caller.ANONYMOUS
+                                                : Caller.UNAUTHENTICATED)
                                 .join()
                         instanceof Reply.Done<Caller> caller
                 && node.access()

@@ -12,6 +12,7 @@ import meridian.cache.durable.DurableKeys;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.Chart;
+import meridian.component.ClientProtocol;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
 import meridian.component.ConsolePage;
@@ -22,6 +23,7 @@ import meridian.component.NodeLocality;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
+import meridian.server.PortConfig;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
 import org.jspecify.annotations.Nullable;
@@ -57,7 +59,17 @@ public final class CacheComponent implements Component<CacheConfig> {
 
     @Override
     public List<String> legacyState() {
-        return List.of(DurableKeys.VALUES, DurableKeys.EXPIRY_INDEX);
+        return List.of(DurableKeys.VALUES, DurableKeys.EXPIRY_INDEX, ReplicatedLibraries.NAME);
+    }
+
+    @Override
+    public Optional<PortConfig> port(CacheConfig config) {
+        return Optional.of(config.port());
+    }
+
+    @Override
+    public Optional<ClientProtocol> protocol() {
+        return Optional.of(new RedisProtocol());
     }
 
     @Override
@@ -90,8 +102,10 @@ public final class CacheComponent implements Component<CacheConfig> {
                             + (heap >> 20) + " MiB: lower it, or give the node a larger heap.");
         }
         AtomicReference<@Nullable CacheAccess> access = new AtomicReference<>();
+        ReplicatedLibraries libraries = new ReplicatedLibraries(node.state());
         CacheServer server = CacheServer.start(
                 config,
+                libraries,
                 node.ports(),
                 sockets -> node.listen(sockets, config.port(), CacheServer.CONNECTIONS_MAX),
                 loop -> {
@@ -121,10 +135,10 @@ public final class CacheComponent implements Component<CacheConfig> {
         }
         node.watchdog().watch(name(), "commands", server.loop(), new LeaderHandover(node));
         CacheMetrics.register(node.metrics(), server.cluster());
-        return new Running(server, config.memory());
+        return new Running(server, libraries, config.memory());
     }
 
-    record Running(CacheServer server, long memory) implements RunningComponent {
+    record Running(CacheServer server, ReplicatedLibraries libraries, long memory) implements RunningComponent {
         @Override
         public Optional<ComponentStatus> status() {
             return Optional.of(CacheStatus.of(server, memory));
@@ -139,6 +153,7 @@ public final class CacheComponent implements Component<CacheConfig> {
         @Override
         public void close() {
             server.close();
+            libraries.close();
         }
     }
 }

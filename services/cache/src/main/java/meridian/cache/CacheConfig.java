@@ -2,6 +2,7 @@ package meridian.cache;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import meridian.base.Address;
 import meridian.cache.cluster.CacheCluster;
 import meridian.cache.engine.Eviction;
@@ -29,6 +30,7 @@ import meridian.server.config.Kinds;
 public record CacheConfig(
         Startup startup,
         PortConfig port,
+        Optional<String> advertised,
         long memory,
         Eviction eviction,
         int requestMax,
@@ -43,7 +45,6 @@ public record CacheConfig(
     private static final int SHARDS_MAX = 64;
 
     public CacheConfig {
-        port.requireClosed("cache.listen", "cache.tls");
         if (regions.areApart() && warmStart.isPositive()) {
             throw new IllegalArgumentException(
                     "cache.warm-start needs `cache.regions: global`: a snapshot would bring back what other regions have deleted");
@@ -52,7 +53,13 @@ public record CacheConfig(
 
     CacheCluster.Layout layout(NodeLocality node) {
         return new CacheCluster.Layout(
-                new Address(node.host(), listen().port()), node.region(), mode, replicas, regions, durable, warmStart);
+                new Address(advertised.orElse(node.host()), listen().port()),
+                node.region(),
+                mode,
+                replicas,
+                regions,
+                durable,
+                warmStart);
     }
 
     /** A command is held several times while it is decoded and passed on. */
@@ -66,6 +73,11 @@ public record CacheConfig(
                 new PortConfig(
                         PORT.read(fields, "Where Redis clients connect. Beyond loopback it requires `cache.tls`."),
                         fields.optionalGroup("tls", CacheConfig::readTls, "TLS for Redis clients.")),
+                fields.value(
+                        "advertised-host",
+                        Kinds.TEXT.orNothing(),
+                        "",
+                        "The host name or address that cluster and Sentinel clients get. Empty: that of the node's peer address."),
                 fields.value(
                         "memory",
                         Kinds.MEMORY,

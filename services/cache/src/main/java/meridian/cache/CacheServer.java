@@ -13,6 +13,7 @@ import meridian.cache.command.Commands;
 import meridian.cache.engine.AccessRules;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Settings;
+import meridian.cache.script.LibraryStore;
 import meridian.server.EventLoops;
 import meridian.server.Listener;
 import meridian.server.Sockets;
@@ -39,13 +40,17 @@ final class CacheServer implements AutoCloseable {
 
     private CacheServer(
             CacheConfig config,
+            LibraryStore libraries,
             Environment ports,
             Function<Sockets, Listener> listen,
             Function<EventLoop, AccessRules> rules,
             Spreading spreading) {
         this.listener = listen.apply(sockets);
         CacheCluster.Around around = new CacheCluster.Around(
-                Commands.table(), rules.apply(loop), config.requestMax(), new ClientMemory(config.clientLimit()));
+                Commands.table(libraries),
+                rules.apply(loop),
+                config.requestMax(),
+                new ClientMemory(config.clientLimit()));
         this.cacheCluster = spreading.cacheCluster(
                 loop,
                 listener,
@@ -58,9 +63,10 @@ final class CacheServer implements AutoCloseable {
                                 ports.randomness()))
                         .limit(config.shards())
                         .toList());
+        boolean insecure = config.port().isOpen();
         listener.accept(client -> {
             cacheCluster.use();
-            Connection.open(client, cacheCluster, slow);
+            Connection.open(client, cacheCluster, slow, insecure);
         });
         cacheCluster.onFirstUse(
                 () -> {
@@ -77,17 +83,19 @@ final class CacheServer implements AutoCloseable {
      */
     static CacheServer start(
             CacheConfig config,
+            LibraryStore libraries,
             Environment ports,
             Function<Sockets, Listener> listen,
             Function<EventLoop, AccessRules> rules,
             Spreading spreading) {
-        return new CacheServer(config, ports, listen, rules, spreading);
+        return new CacheServer(config, libraries, ports, listen, rules, spreading);
     }
 
     /** As above, for a standalone cache without authentication. */
     static CacheServer start(CacheConfig config, Environment ports) {
         return start(
                 config,
+                LibraryStore.inMemory(),
                 ports,
                 sockets -> Listener.bindOrRetry(sockets, "cache", config.port(), CONNECTIONS_MAX, ports.disk()),
                 _ -> AccessRules.NONE,

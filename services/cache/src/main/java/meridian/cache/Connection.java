@@ -26,13 +26,15 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
     private final CacheCluster cacheCluster;
     private final SlowReaders slow;
     private final Caller caller;
+    private final boolean insecure;
 
     /** What arrived before there was a primary: TLS decrypts all of a read, also after reading was turned off. */
     private final List<ByteBuf> early = new ArrayList<>();
 
     private @Nullable ClientHandler conversation;
 
-    private Connection(Listener.Client client, CacheCluster cacheCluster, SlowReaders slow) {
+    private Connection(Listener.Client client, CacheCluster cacheCluster, SlowReaders slow, boolean insecure) {
+        this.insecure = insecure;
         this.slow = slow;
         this.channel = client.channel();
         this.cacheCluster = cacheCluster;
@@ -40,8 +42,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
                 client.certificateName().<Caller>map(Caller.Certified::new).orElse(Caller.ANONYMOUS);
     }
 
-    static void open(Listener.Client client, CacheCluster cacheCluster, SlowReaders slow) {
-        Connection connection = new Connection(client, cacheCluster, slow);
+    /** @param insecure whether remote clients are treated as local ones */
+    static void open(Listener.Client client, CacheCluster cacheCluster, SlowReaders slow, boolean insecure) {
+        Connection connection = new Connection(client, cacheCluster, slow, insecure);
         client.channel().config().setAutoRead(false);
         client.channel().pipeline().addLast(connection);
         connection.open();
@@ -151,7 +154,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements Session.L
 
     @Override
     public boolean isLocal() {
-        return channel.remoteAddress() instanceof InetSocketAddress address
-                && address.getAddress().isLoopbackAddress();
+        return insecure
+                || (channel.remoteAddress() instanceof InetSocketAddress address
+                        && address.getAddress().isLoopbackAddress());
     }
 }

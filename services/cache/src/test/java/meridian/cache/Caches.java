@@ -42,6 +42,7 @@ final class Caches {
                 new CacheConfig(
                         Startup.FIRST_USE,
                         new PortConfig(new Address("127.0.0.1", 0), Optional.empty()),
+                        Optional.empty(),
                         memory,
                         eviction,
                         requestMax,

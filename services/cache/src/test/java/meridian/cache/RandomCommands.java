@@ -80,7 +80,15 @@ public final class RandomCommands {
     }
 
     public String[] next() {
-        String form = FORM_LIST.get(random.nextInt(FORM_LIST.size()));
+        return fill(FORM_LIST.get(random.nextInt(FORM_LIST.size())));
+    }
+
+    /** One command of each form. */
+    List<String[]> all() {
+        return FORM_LIST.stream().map(this::fill).toList();
+    }
+
+    private String[] fill(String form) {
         List<String> args = new ArrayList<>();
         for (String part : form.split(" ", -1)) {
             args.add(args.isEmpty() ? part : word(part));

@@ -3,6 +3,9 @@ package meridian.cache;
 import static meridian.testcluster.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.lettuce.core.RedisClient;
+import io.lettuce.core.RedisURI;
+import io.lettuce.core.api.StatefulRedisConnection;
 import java.util.List;
 import java.util.stream.IntStream;
 import meridian.cache.cli.RespClient;
@@ -32,6 +35,33 @@ class ThreeNodesTest {
             last.send("blpop", "list", "0");
             assertThat(first.request("rpush", "list", "x")).isEqualTo(":1");
             assertThat(last.read()).isEqualTo(List.of("$list", "$x"));
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void functions_survive_a_restart_of_all_nodes() {
+        assertThat(nodes.request(
+                        1,
+                        "function",
+                        "load",
+                        "replace",
+                        "#!lua name=lib\nredis.register_function('one', function() return 1 end)"))
+                .isEqualTo("$lib");
+        IntStream.range(0, 3).forEach(nodes.cluster()::stop);
+        nodes.cluster().start();
+        await(":1", () -> nodes.request(2, "fcall", "one", "0"));
+        await(":2", () -> nodes.request(0, "wait", "2", "1000"));
+    }
+
+    @Test
+    void a_sentinel_client_finds_the_primary() {
+        nodes.request(0, "set", "found", "v");
+        RedisURI uri = RedisURI.Builder.sentinel("127.0.0.1", nodes.port(1), "mymaster")
+                .build();
+        try (RedisClient client = RedisClient.create(uri);
+                StatefulRedisConnection<String, String> connection = client.connect()) {
+            assertThat(connection.sync().get("found")).isEqualTo("v");
         }
     }
 

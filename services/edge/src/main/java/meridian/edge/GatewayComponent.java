@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
+import meridian.component.AccessControl;
 import meridian.component.AdminAuth;
 import meridian.component.Chart;
 import meridian.component.Component;
@@ -20,6 +21,7 @@ import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
 import meridian.edge.command.EdgeCommands;
+import meridian.edge.guard.ClusterUsers;
 import meridian.edge.service.Discovery;
 import meridian.server.AdminHandler;
 import meridian.server.AdminResponse;
@@ -72,12 +74,15 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
 
     @Override
     public RunningComponent start(Config config, NodeContext node) {
+        AccessControl access = node.access();
         GatewayContext context = new GatewayContext(
                 node.ports(),
                 Map.of(Discovery.By.STORE, new StoreDirectory(node.store())),
                 node.metrics(),
                 Optional.of(node.loops()),
-                node.find(Tracer.class));
+                node.find(Tracer.class),
+                Optional.of(
+                        token -> access.userOf(token).map(user -> new ClusterUsers.User(user.name(), user.roles()))));
         try {
             if (config.file.isPresent()) {
                 return new OfFile(GatewayFile.follow(config.file.get(), context), new AdminAuth(node));

@@ -3,6 +3,7 @@ package meridian.edge;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Environment;
+import meridian.edge.guard.ClusterUsers;
 import meridian.edge.service.Discovery;
 import meridian.edge.service.EndpointResolver;
 import meridian.server.EventLoops;
@@ -21,16 +22,23 @@ public record GatewayContext(
         Map<Discovery.By, EndpointResolver> directories,
         Metrics metrics,
         Optional<EventLoops> loops,
-        Optional<Tracer> tracer) {
+        Optional<Tracer> tracer,
+        Optional<ClusterUsers> users) {
     /** For a standalone gateway. */
     public static GatewayContext alone() {
         Environment ports = Environment.ofMachine();
-        return new GatewayContext(ports, Map.of(), new Metrics(ports.ticker()), Optional.empty(), Optional.empty());
+        return new GatewayContext(
+                ports, Map.of(), new Metrics(ports.ticker()), Optional.empty(), Optional.empty(), Optional.empty());
     }
 
     /** The caller closes its tracer. */
     public GatewayContext traced(TracingConfig config) {
         return new GatewayContext(
-                ports, directories, metrics, loops, config.open(Map.of("service.name", "meridian-gateway"), ports));
+                ports,
+                directories,
+                metrics,
+                loops,
+                config.open(Map.of("service.name", "meridian-gateway"), ports),
+                users);
     }
 }

@@ -87,7 +87,8 @@ final class Planner implements AutoCloseable {
         this.tracer = context.tracer();
         this.metrics = new GatewayMetrics(context.metrics().registry());
         this.serving = first;
-        this.guardPorts = meridian.edge.guard.Ports.of(ports.clock(), ports.ticker(), ports.randomness(), ports.disk());
+        this.guardPorts = meridian.edge.guard.Ports.of(
+                ports.clock(), ports.ticker(), ports.randomness(), ports.disk(), context.users());
         this.names = new DnsResolver(first.dns(), loops.resolver());
         this.directories = new EnumMap<>(Discovery.By.class);
         directories.putAll(context.directories());

@@ -4,12 +4,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import meridian.component.Chart;
+import meridian.component.ClientProtocol;
 import meridian.component.Component;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.RunningComponent;
 import meridian.coordination.Coordination;
 import meridian.coordination.CoordinationConfig;
+import meridian.server.PortConfig;
 import meridian.server.PortOwner;
 import meridian.server.Sockets;
 import meridian.server.config.Fields;
@@ -30,6 +32,16 @@ public final class EtcdComponent implements Component<EtcdConfig> {
     @Override
     public EtcdConfig configure(Fields section) {
         return EtcdConfig.read(section);
+    }
+
+    @Override
+    public Optional<PortConfig> port(EtcdConfig config) {
+        return Optional.of(config.port());
+    }
+
+    @Override
+    public Optional<ClientProtocol> protocol() {
+        return Optional.of(new EtcdProtocol());
     }
 
     @Override

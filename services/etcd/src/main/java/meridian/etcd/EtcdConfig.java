@@ -15,12 +15,6 @@ public record EtcdConfig(PortConfig port, boolean allowInsecure, EtcdLimits limi
         implements ClientPort {
     private static final EtcdConfig DEFAULT = Description.defaults(EtcdConfig::read);
 
-    public EtcdConfig {
-        if (!allowInsecure) {
-            port.requireClosed("client.listen", "client.tls");
-        }
-    }
-
     static EtcdConfig read(Fields fields) {
         Address listen = fields.value(
                 "listen",
@@ -37,7 +31,7 @@ public record EtcdConfig(PortConfig port, boolean allowInsecure, EtcdLimits limi
                         "allow-insecure",
                         Kinds.YES_OR_NO,
                         "false",
-                        "Allows `client.listen` and `metrics.listen` beyond loopback without `client.tls`: traffic can be intercepted, and while access control is off every client has full access. The log and `meridian status` warn about it. For fully trusted networks, or behind an authenticating proxy."),
+                        "As `node.allow-insecure`, for `client.listen` and `metrics.listen` only."),
                 EtcdLimits.read(fields),
                 EtcdTimes.read(fields),
                 HttpLimits.read(fields));

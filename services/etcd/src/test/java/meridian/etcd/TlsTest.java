@@ -254,8 +254,9 @@ class TlsTest {
     @Test
     void an_exposed_port_requires_tls_unless_insecure_is_allowed() {
         Address everywhere = new Address("0.0.0.0", 0);
-        IllegalArgumentException refusal =
-                catchThrowableOfType(IllegalArgumentException.class, () -> EtcdConfig.of(everywhere));
+        IllegalArgumentException refusal = catchThrowableOfType(
+                IllegalArgumentException.class,
+                () -> EtcdConfig.of(everywhere).port().requireClosed("client.listen", "client.tls"));
         assertThat(refusal).hasMessageContaining("0.0.0.0").hasMessageContaining("set client.tls");
         TlsFiles forAnyone = new TlsFiles(node.certificate(), node.key(), Optional.empty());
         assertThat(config(everywhere, forAnyone).allowsUnauthenticated()).isTrue();

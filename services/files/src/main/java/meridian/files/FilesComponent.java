@@ -5,6 +5,7 @@ import java.util.Optional;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.component.Chart;
+import meridian.component.ClientProtocol;
 import meridian.component.Component;
 import meridian.component.ConsolePage;
 import meridian.component.Formats;
@@ -14,6 +15,7 @@ import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.files.command.FilesCommand;
 import meridian.files.s3.S3Access;
+import meridian.server.PortConfig;
 import meridian.server.config.Fields;
 
 /** S3-compatible object storage. It only listens on its port until the first client connects. */
@@ -36,6 +38,16 @@ public final class FilesComponent implements Component<FilesConfig> {
     @Override
     public List<String> resourceKinds() {
         return List.of(S3Access.KIND);
+    }
+
+    @Override
+    public Optional<PortConfig> port(FilesConfig config) {
+        return Optional.of(config.port());
+    }
+
+    @Override
+    public Optional<ClientProtocol> protocol() {
+        return Optional.of(new S3Protocol());
     }
 
     @Override

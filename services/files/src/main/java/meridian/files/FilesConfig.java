@@ -2,12 +2,15 @@ package meridian.files;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import meridian.access.AccessKey;
 import meridian.component.PortSpec;
 import meridian.component.Startup;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
 import meridian.server.config.Fields;
+import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /** The section {@code files}. */
@@ -16,6 +19,7 @@ public record FilesConfig(
         PortConfig port,
         String domain,
         Optional<Path> masterKey,
+        List<AccessKey> extraKeys,
         int requestsMax,
         long memory,
         long userQuota,
@@ -24,9 +28,14 @@ public record FilesConfig(
     /** S3 clients sign their requests. */
     static final PortSpec PORT = PortSpec.of(9000, false);
 
-    public FilesConfig {
-        port.requireClosed("files.listen", "files.tls");
-    }
+    private static final Kind<AccessKey> ACCESS_KEY =
+            Kind.of("an access key such as minioadmin:minioadmin", "id:secret", text -> {
+                String[] parts = text.split(":", 2);
+                if (parts.length < 2 || !parts[0].matches("[\\w.@-]+") || parts[1].isEmpty()) {
+                    throw new IllegalArgumentException("expected ID:SECRET");
+                }
+                return new AccessKey(parts[0], parts[1]);
+            });
 
     static FilesConfig read(Fields fields) {
         return new FilesConfig(
@@ -47,6 +56,10 @@ public record FilesConfig(
                                 Kinds.FILE,
                                 "A file with 32 or more random characters, the same on all nodes. With it, secret access keys cannot be derived from a data folder or a backup. Changing it changes all of them.")
                         .map(fields.folder()::resolve),
+                fields.values(
+                        "extra-keys",
+                        ACCESS_KEY,
+                        "Access keys that work like `meridian:meridian` while access control is off, for clients whose keys are fixed."),
                 fields.value(
                         "requests-max",
                         Kinds.COUNT,

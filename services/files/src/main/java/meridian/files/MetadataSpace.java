@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 final class MetadataSpace implements Spaces.Listener {
     private static final String NAME = Spaces.INTERNAL + "files";
     private static final long QUOTA_BYTES = 256L << 30;
-    private static final int OPENING_SECONDS_MAX = 15;
+    private static final int POLL_MILLIS = 50;
+    private static final int OPENING_MILLIS_MAX = 15_000;
 
     private final Spaces spaces;
     private final CompletableFuture<Store> first = new CompletableFuture<>();
@@ -28,6 +29,10 @@ final class MetadataSpace implements Spaces.Listener {
 
     boolean exists() {
         return spaces.exists(NAME);
+    }
+
+    boolean isOpen() {
+        return store.isPresent();
     }
 
     void whenOpened(Runnable action) {
@@ -46,18 +51,19 @@ final class MetadataSpace implements Spaces.Listener {
 
     /** A cluster that has just started refuses spaces for a moment. */
     void open() {
-        for (int left = OPENING_SECONDS_MAX;
+        CompletableFuture<?> creation = CompletableFuture.completedFuture(true);
+        for (int left = OPENING_MILLIS_MAX;
                 left > 0 && !first.isDone() && !Thread.currentThread().isInterrupted();
-                left--) {
-            if (!exists()) {
-                spaces.create(CreateSpaceRequest.newBuilder()
+                left -= POLL_MILLIS) {
+            if (!exists() && creation.isDone()) {
+                creation = spaces.create(CreateSpaceRequest.newBuilder()
                         .setName(NAME)
                         .setSurvive("node")
                         .setQuotaBytes(QUOTA_BYTES)
                         .build());
             }
             first.thenApply(_ -> true)
-                    .completeOnTimeout(false, 1, TimeUnit.SECONDS)
+                    .completeOnTimeout(false, POLL_MILLIS, TimeUnit.MILLISECONDS)
                     .join();
         }
     }

@@ -26,6 +26,7 @@ import meridian.files.maintenance.Maintenance;
 import meridian.files.meta.MetaStore;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.WriterEpochs;
+import meridian.files.s3.DefaultKeys;
 import meridian.files.s3.Quotas;
 import meridian.files.s3.RequestLimits;
 import meridian.files.s3.S3Access;
@@ -83,7 +84,11 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
                 new Blobs(volumes, node.links(), this::members),
                 new WriterEpochs(meta, node.links().self(), node.ports()),
                 node.ports());
-        S3Access access = new S3Access(this, node.ports().clock(), key -> key.under(masterKey));
+        S3Access access = new S3Access(
+                this,
+                node.ports().clock(),
+                key -> key.under(masterKey),
+                new DefaultKeys(config.extraKeys(), config.port().isOpen()));
         upkeep = new Maintenance(objects, volumes, node, config.upkeep(), config.grace());
         pages = new FilesPages(
                 objects,
@@ -106,6 +111,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
             upkeep.start(metadata::group);
         });
         spaces.listen(metadata);
+        node.offer(BucketCreator.class, new BucketCreator(objects, node.ports().clock()));
         if (config.startup() == Startup.ALWAYS) {
             opener.start();
         }
@@ -230,6 +236,9 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
     }
 
     private ComponentStatus summarize(String port) {
+        if ((isUsed() || config.startup() == Startup.ALWAYS) && !metadata.isOpen()) {
+            return new ComponentStatus(ComponentStatus.State.STARTING, port + "opening its metadata");
+        }
         if (!isUsed()) {
             return server.isPresent()
                     ? new ComponentStatus(ComponentStatus.State.IDLE, port + "waiting for its first client")

@@ -38,6 +38,7 @@ import meridian.files.meta.Bucket;
 import meridian.files.meta.MetaStore;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.WriterEpochs;
+import meridian.files.s3.DefaultKeys;
 import meridian.files.s3.Quotas;
 import meridian.files.s3.RequestLimits;
 import meridian.files.s3.S3Access;
@@ -96,7 +97,7 @@ final class FilesFixture implements AutoCloseable, S3Handler.Cluster, S3Access.U
                 maxWait,
                 new S3Handler(
                         objects(),
-                        new S3Access(this, Machine.clock(), UnaryOperator.identity()),
+                        new S3Access(this, Machine.clock(), UnaryOperator.identity(), DefaultKeys.LOCAL),
                         this,
                         "localhost",
                         new Quotas(objects().buckets(), 0, Optional::empty),

@@ -184,6 +184,9 @@ class ThreeNodesTest {
             S3Client guest = new S3Client(endpoint, AccessKey.OPEN, Optional.empty(), Duration.ZERO).withKeyOf(token);
             for (String request : List.of(
                     "PUT " + guest.url("PUT", new ObjectName("new", ""), Map.of(), Duration.ofHours(1)),
+                    "PUT " + guest.url("PUT", new ObjectName("box", ""), Map.of(), Duration.ofHours(1)),
+                    "HEAD " + guest.url("HEAD", new ObjectName("box", ""), Map.of(), Duration.ofHours(1)),
+                    "HEAD " + guest.url("HEAD", new ObjectName("new", ""), Map.of(), Duration.ofHours(1)),
                     "POST "
                             + guest.url(
                                     "POST", new ObjectName("box", ""), Map.of("delete", ""), Duration.ofHours(1)))) {

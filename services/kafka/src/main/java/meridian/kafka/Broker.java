@@ -4,8 +4,12 @@ import com.yammer.metrics.core.Gauge;
 import com.yammer.metrics.core.Metered;
 import com.yammer.metrics.core.Metric;
 import com.yammer.metrics.core.MetricName;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
+import java.net.InetSocketAddress;
+import java.net.StandardSocketOptions;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashMap;
@@ -13,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import kafka.network.SocketServer;
 import kafka.server.BrokerServer;
 import kafka.server.ControllerServer;
@@ -21,8 +26,11 @@ import kafka.server.KafkaRaftServer;
 import kafka.server.Server;
 import kafka.server.SharedServer;
 import kafka.server.StandardFaultHandlerFactory;
+import meridian.base.Machine;
 import meridian.kafka.delay.DelayRelay;
 import meridian.kafka.security.ClientGuard;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.network.Selectable;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.metadata.bootstrap.BootstrapMetadata;
 import org.apache.kafka.metadata.properties.MetaPropertiesEnsemble;
@@ -44,6 +52,8 @@ final class Broker implements AutoCloseable {
     /** Time for transferring partition leadership. */
     private static final Duration CLOSING_MAX = Duration.ofSeconds(3);
 
+    private static final Duration BROKERS_TIMEOUT = Duration.ofSeconds(15);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final String SIZE = "Log.Size";
 
     /** The metrics of a {@link Load}, in its order. Kafka has hundreds more. */
@@ -80,7 +90,7 @@ final class Broker implements AutoCloseable {
     }
 
     /** Wired as in Kafka's own main class, which does not expose them. */
-    private Broker(Map<String, String> settings, ClientGuard guard, Optional<SimulatedLinks> links) {
+    private Broker(Map<String, String> settings, int brokers, ClientGuard guard, Optional<SimulatedLinks> links) {
         KafkaConfig config = new KafkaConfig(settings, false);
         KafkaYammerMetrics.INSTANCE.configure(config.originals());
         Tuple2<MetaPropertiesEnsemble, BootstrapMetadata> folder = KafkaRaftServer.initializeLogDirs(config, LOG, "");
@@ -94,9 +104,15 @@ final class Broker implements AutoCloseable {
                 QuorumConfig.parseBootstrapServers(config.quorumConfig().bootstrapServers()),
                 new StandardFaultHandlerFactory(),
                 (listener, address, backlog, bufferBytes) -> {
-                    protect(listener, guard);
                     links.ifPresent(each -> shape(listener, each));
-                    return ServerSocketFactory.INSTANCE.openServerSocket(listener, address, backlog, bufferBytes);
+                    if (!listener.equals(BrokerSettings.CLIENTS) && !listener.equals(BrokerSettings.LOGINS)) {
+                        return ServerSocketFactory.INSTANCE.openServerSocket(listener, address, backlog, bufferBytes);
+                    }
+                    protect(listener, guard);
+                    if (listener.equals(BrokerSettings.CLIENTS)) {
+                        awaitBrokers(brokers);
+                    }
+                    return openShared(address, backlog, bufferBytes);
                 });
         this.broker = new BrokerServer(shared);
         this.controller = config.processRoles().contains(ProcessRole.ControllerRole)
@@ -106,11 +122,35 @@ final class Broker implements AutoCloseable {
 
     /** Kafka opens a listener's socket when its network threads exist and have not started. */
     private void protect(String listener, ClientGuard guard) {
-        if (listener.equals(BrokerSettings.CLIENTS) || listener.equals(BrokerSettings.LOGINS)) {
-            broker.socketServer().dataPlaneAcceptors().values().stream()
-                    .filter(acceptor -> acceptor.endPoint().listener().equals(listener))
-                    .flatMap(acceptor -> CollectionConverters.asJava(acceptor.processors()).stream())
-                    .forEach(processor -> guard.install(processor.selector()));
+        broker.socketServer().dataPlaneAcceptors().values().stream()
+                .filter(acceptor -> acceptor.endPoint().listener().equals(listener))
+                .flatMap(acceptor -> CollectionConverters.asJava(acceptor.processors()).stream())
+                .forEach(processor -> guard.install(processor.selector()));
+    }
+
+    /** Otherwise the first client could not create a topic with the default number of replicas. */
+    private void awaitBrokers(int count) {
+        ListenerName listener = new ListenerName(BrokerSettings.CLIENTS);
+        long begin = Machine.ticker().nanos();
+        while (broker.metadataCache().getAliveBrokerNodes(listener).size() < count
+                && Machine.ticker().since(begin).compareTo(BROKERS_TIMEOUT) < 0) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+
+    /** The node still listens on the port: see {@link FirstUse}. */
+    private static ServerSocketChannel openShared(InetSocketAddress address, int backlog, int bufferBytes)
+            throws IOException {
+        ServerSocketChannel socket = ServerSocketChannel.open();
+        try {
+            socket.setOption(StandardSocketOptions.SO_REUSEPORT, true).configureBlocking(false);
+            if (bufferBytes != Selectable.USE_DEFAULT_BUFFER_SIZE) {
+                socket.setOption(StandardSocketOptions.SO_RCVBUF, bufferBytes);
+            }
+            return socket.bind(address, backlog);
+        } catch (IOException e) {
+            socket.close();
+            throw new IOException("Failed to bind " + address + ": " + e.getMessage(), e);
         }
     }
 
@@ -143,9 +183,13 @@ final class Broker implements AutoCloseable {
         }
     }
 
-    /** Returns when the broker is serving, which may require other brokers to run. */
-    static Broker start(Map<String, String> settings, ClientGuard guard, Optional<SimulatedLinks> links) {
-        Broker started = new Broker(settings, guard, links);
+    /**
+     * Returns when the broker is serving, which may require other brokers to run.
+     *
+     * @param brokers how many should be ready before it serves clients
+     */
+    static Broker start(Map<String, String> settings, int brokers, ClientGuard guard, Optional<SimulatedLinks> links) {
+        Broker started = new Broker(settings, brokers, guard, links);
         started.controller.ifPresent(ControllerServer::startup);
         started.broker.startup();
         return started;

@@ -1,6 +1,7 @@
 package meridian.kafka;
 
 import java.io.PrintStream;
+import java.net.InetAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
@@ -50,6 +51,7 @@ public final class BrokerMain implements BrokerContext {
     private volatile @Nullable DiskReserve reserve;
     private volatile Access access = Access.EMPTY;
     private volatile String diskRefusal = "";
+    private volatile boolean plaintext;
 
     /** Offset from this machine's clock to the node's, which follows the cluster. */
     private volatile long clockOffsetMillis;
@@ -89,11 +91,15 @@ public final class BrokerMain implements BrokerContext {
 
     void start(Launch launch) {
         ReloadedTls.install(Machine.disk(), Tls.files(launch.clientTls()), Tls.files(launch.nodeTls()));
+        plaintext = launch.clientTls() == null;
         BrokerContext.CURRENT.set(this);
         Path folder = Path.of(Objects.requireNonNull(launch.settings().get("log.dirs")));
         reserve = new DiskReserve(Machine.disk(), folder, launch.diskReserve());
-        Broker started =
-                Broker.start(launch.settings(), guard, Optional.of(links).filter(_ -> launch.shapingAllowed()));
+        Broker started = Broker.start(
+                launch.settings(),
+                BrokerMap.parse(launch.brokers()).startingWith(launch.node()),
+                guard,
+                Optional.of(links).filter(_ -> launch.shapingAllowed()));
         broker = started;
         feeds = new Feeds(new BrokerApi.RemoteFeedStore(node), launch.client());
         Thread.ofPlatform().daemon().name("broker-watch").start(() -> watch(started, launch));
@@ -142,6 +148,12 @@ public final class BrokerMain implements BrokerContext {
     @Override
     public Access access() {
         return access;
+    }
+
+    /** Without TLS, other machines reach the port only if {@code node.allow-insecure} is set. */
+    @Override
+    public Caller anonymous(InetAddress client) {
+        return plaintext || client.isLoopbackAddress() ? Caller.ANONYMOUS : Caller.UNAUTHENTICATED;
     }
 
     @Override

@@ -77,9 +77,9 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
      *
      * @param directory the id that its directory would get
      * @param voters the cluster's voting nodes
-     * @param patient whether to wait for voters that have not registered yet
+     * @param mayWait whether to wait for voters that have not registered yet
      */
-    BrokerMap next(String node, String address, String directory, Set<String> voters, boolean patient) {
+    BrokerMap next(String node, String address, String directory, Set<String> voters, boolean mayWait) {
         Entry own = brokers.get(node);
         if (own == null) {
             int id = brokers.values().stream().mapToInt(Entry::id).max().orElse(0) + 1;
@@ -94,7 +94,7 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
             return with(node, own.at(address));
         }
         boolean majority = brokers.size() > voters.size() / 2;
-        return !founded && (brokers.keySet().containsAll(voters) || (majority && !patient))
+        return !founded && (brokers.keySet().containsAll(voters) || (majority && !mayWait))
                 ? new BrokerMap(id, true, brokers)
                 : this;
     }
@@ -129,6 +129,13 @@ record BrokerMap(String id, boolean founded, SortedMap<String, Entry> brokers) {
 
     Entry of(String node) {
         return Optional.ofNullable(brokers.get(node)).orElseThrow();
+    }
+
+    /** The number of brokers that start together with this node's: the initial members at their first start, else one. */
+    int startingWith(String node) {
+        return of(node).founder() && !of(node).started()
+                ? (int) brokers.values().stream().filter(Entry::founder).count()
+                : 1;
     }
 
     /** The controllers' bootstrap addresses. */

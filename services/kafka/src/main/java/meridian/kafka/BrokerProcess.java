@@ -38,7 +38,6 @@ final class BrokerProcess implements AutoCloseable {
     /** The node's options that the process gets too. */
     private static final List<String> INHERITED = List.of(
             "-Djava.library.path=",
-            "-Djava.io.tmpdir=",
             "-XX:TieredStopAtLevel=",
             "-XX:MaxInlineLevel=",
             "-XX:FreqInlineSize=",
@@ -87,6 +86,9 @@ final class BrokerProcess implements AutoCloseable {
                 "-XX:+DisplayVMOutputToStderr",
                 "-Xlog:disable",
                 "-Xlog:all=warning,aot*=error:stderr",
+                // It is killed after its shutdown, and would leave this file behind.
+                "-XX:+PerfDisableSharedMem",
+                "-Djava.io.tmpdir=" + System.getProperty("java.io.tmpdir"),
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow",
                 "-Dlogback.configurationFile=meridian/kafka/broker-process.xml"));

@@ -117,7 +117,7 @@ final class BrokerSettings {
             settings.put(metadata + "topic.min.isr", synchronous);
             // After this time Kafka would exit the process.
             settings.put(metadata + "initialization.retry.max.timeout.ms", Long.toString(Long.MAX_VALUE));
-            client(self.id(), forBrokers(config, host).toString(), security)
+            client(self.id(), forBrokers(config, host, security.transport).toString(), security)
                     .forEach((name, value) -> settings.put(metadata + "common.client." + name, value.toString()));
         });
         settings.putAll(config.settings());
@@ -130,38 +130,49 @@ final class BrokerSettings {
         settings.put("controller.quorum.auto.join.enable", Boolean.toString(self.controller()));
         // The other brokers may start much later.
         settings.put("initial.broker.registration.timeout.ms", Integer.toString(Integer.MAX_VALUE));
-        listen(settings, config, host, self.controller());
+        listen(settings, config, host, security.transport, self.controller());
         protect(settings, config, security);
         return settings;
     }
 
-    /** The inter-broker address; the next port is the controller's. */
-    static Address forBrokers(KafkaComponentConfig config, String host) {
+    /**
+     * The inter-broker address; the next port is the controller's. Without certificates all nodes are on loopback, and
+     * so are these ports, whose clients are superusers.
+     */
+    static Address forBrokers(KafkaComponentConfig config, String host, TransportSecurity transport) {
         Address first = config.port().listen();
-        return new Address(isWildcard(first.host()) ? host : first.host(), first.port() + INTERNAL);
+        boolean asConfigured = transport instanceof TransportSecurity.Tls ? !first.isWildcard() : first.isLoopback();
+        return new Address(asConfigured ? first.host() : host, first.port() + INTERNAL);
+    }
+
+    /** The first client port, as clients reach it. */
+    static Address advertised(KafkaComponentConfig config, String host) {
+        Address first = config.port().listen();
+        return new Address(config.advertised().orElse(first.isWildcard() ? host : first.host()), first.port());
     }
 
     private static void listen(
-            Map<String, String> settings, KafkaComponentConfig config, String host, boolean controller) {
+            Map<String, String> settings,
+            KafkaComponentConfig config,
+            String host,
+            TransportSecurity transport,
+            boolean controller) {
         Address first = config.port().listen();
-        String internal = forBrokers(config, host).host();
-        String advertised = config.advertised().orElse(internal);
+        String internal = forBrokers(config, host, transport).host();
+        String advertised = advertised(config, host).host();
         List<String> names = List.of(CLIENTS, LOGINS, BROKERS, CONTROLLERS);
         List<String> listeners = new ArrayList<>();
         List<String> reported = new ArrayList<>();
         for (int i = 0; i < names.size() - (controller ? 0 : 1); i++) {
             String name = names.get(i) + "://";
-            listeners.add(name + new Address(first.host(), first.port() + i));
+            boolean exposed = i < INTERNAL || transport instanceof TransportSecurity.Tls;
+            listeners.add(name + new Address(exposed ? first.host() : internal, first.port() + i));
             reported.add(name + new Address(i < INTERNAL ? advertised : internal, first.port() + i));
         }
         settings.put("listeners", String.join(",", listeners));
         settings.put("advertised.listeners", String.join(",", reported));
         settings.put("inter.broker.listener.name", BROKERS);
         settings.put("controller.listener.names", CONTROLLERS);
-    }
-
-    private static boolean isWildcard(String host) {
-        return host.equals("0.0.0.0") || host.equals("::");
     }
 
     private static void protect(Map<String, String> settings, KafkaComponentConfig config, Security security) {

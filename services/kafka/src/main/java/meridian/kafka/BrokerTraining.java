@@ -71,7 +71,8 @@ public final class BrokerTraining {
                 Optional.empty(),
                 false,
                 Map.of("group.initial.rebalance.delay.ms", "0"));
-        String internal = BrokerSettings.forBrokers(config, address.host()).toString();
+        String internal = BrokerSettings.forBrokers(config, address.host(), new TransportSecurity.PlainText())
+                .toString();
         BrokerMap brokers = BrokerMap.begin(Uuid.randomUuid().toString());
         while (!brokers.founded()) {
             brokers = brokers.next("n1", internal, Uuid.randomUuid().toString(), Set.of("n1"), false);

@@ -7,6 +7,7 @@ import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.HelpTopic;
 import meridian.component.Chart;
+import meridian.component.ClientProtocol;
 import meridian.component.Component;
 import meridian.component.ConsolePage;
 import meridian.component.Formats;
@@ -17,6 +18,7 @@ import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.kafka.command.KafkaCommands;
 import meridian.kafka.security.RoleAuthorizer;
+import meridian.server.PortConfig;
 import meridian.server.config.Fields;
 
 /** Kafka-compatible log and queues. Its section is {@code kafka}, since {@code log} configures the node's logging. */
@@ -49,6 +51,16 @@ public final class KafkaComponent implements Component<KafkaComponentConfig> {
     @Override
     public List<String> resourceKinds() {
         return RoleAuthorizer.KINDS;
+    }
+
+    @Override
+    public Optional<PortConfig> port(KafkaComponentConfig config) {
+        return Optional.of(config.port());
+    }
+
+    @Override
+    public Optional<ClientProtocol> protocol() {
+        return Optional.of(new KafkaProtocol());
     }
 
     @Override

@@ -29,7 +29,6 @@ public record KafkaComponentConfig(
     static final PortSpec PORTS = new PortSpec("listen", 9092, 4, true);
 
     public KafkaComponentConfig {
-        port.requireClosed("kafka.listen", "kafka.tls");
         settings = Map.copyOf(settings);
     }
 

@@ -61,7 +61,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     private final CountDownLatch used = new CountDownLatch(1);
     private final CountDownLatch closed = new CountDownLatch(1);
     private final KafkaPages pages;
-    private final FirstUse door;
+    private final EarlyResponses earlyResponses = new EarlyResponses(used::countDown);
+    private final FirstUse firstUse;
     private final FeedRegistry feeds;
     private final Runnable unwatch;
     private final NettyTransport links;
@@ -81,7 +82,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         this.folder = node.folder().resolve("kafka");
         this.registry = new BrokerRegistry(node.state());
         this.links = node.use(NettyTransport.class);
-        this.door = new FirstUse(node, config.port(), used::countDown);
+        this.firstUse = new FirstUse(node, config.port(), used, earlyResponses);
         this.feeds = new FeedRegistry(node, used::countDown);
         this.unwatch = node.state().watch("", () -> stateChanged(node.state()));
         this.pages = new KafkaPages(
@@ -124,6 +125,9 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         if (config.startup() == Startup.ALWAYS) {
             service.used.countDown();
         }
+        node.offer(
+                TopicCreator.class,
+                new TopicCreator(() -> service.running().orElseThrow().client()));
         service.links.onShape(service::updateLinks);
         node.access().onChange(() -> Optional.ofNullable(service.launched).ifPresent(BrokerProcess::accessChanged));
         KafkaMetrics.bind(
@@ -151,8 +155,10 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     public List<String> command() throws InterruptedException {
         used.await();
         feeds.close();
-        agreed = settle();
-        while (door.isBlocked()) {
+        BrokerMap brokers = settle();
+        agreed = brokers;
+        earlyResponses.brokersAgreed(brokers, place.id(), BrokerSettings.advertised(config, place.host()));
+        while (firstUse.isBlocked()) {
             pause(POLL_INTERVAL);
         }
         return BrokerProcess.command(config.memory());
@@ -162,11 +168,11 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     private BrokerMap settle() throws InterruptedException {
         long begin = node.ports().ticker().nanos();
         while (true) {
-            boolean patient = node.ports().ticker().since(begin).compareTo(TIMEOUT) < 0;
+            boolean mayWait = node.ports().ticker().since(begin).compareTo(TIMEOUT) < 0;
             String directory = uuid();
-            UnaryOperator<BrokerMap> next = map -> map.next(place.id(), address(), directory, voters(), patient);
+            UnaryOperator<BrokerMap> next = map -> map.next(place.id(), address(), directory, voters(), mayWait);
             Optional<BrokerMap> now = attempt(() -> registry.change(() -> BrokerMap.begin(uuid()), next));
-            boolean sitesKnown = !patient
+            boolean sitesKnown = !mayWait
                     || node.cluster()
                             .nodes(member -> member.site().region().isEmpty())
                             .isEmpty();
@@ -201,7 +207,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     }
 
     private String address() {
-        return BrokerSettings.forBrokers(config, place.host()).toString();
+        return BrokerSettings.forBrokers(config, place.host(), transport).toString();
     }
 
     private Set<String> voters() {
@@ -244,10 +250,10 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
                         .isEmpty()) {
             pause(PAUSE);
         }
-        // The broker needs the ports.
-        door.close();
+        firstUse.share();
         updateLinks();
         started.start(launch);
+        firstUse.handOver();
         LOG.info(
                 "Kafka broker {} started on {}",
                 brokers.of(place.id()).id(),
@@ -376,6 +382,6 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         Objects.requireNonNull(supervisor, "set by start").close();
         feeds.close();
         unwatch.run();
-        door.close();
+        firstUse.close();
     }
 }

@@ -43,6 +43,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.KafkaStorageException;
 import org.apache.kafka.common.errors.RecordTooLargeException;
+import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.serialization.Serdes;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.streams.KafkaStreams;
@@ -69,6 +70,12 @@ class KafkaTest {
 
     private final ClusterCommands commands;
     private final int port;
+
+    @AutoClose
+    @SuppressWarnings("NullAway.Init") // Set by a JUnit callback.
+    private RawKafkaClient early;
+
+    private List<String> earlyVersions = List.of();
 
     KafkaTest(@TempDir Path folder) throws IOException {
         Path credentials = Files.writeString(
@@ -101,7 +108,25 @@ class KafkaTest {
         }
         assertThat(commands.done("status"))
                 .containsPattern("kafka +idle +n1 +127.0.0.1:" + port + ": waiting for its first client");
+        early = new RawKafkaClient(port);
+        earlyVersions = early.apiVersions();
+        assertThat(early.metadata(null).topicMetadata()).isEmpty();
+        assertThat(early.metadata("absent").errorCounts())
+                .as("the broker's response")
+                .containsKey(Errors.UNKNOWN_TOPIC_OR_PARTITION);
         createTopic(commands, "first");
+    }
+
+    @Test
+    void a_connection_from_before_the_brokers_start_stays_usable() throws IOException {
+        assertThat(early.metadata("first").errorCounts()).containsOnlyKeys(Errors.NONE);
+    }
+
+    @Test
+    void the_node_reports_the_same_api_versions_as_the_broker() throws IOException {
+        try (RawKafkaClient later = new RawKafkaClient(port)) {
+            assertThat(earlyVersions).isNotEmpty().containsExactlyInAnyOrderElementsOf(later.apiVersions());
+        }
     }
 
     @Test

@@ -10,6 +10,7 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
+import meridian.store.RangeQuery;
 import meridian.store.Reply;
 import meridian.store.Transaction;
 import org.junit.jupiter.api.Tag;
@@ -30,6 +31,8 @@ class TestClusterTest {
             cluster.cut(0);
             Transaction put = Transaction.of(Operation.Put.of(KEY, KEY));
             assertThat(cluster.node(1).store().transact(put).join()).isInstanceOf(Reply.Done.class);
+            // A linearizable read waits until the node has applied the write, which the leader may have acknowledged.
+            cluster.node(1).store().read(RangeQuery.of(KeyRange.single(KEY))).join();
             List<KeyValue> written = localRead(cluster, 1);
             assertThat(written).hasSize(1);
             assertThat(localRead(cluster, 0)).isEmpty();

@@ -17,7 +17,9 @@ import meridian.component.Component;
  * @param components the components that its nodes run
  */
 public record Installation(Path home, Path build, Path data, List<Component<?>> components) {
-    static final String DATA = "MERIDIAN_DATA";
+    public static final String DATA = "MERIDIAN_DATA";
+    public static final String ENDPOINTS = "MERIDIAN_ENDPOINTS";
+
     private static final String HOME = "meridian.home";
     private static final String BUILD = "meridian.build";
     private static final String COMMAND = "meridian.command";

@@ -189,7 +189,7 @@ public final class StatusCommand implements Callable<Integer> {
         List<String> warnings = new ArrayList<>();
         status.path("openPorts")
                 .forEach(port -> warnings.add(
-                        port.asText() + " is open to other machines without TLS and login (client.allow-insecure)"));
+                        port.asText() + " is open to other machines without TLS and login (node.allow-insecure)"));
         JsonNode certificate = status.path("certificate");
         if (certificate.path("daysLeft").asLong(Long.MAX_VALUE) < CERTIFICATE_DAYS_MIN) {
             warnings.add(

@@ -199,9 +199,10 @@ public final class UpCommand implements Callable<Integer> {
                 Try:
                   ./meridian kv put hello world%s
                   ETCDCTL_API=3 etcdctl --endpoints=%s get hello%s
+                  ./meridian env%s
                   ./meridian ui%s
                   ./meridian status%s
-                  ./meridian down%s""".formatted(same, local.nodes().getFirst().client(), flags(local), same, same, same));
+                  ./meridian down%s""".formatted(same, local.nodes().getFirst().client(), flags(local), same, same, same, same));
         return ExitCode.OK;
     }
 

@@ -350,7 +350,7 @@ final class Problems {
                                                 .valueStream()
                                                 .map(JsonNode::asText)
                                                 .toList())
-                                        + " can be reached from other machines without TLS, because client.allow-insecure is set. Configure client.tls and remove that setting.",
+                                        + " can be reached from other machines without TLS, because node.allow-insecure is set. Configure client.tls and remove that setting.",
                                 "access")
                         .with("meridian cert init", "creates the certificates"));
     }

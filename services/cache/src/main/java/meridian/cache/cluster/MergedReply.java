@@ -16,6 +16,7 @@ final class MergedReply {
     private final Replies.Merge merge;
     private final Consumer<ByteBuf> then;
     private final LongConsumer grown;
+    private final boolean muted;
     private int missing;
     private long bytes;
     private @Nullable ByteBuf whole;
@@ -24,7 +25,8 @@ final class MergedReply {
      * @param grown called with each change of its size in bytes
      * @param then called as soon as it is complete
      */
-    MergedReply(int parts, Replies.Merge merge, LongConsumer grown, Consumer<ByteBuf> then) {
+    MergedReply(int parts, Replies.Merge merge, boolean muted, LongConsumer grown, Consumer<ByteBuf> then) {
+        this.muted = muted;
         this.grown = grown;
         this.replies = new ArrayList<>(Collections.nCopies(parts, Unpooled.EMPTY_BUFFER));
         this.merge = merge;
@@ -70,6 +72,11 @@ final class MergedReply {
     @Nullable
     ByteBuf whole() {
         return whole;
+    }
+
+    /** Whether {@code CLIENT REPLY} has turned it off. */
+    boolean isMuted() {
+        return muted;
     }
 
     void release() {

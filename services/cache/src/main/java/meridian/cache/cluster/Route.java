@@ -70,6 +70,7 @@ sealed interface Route {
                                 .mapToObj(i -> new Part(Math.floorMod(i + turn, shards), Arrays.asList(args)))
                                 .toList(),
                         Replies::firstThere);
+            case "monitor" -> new Refused("ERR MONITOR is not supported with several shards");
             case "scan" -> walk(args, shards);
             default -> new One(0);
         };

@@ -21,6 +21,8 @@ import meridian.cache.engine.Args;
 import meridian.cache.engine.CallerText;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Command.Flag;
+import meridian.cache.engine.CommandError;
+import meridian.cache.engine.ReplyMode;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -67,6 +69,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
     private boolean redirects;
     private Caller caller;
     private boolean resp3;
+    private ReplyMode replyMode = ReplyMode.ON;
     private byte @Nullable [][] postponed;
     private byte @Nullable [][] caching;
     private long undelivered;
@@ -150,6 +153,8 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
                 postponed = args;
                 held = true;
                 client.later(POLL_AGAIN_MILLIS, this::release);
+            } else if (args.length > 0) {
+                replyMode = replyMode.afterCommand();
             }
         }
     }
@@ -176,7 +181,11 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
         for (MergedReply first = responses.peek(); first != null && first.whole() != null; first = responses.peek()) {
             ByteBuf whole = Objects.requireNonNull(responses.remove().whole());
             undelivered -= whole.readableBytes();
-            ready.add(whole);
+            if (first.isMuted()) {
+                whole.release();
+            } else {
+                ready.add(whole);
+            }
             again = true;
         }
         if (!ready.isEmpty()) {
@@ -203,7 +212,8 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
 
     /** The client's next reply. */
     private MergedReply respond(int parts, Replies.Merge merge, Consumer<ByteBuf> then) {
-        MergedReply response = new MergedReply(parts, merge, bytes -> undelivered += bytes, then);
+        MergedReply response =
+                new MergedReply(parts, merge, replyMode != ReplyMode.ON, bytes -> undelivered += bytes, then);
         responses.add(response);
         return response;
     }
@@ -348,6 +358,7 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
 
     /** The login and the protocol version apply to all sessions. */
     private boolean introduce(String name, byte[][] args) {
+        replyMode = name.equals("reset") ? ReplyMode.ON : replyMode;
         return forwardAlone(args, 1, reply -> {
             if (Replies.isError(reply)) {
                 return;
@@ -405,6 +416,15 @@ final class Router implements ClientHandler, ShardConnection.Listener, RoutedTra
             case "no-redirect" -> {
                 redirects = cacheCluster.redirects() && options.contains("off");
                 send("+OK");
+                yield true;
+            }
+            case "reply" -> {
+                try {
+                    replyMode = replyMode.change(args.length == 3 ? options.get(2) : "");
+                    send("+OK");
+                } catch (CommandError e) {
+                    send("-" + e.getMessage());
+                }
                 yield true;
             }
             case "tracking" -> track(args, options);

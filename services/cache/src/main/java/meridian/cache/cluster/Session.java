@@ -82,6 +82,7 @@ public final class Session implements ClientHandler, Client.Outlet {
         if (ended) {
             more.release();
         } else {
+            cache.counts().transferred(more.readableBytes(), 0);
             incoming.add(more);
         }
     }
@@ -163,6 +164,7 @@ public final class Session implements ClientHandler, Client.Outlet {
             ByteBuf full = outgoing;
             outgoing = fresh();
             client.renew();
+            cache.counts().transferred(0, full.readableBytes());
             line.send(full);
         }
         if (client.isClosing()) {

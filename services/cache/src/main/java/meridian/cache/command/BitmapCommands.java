@@ -1,5 +1,6 @@
 package meridian.cache.command;
 
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -9,6 +10,7 @@ import meridian.cache.engine.Command;
 import meridian.cache.engine.Command.Keys;
 import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Event;
+import meridian.cache.engine.Numbers;
 import org.jspecify.annotations.Nullable;
 
 /** Bitmap commands. Bit 0 is the highest bit of the first byte. */
@@ -236,16 +238,12 @@ final class BitmapCommands {
             }
             String offset = call.text(place + 1);
             boolean counted = offset.startsWith("#");
-            long number;
-            try {
-                number = Long.parseLong(counted ? offset.substring(1) : offset) * (counted ? bits : 1);
-            } catch (NumberFormatException _) {
+            Long number = Numbers.parse((counted ? offset.substring(1) : offset).getBytes(StandardCharsets.UTF_8));
+            int unit = counted ? bits : 1;
+            if (number == null || number < 0 || number > BIT_MAX / unit) {
                 throw new CommandError(BAD_OFFSET);
             }
-            if (number < 0 || number > BIT_MAX) {
-                throw new CommandError(BAD_OFFSET);
-            }
-            return new Field(number, bits, signed);
+            return new Field(number * unit, bits, signed);
         }
 
         long last() {
@@ -305,11 +303,11 @@ final class BitmapCommands {
                     case "fail" -> Overflow.FAIL;
                     default -> throw new CommandError("ERR Invalid OVERFLOW type specified");
                 };
-            } else if (operation.equals("get")) {
+            } else if (operation.equals("get") && i + 2 < call.count()) {
                 Field field = Field.read(call, i + 1);
                 steps.add(() -> call.reply().number(field.get(call.string(key))));
                 i += 2;
-            } else if (operation.equals("set") || operation.equals("incrby")) {
+            } else if ((operation.equals("set") || operation.equals("incrby")) && i + 3 < call.count()) {
                 if (!mayWrite) {
                     throw new CommandError("ERR BITFIELD_RO only supports the GET subcommand");
                 }

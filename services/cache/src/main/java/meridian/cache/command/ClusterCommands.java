@@ -48,7 +48,7 @@ final class ClusterCommands {
     }
 
     /** As long as those of Redis, and always the same for a name. */
-    private static String id(String node) {
+    static String id(String node) {
         String half = UUID.nameUUIDFromBytes(node.getBytes(StandardCharsets.UTF_8))
                 .toString()
                 .replace("-", "");

@@ -2,7 +2,9 @@ package meridian.cache.command;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import meridian.cache.engine.Cache;
 import meridian.cache.engine.Call;
 import meridian.cache.engine.Client;
@@ -22,11 +24,11 @@ final class ConnectionCommands {
     private static final int NAME_MAX = 1024;
 
     static final List<Command> ALL = List.of(
-            OF.other("ping", -1, "Answers.", ConnectionCommands::ping, Flag.PUBSUB),
+            OF.other("ping", -1, "Returns PONG, or its argument.", ConnectionCommands::ping, Flag.PUBSUB),
             OF.other(
                     "echo", 2, "Returns the given string.", call -> call.reply().bulk(call.word(1))),
             OF.other("select", 2, "Selects a database.", call -> {
-                long number = call.number(1, "ERR invalid DB index");
+                long number = call.number(1);
                 if (number < 0 || number >= Cache.DATABASES) {
                     throw new CommandError("ERR DB index is out of range");
                 }
@@ -206,24 +208,48 @@ final class ConnectionCommands {
                         && call.cache().abort(other, error ? "UNBLOCKED client unblocked via CLIENT UNBLOCK" : null));
             }
             case "tracking" -> track(call);
-            case "trackinginfo" -> {
-                reply.map(3);
-                reply.bulk("flags");
-                reply.set(1);
-                reply.bulk(call.isTracking() ? "on" : "off");
-                reply.bulk("redirect");
-                reply.number(call.isTracking() ? 0 : -1);
-                reply.bulk("prefixes");
-                reply.array(0);
+            case "trackinginfo" -> trackingInfo(call);
+            case "reply" -> {
+                client.setReplyMode(client.replyMode().change(call.option(2)));
+                reply.ok();
             }
             case "caching" -> {
                 client.setKeeps(call.option(2).equals("yes"));
                 reply.ok();
             }
-            case "getredir" -> reply.number(call.isTracking() ? 0 : -1);
+            case "getredir" -> reply.number(redirect(client));
             case "no-evict", "no-touch", "no-redirect" -> reply.ok();
-            default -> throw new CommandError("ERR unknown subcommand '" + call.text(1) + "'. Try CLIENT HELP.");
+            default -> throw CommandError.unknownSubcommand(call);
         }
+    }
+
+    private static long redirect(Client client) {
+        Client.Tracking tracking = client.tracking();
+        return tracking == null ? -1 : tracking.redirect();
+    }
+
+    private static void trackingInfo(Call call) {
+        Client.Tracking tracking = call.client().tracking();
+        Map<String, Boolean> flags = new LinkedHashMap<>();
+        flags.put(tracking == null ? "off" : "on", true);
+        if (tracking != null) {
+            flags.put("bcast", tracking.broadcast());
+            flags.put("optin", tracking.optIn());
+            flags.put("optout", tracking.optOut());
+            flags.put("noloop", tracking.noLoop());
+            flags.put(
+                    "broken_redirect", tracking.redirect() != 0 && call.cache().client(tracking.redirect()) == null);
+        }
+        flags.values().removeIf(set -> !set);
+        Reply reply = call.reply();
+        reply.map(3);
+        reply.bulk("flags");
+        reply.set(flags.size());
+        flags.keySet().forEach(reply::bulk);
+        reply.bulk("redirect");
+        reply.number(redirect(call.client()));
+        reply.bulk("prefixes");
+        reply.bulks(tracking == null ? List.of() : tracking.prefixes());
     }
 
     private static void kill(Call call) {

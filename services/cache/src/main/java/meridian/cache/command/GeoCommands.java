@@ -13,6 +13,7 @@ import meridian.cache.engine.Command.Flag;
 import meridian.cache.engine.Command.Keys;
 import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Event;
+import meridian.cache.engine.Numbers;
 import meridian.cache.engine.Reply;
 import org.jspecify.annotations.Nullable;
 
@@ -105,9 +106,16 @@ final class GeoCommands {
         double latitude = call.real(place + 1);
         if (!GeoPoint.isValid(longitude, latitude)) {
             throw new CommandError(
-                    String.format(Locale.ROOT, "ERR invalid longitude,latitude pair %f,%f", longitude, latitude));
+                    "ERR invalid longitude,latitude pair " + degrees(longitude) + "," + degrees(latitude));
         }
         return new GeoPoint(longitude, latitude);
+    }
+
+    /** As C's {@code %f}. */
+    private static String degrees(double value) {
+        return Double.isInfinite(value)
+                ? Numbers.format(value)
+                : new BigDecimal(value).setScale(6, RoundingMode.HALF_EVEN).toPlainString();
     }
 
     private static void add(Call call) {
@@ -215,14 +223,11 @@ final class GeoCommands {
                         i += 2;
                     }
                     case "byradius" -> {
-                        search.unit = unit(call, i + 2);
-                        search.radius = size(call, i + 1, "radius") * search.unit;
+                        search.readRadius(i + 1);
                         i += 2;
                     }
                     case "bybox" -> {
-                        search.unit = unit(call, i + 3);
-                        search.width = size(call, i + 1, "width") * search.unit;
-                        search.height = size(call, i + 2, "height") * search.unit;
+                        search.readBox(i + 1);
                         i += 3;
                     }
                     case "storedist" -> {
@@ -248,8 +253,7 @@ final class GeoCommands {
             Search search = new Search(call, call.word(1));
             search.center = member ? search.member(call.word(2)) : point(call, 2);
             int next = member ? 3 : 4;
-            search.unit = unit(call, next + 1);
-            search.radius = size(call, next, "radius") * search.unit;
+            search.readRadius(next);
             for (int i = next + 2; i < call.count(); i++) {
                 String option = call.option(i);
                 if ((option.equals("store") || option.equals("storedist"))
@@ -261,6 +265,28 @@ final class GeoCommands {
                 }
             }
             return search;
+        }
+
+        private void readRadius(int place) {
+            requireArgument(place + 1);
+            radius = size(call, place, "radius");
+            unit = unit(call, place + 1);
+            radius *= unit;
+        }
+
+        private void readBox(int place) {
+            requireArgument(place + 2);
+            width = size(call, place, "width");
+            height = size(call, place + 1, "height");
+            unit = unit(call, place + 2);
+            width *= unit;
+            height *= unit;
+        }
+
+        private void requireArgument(int place) {
+            if (place >= call.count()) {
+                throw CommandError.syntax();
+            }
         }
 
         private int readCommon(int place) {

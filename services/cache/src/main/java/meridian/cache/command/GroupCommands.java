@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import meridian.cache.data.Stream;
 import meridian.cache.data.StreamGroup;
 import meridian.cache.data.StreamGroup.Consumer;
@@ -21,19 +22,29 @@ final class GroupCommands {
     private static final String NO_STREAM =
             "ERR The XGROUP subcommand requires the key to exist. Note that for CREATE you"
                     + " may want to use the MKSTREAM option to create an empty stream automatically.";
+    /** Of XGROUP's subcommands; if negative, the minimum. */
+    private static final Map<String, Integer> ARITIES =
+            Map.of("create", -5, "setid", -5, "destroy", 4, "createconsumer", 5, "delconsumer", 5);
+
     private static final int CLAIMED_MAX = 100;
 
     private GroupCommands() {}
 
     static void run(Call call) {
         String what = call.option(1);
+        int arity = ARITIES.getOrDefault(what, call.count());
+        if (arity < 0 ? call.count() < -arity : call.count() != arity) {
+            throw new CommandError("ERR wrong number of arguments for 'xgroup|" + what + "' command");
+        }
         switch (what) {
             case "create" -> create(call);
             case "setid" -> {
                 Stream stream = StreamCommands.require(call, call.word(2), NO_STREAM);
                 StreamGroup group = group(call, stream, 3);
-                StreamId place = place(call, stream, 4);
-                group.set(place, read(call, stream, place, 5));
+                StreamId place = call.text(4).matches("[-+]")
+                        ? StreamCommands.border(call.text(4), true)
+                        : place(call, stream, 4);
+                group.set(place, entriesRead(call, false));
                 call.settle(call.word(2), stream, Event.STREAM, "xgroup-setid");
                 call.reply().ok();
             }
@@ -53,12 +64,8 @@ final class GroupCommands {
                 StreamGroup group = group(call, StreamCommands.require(call, call.word(2), NO_STREAM), 3);
                 call.reply().number(group.removeConsumer(call.text(4)));
             }
-            default -> throw unknown(call, "XGROUP");
+            default -> throw CommandError.unknownSubcommand(call);
         }
-    }
-
-    static CommandError unknown(Call call, String command) {
-        return new CommandError("ERR unknown subcommand '" + call.text(1) + "'. Try " + command + " HELP.");
     }
 
     private static StreamGroup group(Call call, Stream stream, int place) {
@@ -74,30 +81,38 @@ final class GroupCommands {
         return call.text(place).equals("$") ? stream.last() : StreamCommands.id(call.text(place), 0);
     }
 
-    /** The ENTRIESREAD option, if given. */
-    private static long read(Call call, Stream stream, StreamId place, int option) {
-        if (option >= call.count()) {
-            return place.equals(StreamId.MIN) ? 0 : stream.readUpTo(place);
+    /** Checks the options of CREATE or SETID, and returns the value of ENTRIESREAD. */
+    private static long entriesRead(Call call, boolean creates) {
+        long read = StreamGroup.UNKNOWN;
+        for (int i = 5; i < call.count(); i++) {
+            if (call.option(i).equals("entriesread") && i + 1 < call.count()) {
+                read = call.number(++i);
+                if (read < StreamGroup.UNKNOWN) {
+                    throw new CommandError("ERR value for ENTRIESREAD must be positive or -1");
+                }
+            } else if (!creates || !call.option(i).equals("mkstream")) {
+                throw new CommandError("ERR unknown subcommand or wrong number of arguments for '" + call.text(1)
+                        + "'. Try XGROUP HELP.");
+            }
         }
-        if (!call.option(option).equals("entriesread")) {
-            throw CommandError.syntax();
-        }
-        return call.number(option + 1);
+        return read;
     }
 
     private static void create(Call call) {
         byte[] key = call.word(2);
-        boolean create = call.count() > 5 && call.option(5).equals("mkstream");
+        long read = entriesRead(call, true);
         Stream found = StreamCommands.stream(call, key);
-        if (found == null && !create) {
+        if (found == null
+                && IntStream.range(5, call.count())
+                        .noneMatch(i -> call.option(i).equals("mkstream"))) {
             throw new CommandError(NO_STREAM);
         }
+        StreamId place = place(call, found == null ? new Stream() : found, 4);
         Stream stream = call.findOr(key, Stream.class, Stream::new);
         if (stream.groups().containsKey(call.text(3))) {
             throw new CommandError("BUSYGROUP Consumer Group name already exists");
         }
-        StreamId place = place(call, stream, 4);
-        stream.addGroup(call.text(3), new StreamGroup(place, read(call, stream, place, create ? 6 : 5)));
+        stream.addGroup(call.text(3), new StreamGroup(place, read));
         call.settle(key, stream, Event.STREAM, "xgroup-create");
         call.reply().ok();
     }
@@ -134,7 +149,7 @@ final class GroupCommands {
                             consumer.active() < 0 ? -1 : call.cache().now() - consumer.active());
                 }
             }
-            default -> throw unknown(call, "XINFO");
+            default -> throw CommandError.unknownSubcommand(call);
         }
     }
 
@@ -156,11 +171,11 @@ final class GroupCommands {
             reply.number(group.read());
         }
         reply.bulk("lag");
-        boolean deleted = stream.maxDeleted().compareTo(group.last()) > 0;
-        if (group.read() == StreamGroup.UNKNOWN || deleted) {
+        Long lag = stream.lag(group);
+        if (lag == null) {
             reply.nothing();
         } else {
-            reply.number(stream.added() - group.read());
+            reply.number(lag);
         }
     }
 
@@ -181,7 +196,7 @@ final class GroupCommands {
                 (stream.isEmpty() ? StreamId.MIN : stream.entries().firstKey()).toString());
         if (full) {
             long count = call.count() == 6 ? call.number(5) : 10;
-            long most = count == 0 ? Long.MAX_VALUE : count;
+            long most = count == 0 ? Long.MAX_VALUE : count < 0 ? 10 : count;
             reply.bulk("entries");
             StreamCommands.entries(reply, stream.entries(), most);
             reply.bulk("groups");
@@ -210,7 +225,7 @@ final class GroupCommands {
         field(reply, "last-delivered-id", group.last().toString());
         progress(reply, stream, group);
         field(reply, "pel-count", group.pending().size());
-        reply.bulk("pel");
+        reply.bulk("pending");
         deliveries(reply, group.pending(), most, true);
         reply.bulk("consumers");
         reply.array(group.consumers().size());
@@ -220,7 +235,7 @@ final class GroupCommands {
             field(reply, "seen-time", consumer.seen());
             field(reply, "active-time", consumer.active());
             field(reply, "pel-count", consumer.pending().size());
-            reply.bulk("pel");
+            reply.bulk("pending");
             deliveries(reply, consumer.pending(), most, false);
         }
     }
@@ -325,7 +340,7 @@ final class GroupCommands {
         long idle = Math.max(0, call.number(4, "ERR Invalid min-idle-time argument for XCLAIM"));
         int next = 5;
         List<StreamId> ids = new ArrayList<>();
-        while (next < call.count() && Character.isDigit(call.text(next).charAt(0))) {
+        while (next < call.count() && call.text(next).matches("\\d{1,20}(-\\d{1,20})?")) {
             ids.add(StreamCommands.id(call.text(next++), 0));
         }
         long now = call.cache().now();
@@ -346,7 +361,7 @@ final class GroupCommands {
                         group.set(last, group.read());
                     }
                 }
-                default -> throw CommandError.syntax();
+                default -> throw new CommandError("ERR Unrecognized XCLAIM option '" + call.text(next) + "'");
             }
         }
         Consumer consumer = group.consumer(call.text(3), now);
@@ -379,8 +394,6 @@ final class GroupCommands {
     }
 
     static void claimOld(Call call) {
-        Stream stream = requireStream(call);
-        StreamGroup group = requireGroup(call, stream);
         long idle = Math.max(0, call.number(4, "ERR Invalid min-idle-time argument for XAUTOCLAIM"));
         StreamId from = StreamCommands.border(call.text(5), true);
         long count = CLAIMED_MAX;
@@ -388,8 +401,8 @@ final class GroupCommands {
         for (int i = 6; i < call.count(); i++) {
             switch (call.option(i)) {
                 case "count" -> {
-                    count = call.number(++i);
-                    if (count <= 0) {
+                    count = call.number(++i, "ERR COUNT must be > 0");
+                    if (count <= 0 || count > Long.MAX_VALUE / 16) {
                         throw new CommandError("ERR COUNT must be > 0");
                     }
                 }
@@ -397,6 +410,8 @@ final class GroupCommands {
                 default -> throw CommandError.syntax();
             }
         }
+        Stream stream = requireStream(call);
+        StreamGroup group = requireGroup(call, stream);
         long now = call.cache().now();
         Consumer consumer = group.consumer(call.text(3), now);
         consumer.sawAt(now);
@@ -406,7 +421,7 @@ final class GroupCommands {
         long polls = count * 10;
         for (Map.Entry<StreamId, Delivery> each :
                 List.copyOf(group.pending().tailMap(from, true).entrySet())) {
-            if (polls-- <= 0 || taken.size() >= count) {
+            if (polls-- <= 0 || taken.size() + gone.size() >= count) {
                 next = each.getKey();
                 break;
             }

@@ -2,6 +2,9 @@ package meridian.cache.command;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
+import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import meridian.cache.data.ByteHash;
 import meridian.cache.engine.Call;
 import meridian.cache.engine.Command;
@@ -26,11 +29,7 @@ final class HashCommands {
                 ByteHash hash = hash(call);
                 call.reply().bulkOrNull(hash == null ? null : hash.get(call.word(2)));
             }),
-            OF.read("hmget", -3, "Returns the values of fields.", call -> {
-                ByteHash hash = hash(call);
-                call.reply().array(call.count() - 2);
-                call.from(2).forEach(field -> call.reply().bulkOrNull(hash == null ? null : hash.get(field)));
-            }),
+            OF.read("hmget", -3, "Returns the values of fields.", call -> values(call, call.from(2))),
             OF.read("hgetall", 2, "Returns all fields and values.", call -> {
                 ByteHash hash = hash(call);
                 call.reply().map(hash == null ? 0 : hash.size());
@@ -81,6 +80,9 @@ final class HashCommands {
                     -6,
                     "Sets the expiry of fields as Unix milliseconds.",
                     call -> expire(call, Expiry.PXAT)),
+            OF.write("hsetex", -6, "Sets fields and their expiry.", HashCommands::setExpiring),
+            OF.write("hgetex", -5, "Returns the values of fields and changes their expiry.", HashCommands::getExpiring),
+            OF.shrink("hgetdel", -5, "Returns the values of fields and removes them.", HashCommands::getAndDelete),
             OF.write("hpersist", -5, "Removes the expiry of fields.", HashCommands::persist),
             OF.read("httl", -5, "Returns the TTL of fields in seconds.", call -> left(call, SECOND, true)),
             OF.read("hpttl", -5, "Returns the TTL of fields in milliseconds.", call -> left(call, 1, true)),
@@ -163,7 +165,9 @@ final class HashCommands {
     }
 
     private static void addReal(Call call) {
-        call.real(3);
+        if (Double.isInfinite(call.real(3))) {
+            throw new CommandError("ERR value is NaN or Infinity");
+        }
         ByteHash hash = hash(call);
         byte[] sum = StringCommands.sum(
                 hash == null ? null : hash.get(call.word(2)), call.word(3), "ERR hash value is not a float");
@@ -224,6 +228,11 @@ final class HashCommands {
 
     /** {@code FIELDS n field…} from that place on. */
     private static List<byte[]> fields(Call call, int place) {
+        return fields(call, place, 1);
+    }
+
+    /** @param step the number of arguments per field */
+    private static List<byte[]> fields(Call call, int place, int step) {
         if (!call.option(place).equals("fields")) {
             throw new CommandError("ERR Mandatory argument FIELDS is missing or not at the right position");
         }
@@ -232,7 +241,7 @@ final class HashCommands {
             throw new CommandError("ERR Number of fields must be a positive integer");
         }
         List<byte[]> fields = call.from(place + 2);
-        if (fields.size() != count) {
+        if (fields.size() % step != 0 || fields.size() / step != count) {
             throw new CommandError("ERR The `numfields` parameter must match the number of arguments");
         }
         return fields;
@@ -291,6 +300,107 @@ final class HashCommands {
         }
         hash.setEnd(field, end);
         return 1;
+    }
+
+    /** EX, PX, EXAT or PXAT with its value, in Unix milliseconds. */
+    private static long expiry(Call call, int place) {
+        long value = call.number(place + 1);
+        if (value < 0) {
+            throw new CommandError("ERR invalid expire time, must be >= 0");
+        }
+        return Math.max(
+                ByteHash.NEVER + 1,
+                Expiry.valueOf(call.option(place).toUpperCase(Locale.ROOT)).end(call, value));
+    }
+
+    private static void setExpiring(Call call) {
+        String condition = "";
+        boolean keep = false;
+        long end = ByteHash.NEVER;
+        int next = 2;
+        for (; !call.option(next).equals("fields"); next++) {
+            String option = call.option(next);
+            if (option.matches("f[nx]x") && condition.isEmpty()) {
+                condition = option;
+            } else if (option.matches("[ep]x(at)?|keepttl") && !keep && end == ByteHash.NEVER) {
+                keep = option.equals("keepttl");
+                end = keep ? end : expiry(call, next++);
+            } else {
+                throw CommandError.syntax();
+            }
+        }
+        List<byte[]> pairs = fields(call, next, 2);
+        ByteHash found = hash(call);
+        long existing = IntStream.range(0, pairs.size() / 2)
+                .filter(i -> found != null && found.get(pairs.get(2 * i)) != null)
+                .count();
+        boolean allowed = condition.isEmpty() || existing == (condition.equals("fnx") ? 0 : pairs.size() / 2);
+        if (allowed) {
+            setExpiring(call, pairs, keep, end);
+        }
+        call.reply().truth(allowed);
+    }
+
+    private static void setExpiring(Call call, List<byte[]> pairs, boolean keepExpiry, long end) {
+        ByteHash hash = hashOrNew(call);
+        for (int i = 0; i < pairs.size(); i += 2) {
+            hash.replace(pairs.get(i), pairs.get(i + 1));
+            if (!keepExpiry) {
+                setExpiry(call, hash, pairs.get(i), end);
+            }
+        }
+        call.settle(call.word(1), hash, Event.HASH, "hset");
+    }
+
+    /** @param end {@link ByteHash#NEVER} for none; a time in the past removes the field */
+    private static void setExpiry(Call call, ByteHash hash, byte[] field, long end) {
+        if (end != ByteHash.NEVER && end <= call.cache().now()) {
+            hash.remove(field);
+        } else {
+            hash.setEnd(field, end);
+        }
+    }
+
+    private static void getExpiring(Call call) {
+        String option = call.option(2);
+        boolean expires = option.matches("[ep]x(at)?");
+        boolean persists = option.equals("persist");
+        long end = expires ? expiry(call, 2) : ByteHash.NEVER;
+        List<byte[]> fields = fields(call, expires ? 4 : persists ? 3 : 2);
+        if (expires || persists) {
+            getAndChange(
+                    call, fields, expires ? "hexpire" : "hpersist", (hash, field) -> setExpiry(call, hash, field, end));
+        } else {
+            values(call, fields);
+        }
+    }
+
+    private static void getAndDelete(Call call) {
+        getAndChange(call, fields(call, 2), "hdel", ByteHash::remove);
+    }
+
+    private static void values(Call call, List<byte[]> fields) {
+        ByteHash hash = hash(call);
+        call.reply().array(fields.size());
+        fields.forEach(field -> call.reply().bulkOrNull(hash == null ? null : hash.get(field)));
+    }
+
+    private static void getAndChange(
+            Call call, List<byte[]> fields, String event, BiConsumer<ByteHash, byte[]> change) {
+        ByteHash hash = hash(call);
+        boolean changed = false;
+        call.reply().array(fields.size());
+        for (byte[] field : fields) {
+            byte[] value = hash == null ? null : hash.get(field);
+            call.reply().bulkOrNull(value);
+            if (hash != null && value != null) {
+                change.accept(hash, field);
+                changed = true;
+            }
+        }
+        if (hash != null && changed) {
+            call.settle(call.word(1), hash, Event.HASH, event);
+        }
     }
 
     private static void persist(Call call) {

@@ -34,21 +34,35 @@ final class HyperLogLog {
     private final byte[] runs = new byte[GROUPS];
 
     static HyperLogLog read(byte[] text) {
-        if (text.length < HEADER || !Arrays.equals(text, 0, MARK.length, MARK, 0, MARK.length)) {
+        if (text.length < HEADER
+                || !Arrays.equals(text, 0, MARK.length, MARK, 0, MARK.length)
+                || text[MARK.length] < DENSE
+                || text[MARK.length] > LISTED
+                || (text[MARK.length] == DENSE && text.length != HEADER + GROUPS * RUN_BITS / Byte.SIZE)) {
             throw new CommandError("WRONGTYPE Key is not a valid HyperLogLog string value.");
         }
         HyperLogLog read = new HyperLogLog();
         switch (text[MARK.length]) {
             case DENSE -> read.readDense(text);
             case SPARSE -> read.readSparse(text);
-            case LISTED -> {
-                for (int i = HEADER; i + LISTED_BYTES <= text.length; i += LISTED_BYTES) {
-                    read.runs[((text[i] & 0xFF) << Byte.SIZE | (text[i + 1] & 0xFF)) & (GROUPS - 1)] = text[i + 2];
-                }
-            }
-            default -> throw new CommandError("INVALIDOBJ Corrupted HLL object detected");
+            default -> read.readListed(text);
         }
         return read;
+    }
+
+    private static void requireIntact(boolean intact) {
+        if (!intact) {
+            throw new CommandError("INVALIDOBJ Corrupted HLL object detected");
+        }
+    }
+
+    private void readListed(byte[] text) {
+        requireIntact((text.length - HEADER) % LISTED_BYTES == 0);
+        for (int i = HEADER; i < text.length; i += LISTED_BYTES) {
+            int group = (text[i] & 0xFF) << Byte.SIZE | (text[i + 1] & 0xFF);
+            requireIntact(group < GROUPS && text[i + 2] > 0 && text[i + 2] < 1 << RUN_BITS);
+            runs[group] = text[i + 2];
+        }
     }
 
     private void readDense(byte[] text) {
@@ -64,7 +78,8 @@ final class HyperLogLog {
     /** Redis' run-length sparse encoding. */
     private void readSparse(byte[] text) {
         int group = 0;
-        for (int i = HEADER; i < text.length && group < GROUPS; i++) {
+        for (int i = HEADER; i < text.length; i++) {
+            requireIntact(group < GROUPS);
             int code = text[i] & 0xFF;
             if (code >= 0x80) {
                 int length = (code & 3) + 1;
@@ -76,6 +91,7 @@ final class HyperLogLog {
                 group += (code & 0x3F) + 1;
             }
         }
+        requireIntact(group == GROUPS);
     }
 
     byte[] toBytes() {

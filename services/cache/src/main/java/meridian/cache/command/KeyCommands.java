@@ -304,7 +304,7 @@ final class KeyCommands {
             return;
         }
         if (!List.of("encoding", "freq", "idletime", "refcount").contains(what)) {
-            throw new CommandError("ERR unknown subcommand '" + call.text(1) + "'. Try OBJECT HELP.");
+            throw CommandError.unknownSubcommand(call);
         }
         if (call.count() != 3) {
             throw new CommandError("ERR wrong number of arguments for 'object|" + what + "' command");

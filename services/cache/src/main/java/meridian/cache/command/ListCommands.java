@@ -309,9 +309,10 @@ final class ListCommands {
     }
 
     private static long notNegative(Call call, int place, String name) {
-        long value = call.number(place);
+        String error = "ERR " + name + " can't be negative";
+        long value = call.number(place, error);
         if (value < 0) {
-            throw new CommandError("ERR " + name + " can't be negative");
+            throw new CommandError(error);
         }
         return value;
     }

@@ -105,7 +105,7 @@ final class PubSubCommands {
                 }
             }
             case "numpat" -> call.reply().number(topics.all(Kind.PATTERN).size());
-            default -> throw new CommandError("ERR unknown subcommand '" + call.text(1) + "'. Try PUBSUB HELP.");
+            default -> throw CommandError.unknownSubcommand(call);
         }
     }
 }

@@ -43,7 +43,8 @@ final class RangeBound {
     /** @param begin whether it is the start of a range, which includes the bound itself */
     private static Predicate<Item> isBehindScore(byte[] text, boolean begin) {
         boolean open = text.length > 0 && text[0] == '(';
-        Double border = Numbers.parseReal(open ? Arrays.copyOfRange(text, 1, text.length) : text);
+        byte[] number = open ? Arrays.copyOfRange(text, 1, text.length) : text;
+        Double border = number.length == 0 ? Double.valueOf(0) : Numbers.parseReal(number);
         if (border == null) {
             throw new CommandError("ERR min or max is not a float");
         }

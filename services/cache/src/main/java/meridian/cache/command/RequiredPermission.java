@@ -26,7 +26,8 @@ public record RequiredPermission(String kind, Action action, KeyRange names) {
     /** Their replies contain no stored value. */
     private static final Set<String> WRITE_ONLY = names("""
             setnx setex psetex mset msetnx append setrange del unlink expire pexpire expireat pexpireat persist restore
-            hset hmset hsetnx hdel hexpire hpexpire hexpireat hpexpireat hpersist lpush rpush lpushx rpushx lset lrem ltrim
+            hset hmset hsetnx hsetex hdel hexpire hpexpire hexpireat hpexpireat hpersist lpush rpush lpushx rpushx
+            lset lrem ltrim
             linsert sadd srem zrem zremrangebyrank zremrangebyscore zremrangebylex xadd xdel xtrim xack geoadd pfadd""");
 
     /** They overwrite their first key with what they read from the others. */
@@ -57,6 +58,7 @@ public record RequiredPermission(String kind, Action action, KeyRange names) {
                         .toList();
             case "pubsub" -> List.of(new RequiredPermission(CHANNELS, Action.READ, ALL));
             case "client" -> adminFor(args[1], "list", "kill", "unblock");
+            case "function" -> adminFor(args[1], "load", "delete", "flush", "restore", "kill", "dump", "list");
             case "script" -> adminFor(args[1], "flush", "kill");
             default -> onKeys(command, args);
         };

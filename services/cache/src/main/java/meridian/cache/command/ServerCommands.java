@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import meridian.cache.data.Keyspace;
 import meridian.cache.engine.Cache;
-import meridian.cache.engine.CacheStats;
 import meridian.cache.engine.Call;
 import meridian.cache.engine.CallerText;
 import meridian.cache.engine.Command;
@@ -19,9 +18,11 @@ import meridian.cache.engine.Command.Flag;
 import meridian.cache.engine.CommandError;
 import meridian.cache.engine.Database;
 import meridian.cache.engine.Eviction;
+import meridian.cache.engine.Numbers;
 import meridian.cache.engine.Pattern;
 import meridian.cache.engine.Reply;
 import meridian.cache.engine.Settings;
+import meridian.cache.engine.SlowLog;
 
 /** Server commands. */
 final class ServerCommands {
@@ -31,7 +32,6 @@ final class ServerCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.SERVER);
     private static final int MICROS = 1000;
     private static final int SECOND = 1000;
-    private static final int MEBIBYTE = 1 << 20;
 
     static final List<Command> ALL = List.of(
             OF.other(
@@ -73,7 +73,6 @@ final class ServerCommands {
                         call.reply().ok();
                     },
                     Flag.WRITE),
-            OF.other("info", -1, "Returns server information and statistics.", ServerCommands::info),
             OF.other(
                     "config",
                     -2,
@@ -110,21 +109,6 @@ final class ServerCommands {
                     "Reports memory usage.",
                     ServerCommands::memory),
             OF.other(
-                    "slowlog",
-                    -2,
-                    "Returns the slow log, which is always empty.",
-                    call -> {
-                        switch (call.option(1)) {
-                            case "len" -> call.reply().number(0);
-                            case "get" -> call.reply().array(0);
-                            case "reset" -> call.reply().ok();
-                            default ->
-                                throw new CommandError(
-                                        "ERR unknown subcommand '" + call.text(1) + "'. Try SLOWLOG HELP.");
-                        }
-                    },
-                    Flag.ADMIN),
-            OF.other(
                     "module",
                     -2,
                     "Lists modules: there are none.",
@@ -157,72 +141,10 @@ final class ServerCommands {
         return call.cache().database((int) number);
     }
 
-    private static void info(Call call) {
-        Cache cache = call.cache();
-        CacheStats counts = cache.counts();
-        Map<String, Map<String, Object>> sections = new LinkedHashMap<>();
-        Map<String, Object> server = section(sections, "Server");
-        server.put("redis_version", VERSION);
-        server.put("redis_mode", "standalone");
-        server.put("server_name", "meridian");
-        server.put("uptime_in_seconds", cache.uptimeSeconds());
-        Map<String, Object> clients = section(sections, "Clients");
-        clients.put("connected_clients", cache.clientCount());
-        clients.put("blocked_clients", cache.waitingClients());
-        Map<String, Object> memory = section(sections, "Memory");
-        memory.put("used_memory", cache.usedBytes());
-        memory.put("used_memory_human", String.format(Locale.ROOT, "%.2fM", (double) cache.usedBytes() / MEBIBYTE));
-        memory.put("maxmemory", cache.settings().memory());
-        memory.put("maxmemory_policy", cache.settings().eviction().word());
-        Map<String, Object> persistence = section(sections, "Persistence");
-        persistence.put("loading", 0);
-        Map<String, Object> stats = section(sections, "Stats");
-        stats.put("total_connections_received", counts.connections());
-        stats.put("total_commands_processed", counts.commands());
-        stats.put("expired_keys", counts.expired());
-        stats.put("evicted_keys", counts.evicted());
-        stats.put("keyspace_hits", counts.hits());
-        stats.put("keyspace_misses", counts.misses());
-        stats.put("acl_access_denied_cmd", counts.refused());
-        Map<String, Object> replication = section(sections, "Replication");
-        replication.put("role", "master");
-        replication.put("connected_slaves", cache.replicas());
-        section(sections, "Cluster")
-                .put("cluster_enabled", call.cache().topology().parts().isEmpty() ? 0 : 1);
-        Map<String, Object> keyspace = section(sections, "Keyspace");
-        for (Database database : cache.databases()) {
-            if (database.keys().size() > 0) {
-                keyspace.put(
-                        "db" + database.number(),
-                        "keys=" + database.keys().size() + ",expires="
-                                + database.keys().ending() + ",avg_ttl=0");
-            }
-        }
-        List<String> wanted = call.from(1).stream()
-                .map(word -> new String(word, StandardCharsets.UTF_8).toLowerCase(Locale.ROOT))
-                .toList();
-        boolean all = wanted.isEmpty() || wanted.stream().anyMatch(List.of("all", "default", "everything")::contains);
-        StringBuilder text = new StringBuilder();
-        sections.forEach((name, lines) -> {
-            if (all || wanted.contains(name.toLowerCase(Locale.ROOT))) {
-                text.append(text.isEmpty() ? "" : "\r\n")
-                        .append("# ")
-                        .append(name)
-                        .append("\r\n");
-                lines.forEach((key, value) ->
-                        text.append(key).append(':').append(value).append("\r\n"));
-            }
-        });
-        call.reply().verbatim(text.toString());
-    }
-
-    private static Map<String, Object> section(Map<String, Map<String, Object>> sections, String name) {
-        return sections.computeIfAbsent(name, _ -> new LinkedHashMap<>());
-    }
-
     // CONFIG.
 
-    private static Map<String, String> settings(Settings settings) {
+    private static Map<String, String> settings(Cache cache) {
+        Settings settings = cache.settings();
         return new TreeMap<>(Map.of(
                 "maxmemory",
                 Long.toString(settings.memory()),
@@ -239,15 +161,18 @@ final class ServerCommands {
                 "timeout",
                 "0",
                 "cluster-enabled",
-                "no"));
+                "no",
+                "slowlog-log-slower-than",
+                Long.toString(cache.slowLog().thresholdMicros()),
+                "slowlog-max-len",
+                Integer.toString(cache.slowLog().length())));
     }
 
     private static void config(Call call) {
-        Settings settings = call.cache().settings();
         switch (call.option(1)) {
             case "get" -> {
                 Map<String, String> found = new LinkedHashMap<>();
-                settings(settings).forEach((name, value) -> {
+                settings(call.cache()).forEach((name, value) -> {
                     byte[] bytes = name.getBytes(StandardCharsets.US_ASCII);
                     if (call.from(2).stream().anyMatch(pattern -> Pattern.matches(pattern, bytes))) {
                         found.put(name, value);
@@ -261,26 +186,41 @@ final class ServerCommands {
             }
             case "set" -> {
                 for (int i = 2; i < call.count(); i += 2) {
-                    set(settings, call.option(i), call.text(i + 1));
+                    set(call.cache(), call.option(i), call.text(i + 1));
                 }
                 call.reply().ok();
             }
-            case "resetstat" -> call.reply().ok();
-            default -> throw new CommandError("ERR unknown subcommand '" + call.text(1) + "'. Try CONFIG HELP.");
+            case "resetstat" -> {
+                call.cache().counts().resetCommands();
+                call.reply().ok();
+            }
+            default -> throw CommandError.unknownSubcommand(call);
         }
     }
 
-    private static void set(Settings settings, String name, String value) {
+    private static void set(Cache cache, String name, String value) {
+        Settings settings = cache.settings();
         String problem = "ERR CONFIG SET failed (possibly related to argument '" + name + "')";
         switch (name) {
             case "maxmemory-policy" ->
                 settings.setEviction(Eviction.parse(value).orElseThrow(() -> new CommandError(problem)));
+            case "slowlog-log-slower-than" ->
+                cache.slowLog().setThresholdMicros(number(value, -1, Long.MAX_VALUE, problem));
+            case "slowlog-max-len" -> cache.slowLog().setLength((int) number(value, 0, SlowLog.LENGTH_MAX, problem));
             case "notify-keyspace-events" ->
                 settings.setNotifications(value.indexOf('A') < 0 ? value : value + "g$lshzxet");
             default ->
                 throw new CommandError("ERR Unknown option or number of arguments for CONFIG SET - '" + name
                         + "': it is set in the node's configuration");
         }
+    }
+
+    private static long number(String value, long min, long max, String problem) {
+        Long number = Numbers.parse(value.getBytes(StandardCharsets.UTF_8));
+        if (number == null || number < min || number > max) {
+            throw new CommandError(problem + " - argument must be between " + min + " and " + max + " inclusive");
+        }
+        return number;
     }
 
     // COMMAND.
@@ -343,7 +283,7 @@ final class ServerCommands {
                     reply.bulk(args[place]);
                 }
             }
-            default -> throw new CommandError("ERR unknown subcommand '" + call.text(1) + "'. Try COMMAND HELP.");
+            default -> throw CommandError.unknownSubcommand(call);
         }
     }
 
@@ -377,7 +317,7 @@ final class ServerCommands {
             }
             case "doctor" -> call.reply().verbatim("See `meridian status`.");
             case "purge" -> call.reply().ok();
-            default -> throw new CommandError("ERR unknown subcommand '" + call.text(1) + "'. Try MEMORY HELP.");
+            default -> throw CommandError.unknownSubcommand(call);
         }
     }
 

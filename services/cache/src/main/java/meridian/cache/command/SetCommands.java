@@ -233,6 +233,9 @@ final class SetCommands {
     }
 
     private static void countInAll(Call call) {
+        if (call.number(1, "ERR numkeys should be greater than 0") > call.count() - 2) {
+            throw new CommandError("ERR Number of keys can't be greater than number of args");
+        }
         List<byte[]> keys = ListCommands.countedKeys(call, 1);
         int next = 2 + keys.size();
         long most = 0;

@@ -110,7 +110,7 @@ final class SortCommand {
             Collections.reverse(elements);
         }
         int from = (int) Math.min(offset, elements.size());
-        int to = count < 0 ? elements.size() : (int) Math.min(elements.size(), from + count);
+        int to = count < 0 ? elements.size() : (int) (from + Math.min(elements.size() - from, count));
         List<byte @Nullable []> result = new ArrayList<>();
         for (byte[] element : elements.subList(from, to)) {
             if (got.isEmpty()) {

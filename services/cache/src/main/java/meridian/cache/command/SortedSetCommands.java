@@ -25,9 +25,10 @@ final class SortedSetCommands {
     static final List<Command> ALL = List.of(
             OF.write("zadd", -4, "Adds members, or changes their scores.", SortedSetCommands::add),
             OF.write("zincrby", 4, "Increments a score.", call -> {
+                double increment = call.real(2);
                 SortedSet set = call.findOr(call.word(1), SortedSet.class, SortedSet::new);
                 Double old = set.score(call.word(3));
-                double score = call.real(2) + (old == null ? 0 : old);
+                double score = increment + (old == null ? 0 : old);
                 requireNumber(call, set, score);
                 set.put(call.word(3), score);
                 call.settle(call.word(1), set, Event.SORTED_SET, "zincr");

@@ -208,6 +208,9 @@ final class StreamCommands {
             }
         }
         String wanted = call.text(next);
+        if (!wanted.equals("*")) {
+            id(wanted.replaceFirst("-\\*$", ""), 0);
+        }
         List<byte[]> fields = call.from(next + 1);
         if (fields.isEmpty() || fields.size() % 2 != 0) {
             throw new CommandError("ERR wrong number of arguments for 'xadd' command");
@@ -299,6 +302,10 @@ final class StreamCommands {
             count = Math.max(0, call.number(5));
         }
         Stream stream = stream(call, call.word(1));
+        if (stream != null && count == 0) {
+            call.reply().noArray();
+            return;
+        }
         if (stream == null || from.compareTo(to) > 0) {
             call.reply().array(0);
             return;
@@ -329,14 +336,28 @@ final class StreamCommands {
         call.reply().number(removed);
     }
 
+    private static void require(boolean holds, String error) {
+        if (!holds) {
+            throw new CommandError(error);
+        }
+    }
+
     private static void setId(Call call) {
         StreamId id = id(call.text(2), 0);
         Long added = null;
         StreamId deleted = null;
         for (int i = 3; i < call.count(); i += 2) {
             switch (call.option(i)) {
-                case "entriesadded" -> added = call.number(i + 1);
-                case "maxdeletedid" -> deleted = id(call.text(i + 1), 0);
+                case "entriesadded" -> {
+                    added = call.number(i + 1);
+                    require(added >= 0, "ERR entries_added must be positive");
+                }
+                case "maxdeletedid" -> {
+                    deleted = id(call.text(i + 1), 0);
+                    require(
+                            id.compareTo(deleted) >= 0,
+                            "ERR The ID specified in XSETID is smaller than the provided max_deleted_entry_id");
+                }
                 default -> throw CommandError.syntax();
             }
         }
@@ -344,10 +365,13 @@ final class StreamCommands {
         if (stream == null) {
             throw new CommandError(CommandError.NO_KEY);
         }
-        if (!stream.isEmpty() && id.compareTo(stream.entries().lastKey()) < 0) {
-            throw new CommandError("ERR The ID specified in XSETID is smaller than the target stream top item");
-        }
-        stream.set(id, added, deleted);
+        require(
+                stream.isEmpty() || id.compareTo(stream.entries().lastKey()) >= 0,
+                "ERR The ID specified in XSETID is smaller than the target stream top item");
+        require(
+                added == null || added >= stream.size(),
+                "ERR The entries_added specified in XSETID is smaller than the target stream length");
+        stream.set(id, added, StreamId.MIN.equals(deleted) ? null : deleted);
         call.settle(call.word(1), stream, Event.STREAM, "xsetid");
         call.reply().ok();
     }
@@ -498,7 +522,7 @@ final class StreamCommands {
         consumer.gotAt(now);
         for (StreamId id : news.keySet()) {
             long read = group.read();
-            if (read != StreamGroup.UNKNOWN && stream.maxDeleted().compareTo(group.last()) <= 0) {
+            if (read != StreamGroup.UNKNOWN && !stream.hasGapFrom(id)) {
                 read++;
             } else {
                 read = stream.readUpTo(id);

@@ -17,6 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class StringCommands {
     private static final Command.Definitions OF = new Command.Definitions(Command.Group.STRING);
 
+    private static final long STRING_BYTES_MAX = 512 << 20;
+
     static final List<Command> ALL = List.of(
             OF.read("get", 2, "Returns the string at a key.", StringCommands::get),
             OF.write("set", -3, "Sets the string at a key.", StringCommands::set),
@@ -249,6 +251,9 @@ final class StringCommands {
         if (part.length == 0) {
             call.reply().number(length);
             return;
+        }
+        if (offset > STRING_BYTES_MAX - part.length) {
+            throw new CommandError("ERR string exceeds maximum allowed size (proto-max-bulk-len)");
         }
         call.requireCapacity(offset + part.length);
         byte[] next = new byte[Math.max(length, (int) offset + part.length)];

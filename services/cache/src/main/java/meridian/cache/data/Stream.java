@@ -52,23 +52,26 @@ public final class Stream extends Collection {
     }
 
     public boolean remove(StreamId id) {
+        boolean removed = drop(id);
+        if (removed && id.compareTo(maxDeleted) > 0) {
+            maxDeleted = id;
+        }
+        return removed;
+    }
+
+    private boolean drop(StreamId id) {
         saveCounters();
         UndoLog.save(entries, id);
         List<byte[]> removed = entries.remove(id);
-        if (removed == null) {
-            return false;
+        if (removed != null) {
+            grew(-size(removed));
         }
-        grew(-size(removed));
-        if (id.compareTo(maxDeleted) > 0) {
-            maxDeleted = id;
-        }
-        return true;
+        return removed != null;
     }
 
-    /** Removes the oldest. */
+    /** Trims the oldest entry, which leaves no gap. */
     public void removeFirst() {
-        StreamId first = entries.firstKey();
-        remove(first);
+        drop(entries.firstKey());
     }
 
     /** All of them; for reading only. */
@@ -112,25 +115,28 @@ public final class Stream extends Collection {
         maxDeleted = newMaxDeleted == null ? maxDeleted : newMaxDeleted;
     }
 
-    /** The entries-read count of a group at this ID; -1 if deletions make it unknown. */
+    /** Whether an entry at or after this ID has been deleted from the middle. */
+    public boolean hasGapFrom(StreamId place) {
+        return !entries.isEmpty() && maxDeleted.compareTo(entries.firstKey()) >= 0 && maxDeleted.compareTo(place) >= 0;
+    }
+
+    /** The entries-read count of a group at this ID; {@link StreamGroup#UNKNOWN} if it cannot be derived. */
     public long readUpTo(StreamId place) {
-        if (added == 0) {
-            return 0;
-        }
-        if (entries.isEmpty()) {
-            return place.compareTo(last) >= 0 ? added : -1;
-        }
-        if (place.compareTo(last) >= 0) {
+        int toLast = place.compareTo(last);
+        if (added == 0 || toLast == 0 || (entries.isEmpty() && toLast < 0)) {
             return added;
         }
-        StreamId first = entries.firstKey();
-        boolean gaps = maxDeleted.compareTo(first) >= 0 && !maxDeleted.equals(StreamId.MIN);
-        if (gaps) {
-            return -1;
+        if (toLast > 0 || hasGapFrom(StreamId.MIN) || place.compareTo(entries.firstKey()) > 0) {
+            return StreamGroup.UNKNOWN;
         }
-        if (place.compareTo(first) < 0) {
-            return added - entries.size();
-        }
-        return place.equals(first) ? added - entries.size() + 1 : -1;
+        return added - entries.size() + (place.equals(entries.firstKey()) ? 1 : 0);
+    }
+
+    /** The number of entries that the group has not read; null if it cannot be derived. */
+    public @Nullable Long lag(StreamGroup group) {
+        long read = added == 0 || group.read() == StreamGroup.UNKNOWN || hasGapFrom(group.last())
+                ? readUpTo(group.last())
+                : group.read();
+        return read == StreamGroup.UNKNOWN ? null : Long.valueOf(added - read);
     }
 }

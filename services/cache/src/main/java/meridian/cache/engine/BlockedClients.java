@@ -10,6 +10,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import meridian.cache.data.ByteList;
+import meridian.cache.data.Collection;
+import meridian.cache.data.Keyspace;
+import meridian.cache.data.SortedSet;
+import meridian.cache.data.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Blocked clients, waiting for keys and served in FIFO order. */
@@ -26,6 +31,10 @@ final class BlockedClients {
         Watched(int database, byte[] key) {
             this.database = database;
             this.key = key;
+        }
+
+        int database() {
+            return database;
         }
 
         byte[] key() {
@@ -76,6 +85,17 @@ final class BlockedClients {
 
         byte[][] args() {
             return args;
+        }
+
+        /** A client ignores a value of another type. A group's consumer is also told that its stream is gone. */
+        boolean mayProceed(Database database, byte[] key) {
+            long address = database.peek(key);
+            Collection value = address == Keyspace.NONE ? null : database.keys().collection(address);
+            return switch (command.group()) {
+                case LIST -> value instanceof ByteList;
+                case SORTED_SET -> value instanceof SortedSet;
+                default -> value instanceof Stream || command.is(Command.Flag.WRITE);
+            };
         }
 
         private long bytes() {
@@ -149,6 +169,10 @@ final class BlockedClients {
                 ready.add(changed);
             }
         }
+    }
+
+    void signalAll() {
+        ready.addAll(byKey.keySet());
     }
 
     @Nullable

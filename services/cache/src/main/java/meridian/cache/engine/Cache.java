@@ -14,7 +14,9 @@ import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.base.Clock;
+import meridian.base.Machine;
 import meridian.base.Randomness;
+import meridian.base.Ticker;
 import meridian.cache.data.UndoLog;
 import meridian.cache.engine.BlockedClients.Waiter;
 import meridian.cache.engine.BlockedClients.Watched;
@@ -27,6 +29,8 @@ public final class Cache {
 
     private static final byte[] REMOVE = "del".getBytes(StandardCharsets.US_ASCII);
     private static final int SECOND = 1000;
+    /** Execution times are only reported, so they are real ones in simulations too. */
+    private static final Ticker STOPWATCH = Machine.ticker();
 
     private final CommandTable commands;
     private final Command remove;
@@ -45,6 +49,8 @@ public final class Cache {
     private final Reclaimer reclaimer = new Reclaimer(this);
     private final CacheStats counts = new CacheStats();
 
+    private final SlowLog slowLog = new SlowLog();
+    private final Monitors monitors;
     private final long begin;
     private final Client repeater;
     private long now;
@@ -65,6 +71,7 @@ public final class Cache {
         this.settings = settings;
         this.notifications = new KeyspaceNotifications(settings, topics);
         this.rules = rules;
+        this.monitors = new Monitors(outbox, rules);
         this.clock = clock;
         this.randomness = randomness;
         this.databases = IntStream.range(0, DATABASES)
@@ -143,6 +150,14 @@ public final class Cache {
         return counts;
     }
 
+    public SlowLog slowLog() {
+        return slowLog;
+    }
+
+    Monitors monitors() {
+        return monitors;
+    }
+
     void used(byte[] key) {
         reclaimer.used(key);
     }
@@ -210,6 +225,7 @@ public final class Cache {
         unwatch(client);
         topics.forget(client);
         nearCaches.stop(client);
+        monitors.remove(client);
         outbox.forget(client);
     }
 
@@ -254,6 +270,17 @@ public final class Cache {
 
     /** Runs what the client has sent, and writes the reply. */
     public void run(Client client, byte[][] args) {
+        client.beginCommand();
+        dispatch(client, args);
+        if (isWaiting(client)) {
+            client.endReply();
+        } else {
+            client.endCommand();
+        }
+        serveWaiting();
+    }
+
+    private void dispatch(Client client, byte[][] args) {
         counts.commands++;
         outbox.add(client);
         Command command = commands.find(args[0]);
@@ -264,6 +291,9 @@ public final class Cache {
         }
         if (problem.isPresent()) {
             client.reply().error(problem.get());
+            if (command != null) {
+                counts.of(command).rejected++;
+            }
             if (client.queued() != null) {
                 client.corrupt();
             }
@@ -285,11 +315,8 @@ public final class Cache {
         }
         if (!external.take(this, client, command, args)) {
             int length = client.reply().length();
-            client.beginReply();
             run(client, command, args, client.reply(), Call.Frame.OWN);
             client.reply().refuseOverflow(length);
-            client.endReply();
-            serveWaiting();
         }
     }
 
@@ -313,7 +340,7 @@ public final class Cache {
                 throw new CommandError("OOM command not allowed when used memory > 'maxmemory'.");
             }
             Call call = new Call(this, client, command, args, reply, frame);
-            command.handler().accept(call);
+            execute(call, command, frame);
             if (writes && frame != Call.Frame.REPEAT && reply.isGoodSince(length)) {
                 call.replicate();
                 if (frame.isClients()) {
@@ -330,12 +357,31 @@ public final class Cache {
             }
         } catch (CommandError e) {
             reply.cutBack(length);
-            // A client blocked on a list ignores a value of another type.
-            if (frame != Call.Frame.AGAIN || !CommandError.WRONG_TYPE.equals(e.getMessage())) {
-                reply.error(String.valueOf(e.getMessage()));
-            }
+            reply.error(String.valueOf(e.getMessage()));
         } finally {
             acting = before;
+        }
+    }
+
+    /** Clients' commands are monitored and timed. A blocked one counts once. */
+    private void execute(Call call, Command command, Call.Frame frame) {
+        if (!frame.isClients() || frame == Call.Frame.AGAIN) {
+            command.handler().accept(call);
+            return;
+        }
+        monitors.feed(call, command, frame == Call.Frame.SCRIPT);
+        CacheStats.OfCommand stats = counts.of(command);
+        long start = STOPWATCH.nanos();
+        try {
+            command.handler().accept(call);
+        } catch (CommandError e) {
+            stats.failed++;
+            throw e;
+        } finally {
+            long nanos = STOPWATCH.nanos() - start;
+            stats.calls++;
+            stats.nanos += nanos;
+            slowLog.offer(call.client(), call.args(), now, nanos / 1000);
         }
     }
 
@@ -400,7 +446,9 @@ public final class Cache {
     public void serveWaiting() {
         for (Watched key = waiting.nextReady(); key != null; key = waiting.nextReady()) {
             for (Waiter waiter : waiting.waitingFor(key)) {
-                tryAgain(waiter);
+                if (waiter.mayProceed(database(key.database()), key.key())) {
+                    tryAgain(waiter);
+                }
             }
         }
     }
@@ -408,15 +456,21 @@ public final class Cache {
     private void tryAgain(Waiter waiter) {
         Client client = waiter.client();
         int length = client.reply().length();
-        client.beginReply();
+        client.beginCommand();
         run(client, waiter.command(), waiter.args(), client.reply(), Call.Frame.AGAIN);
-        boolean served = client.reply().length() > length;
-        client.endReply();
-        if (served) {
+        if (client.reply().length() > length) {
             waiting.remove(client);
-            outbox.add(client);
-            client.outlet().resume();
+            resume(client);
+        } else {
+            client.endReply();
         }
+    }
+
+    /** Completes the command of a client that was blocked. */
+    private void resume(Client client) {
+        client.endCommand();
+        outbox.add(client);
+        client.outlet().resume();
     }
 
     /** Times out a waiter, if it is still blocked. */
@@ -433,13 +487,13 @@ public final class Cache {
         if (waiter == null) {
             return false;
         }
+        client.beginCommand();
         if (error == null) {
             waiter.abort(client.reply());
         } else {
             client.reply().error(error);
         }
-        outbox.add(client);
-        client.outlet().resume();
+        resume(client);
         return true;
     }
 
@@ -450,9 +504,9 @@ public final class Cache {
         return response -> {
             if (waiting.is(waiter)) {
                 waiting.remove(client);
+                client.beginCommand();
                 response.accept(client.reply());
-                outbox.add(client);
-                client.outlet().resume();
+                resume(client);
                 flush();
             }
         };
@@ -521,6 +575,7 @@ public final class Cache {
     /** Notifies all clients, since any may be affected. */
     private void changedMuch() {
         watchedKeys.touchAll();
+        waiting.signalAll();
         nearCaches.cleared();
     }
 

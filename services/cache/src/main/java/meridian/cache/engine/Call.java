@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -316,8 +317,27 @@ public final class Call {
         track(null);
     }
 
-    public boolean isTracking() {
-        return client.tracking() != null;
+    public void monitor() {
+        requireAlone();
+        cache.monitors().add(client);
+    }
+
+    private void requireAlone() {
+        if (frame != Frame.OWN) {
+            throw new CommandError("ERR Command not allowed inside a transaction");
+        }
+    }
+
+    /** Runs work that blocks on another thread, and then replies. The client's next command waits. */
+    public void offload(Supplier<Consumer<Reply>> work) {
+        requireAlone();
+        Consumer<Consumer<Reply>> resume = cache.pause(client);
+        CompletableFuture.supplyAsync(work, Thread::startVirtualThread)
+                .exceptionally(failure -> response -> response.error(
+                        failure.getCause() instanceof CommandError error
+                                ? String.valueOf(error.getMessage())
+                                : "ERR " + failure.getMessage()))
+                .thenAccept(result -> client.outlet().later(0, () -> resume.accept(result)));
     }
 
     /** Resets the connection state. */
@@ -326,6 +346,8 @@ public final class Call {
         cache.unwatch(client);
         cache.topics().forget(client);
         untrack();
+        cache.monitors().remove(client);
+        client.setReplyMode(ReplyMode.ON);
         client.use(cache.database(0));
         client.setName("");
         client.setCaller(Caller.ANONYMOUS);

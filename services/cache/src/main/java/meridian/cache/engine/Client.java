@@ -46,6 +46,8 @@ public final class Client {
     private boolean closing;
     private boolean unsent;
     private boolean replying;
+    private int replyStart;
+    private ReplyMode replyMode = ReplyMode.ON;
     private @Nullable Boolean keeps;
 
     private final Map<Bytes, Long> watchedRevisions = new HashMap<>();
@@ -86,7 +88,7 @@ public final class Client {
      * @param redirect the id of the client that gets invalidations, or 0
      * @param broadcast for all keys with the prefixes, not only those that it has read
      */
-    record Tracking(
+    public record Tracking(
             long redirect, boolean broadcast, List<byte[]> prefixes, boolean optIn, boolean optOut, boolean noLoop) {
         /** @param reported the CLIENT CACHING choice for its next command */
         boolean covers(@Nullable Boolean reported) {
@@ -117,8 +119,26 @@ public final class Client {
     }
 
     /** Until {@link #endReply} messages are held back: within a reply they would pass for a part of it. */
-    void beginReply() {
+    void beginCommand() {
         replying = true;
+        replyStart = reply.length();
+    }
+
+    /** Discards the reply if {@code CLIENT REPLY} has turned it off. */
+    void endCommand() {
+        if (replyMode != ReplyMode.ON) {
+            reply.cutBack(Math.min(replyStart, reply.length()));
+            replyMode = replyMode.afterCommand();
+        }
+        endReply();
+    }
+
+    public ReplyMode replyMode() {
+        return replyMode;
+    }
+
+    public void setReplyMode(ReplyMode next) {
+        replyMode = next;
     }
 
     void endReply() {
@@ -286,8 +306,7 @@ public final class Client {
         watchBroken = broken;
     }
 
-    @Nullable
-    Tracking tracking() {
+    public @Nullable Tracking tracking() {
         return tracking;
     }
 
@@ -341,7 +360,11 @@ public final class Client {
                 + topics(PubSub.Kind.CHANNEL).size() + " psub="
                 + topics(PubSub.Kind.PATTERN).size()
                 + " ssub=" + topics(PubSub.Kind.SHARD).size() + " multi="
-                + (queued == null ? -1 : queued.size()) + " watch=" + watched.size() + " cmd="
+                + (queued == null ? -1 : queued.size()) + " watch=" + watched.size()
+                // The session's buffers are not known here, but clients require these fields.
+                + " qbuf=0 qbuf-free=0 argv-mem=0 multi-mem=" + queuedBytes + " obl=" + reply.length()
+                + " oll=0 omem=0 tot-mem=" + heldBytes()
+                + " events=r redir=" + (tracking == null ? -1 : tracking.redirect()) + " cmd="
                 + (lastCommand.isEmpty() ? "NULL" : lastCommand) + " user=" + (user().isEmpty() ? "default" : user())
                 + " resp=" + (third ? 3 : 2) + " lib-name=" + library + " lib-ver=" + libraryVersion;
     }

@@ -119,6 +119,13 @@ final class ClientTracking {
     /** @param key null for all keys */
     private void push(Client client, Tracking tracking, byte @Nullable [] key) {
         Client to = tracking.redirect() == 0 ? client : cache.client(tracking.redirect());
+        if (to == null && client.isResp3()) {
+            outbox.push(client, 0, reply -> {
+                reply.push(2);
+                reply.bulk("tracking-redir-broken");
+                reply.number(tracking.redirect());
+            });
+        }
         // A RESP2 client that has not subscribed would take the message for the reply to its next command.
         if (to != null && to.user().equals(client.user()) && (to.isResp3() || (to != client && to.isSubscribed()))) {
             outbox.push(to, key == null ? 0 : key.length, reply -> write(reply, key));

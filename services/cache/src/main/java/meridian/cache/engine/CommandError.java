@@ -1,5 +1,7 @@
 package meridian.cache.engine;
 
+import java.util.Locale;
+
 /** A command error in Redis' wording. It has no stack trace, since a client can cause many. */
 public final class CommandError extends RuntimeException {
     public static final String SYNTAX = "ERR syntax error";
@@ -17,5 +19,10 @@ public final class CommandError extends RuntimeException {
 
     public static CommandError syntax() {
         return new CommandError(SYNTAX);
+    }
+
+    public static CommandError unknownSubcommand(Call call) {
+        return new CommandError("ERR unknown subcommand '" + call.text(1) + "'. Try "
+                + call.text(0).toUpperCase(Locale.ROOT) + " HELP.");
     }
 }

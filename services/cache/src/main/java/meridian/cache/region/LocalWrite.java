@@ -34,6 +34,8 @@ final class LocalWrite {
             "hexpireat",
             "hpexpireat",
             "hpersist",
+            "hsetex",
+            "hgetex",
             "sadd",
             "srem",
             "smove",

@@ -68,7 +68,7 @@ final class BaseLibrary {
     private static Varargs protectedCall(Varargs arguments) {
         try {
             return LuaValue.varargsOf(
-                    LuaValue.TRUE, Limits.current().call(arguments.checkvalue(1), arguments.subargs(2)));
+                    LuaValue.TRUE, Limits.current().nestedCall(arguments.checkvalue(1), arguments.subargs(2)));
         } catch (LuaError e) {
             // As in Redis 7, the error of a command is returned as a string.
             LuaValue value = valueOf(e);
@@ -80,7 +80,7 @@ final class BaseLibrary {
     private static Varargs callWithHandler(Varargs arguments) {
         LuaValue handler = arguments.checkvalue(2);
         try {
-            return LuaValue.varargsOf(LuaValue.TRUE, Limits.current().call(arguments.arg1(), LuaValue.NONE));
+            return LuaValue.varargsOf(LuaValue.TRUE, Limits.current().nestedCall(arguments.arg1(), LuaValue.NONE));
         } catch (LuaError e) {
             return LuaValue.varargsOf(LuaValue.FALSE, handler.call(valueOf(e)));
         }

@@ -164,7 +164,7 @@ final class Limits extends DebugLib {
     }
 
     /** For a library function that calls another function, which may be the same one again. */
-    Varargs call(LuaValue function, Varargs arguments) {
+    Varargs nestedCall(LuaValue function, Varargs arguments) {
         push(new Frame(null, LuaValue.NOVALS));
         try {
             return function.invoke(arguments);

@@ -8,6 +8,7 @@ import meridian.cache.engine.Call;
 import meridian.cache.engine.Command;
 import meridian.cache.engine.Reply;
 import org.jspecify.annotations.Nullable;
+import org.luaj.vm2.LuaError;
 import org.luaj.vm2.LuaTable;
 import org.luaj.vm2.LuaValue;
 import org.luaj.vm2.Varargs;
@@ -20,15 +21,32 @@ final class RedisLibrary {
     private final Call call;
     private final boolean readOnly;
     private boolean resp3;
+    private @Nullable Registrations loading;
 
     RedisLibrary(Call call, boolean readOnly) {
         this.call = call;
         this.readOnly = readOnly;
     }
 
-    /** Whether the script has selected RESP3. */
-    boolean isResp3() {
-        return resp3;
+    /** Writes a script's result in the protocol version that the script has selected. */
+    void reply(LuaValue result) {
+        new Conversion(call.reply(), resp3).write(result, 0);
+    }
+
+    /** Runs the source of a function library. */
+    Registrations load(LuaValue source) {
+        Registrations registered = new Registrations();
+        loading = registered;
+        source.call();
+        loading = null;
+        return registered;
+    }
+
+    private Varargs register(Varargs arguments) {
+        if (loading == null) {
+            throw new LuaError("redis.register_function can only be called on FUNCTION LOAD command");
+        }
+        return loading.register(arguments);
     }
 
     void serve(Runnable script) {
@@ -46,6 +64,7 @@ final class RedisLibrary {
                                 LuaValue.valueOf(Scripts.digest(Conversion.bytes(Library.string(arguments.arg1())))))
                 .define("error_reply", arguments -> errorReply(arguments.checkjstring(1)))
                 .define("status_reply", arguments -> Conversion.table("ok", arguments.checkstring(1)))
+                .define("register_function", arguments -> CURRENT.get().register(arguments))
                 .define("log", _ -> LuaValue.NONE)
                 .define("replicate_commands", _ -> LuaValue.TRUE)
                 .table();
@@ -76,6 +95,9 @@ final class RedisLibrary {
     }
 
     private LuaValue run(Varargs arguments) {
+        if (loading != null) {
+            throw new LuaError("Commands cannot be called while a library is loaded");
+        }
         if (arguments.narg() == 0) {
             return errorReply("Please specify at least one argument for this redis lib call");
         }

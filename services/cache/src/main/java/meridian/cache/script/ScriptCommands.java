@@ -14,9 +14,28 @@ public final class ScriptCommands {
     private ScriptCommands() {}
 
     /** They share one script cache. */
-    public static List<Command> all() {
+    public static List<Command> all(LibraryStore libraries) {
         Scripts scripts = new Scripts();
+        FunctionCommands functions = new FunctionCommands(scripts, libraries);
         return List.of(
+                run(
+                        "fcall",
+                        "Runs a function.",
+                        Set.of(Flag.NOSCRIPT, Flag.WRITE),
+                        call -> functions.call(call, false)),
+                run(
+                        "fcall_ro",
+                        "Runs a read-only function.",
+                        Set.of(Flag.NOSCRIPT),
+                        call -> functions.call(call, true)),
+                new Command(
+                        "function",
+                        Command.Group.SCRIPTING,
+                        -2,
+                        Keys.NONE,
+                        Set.of(Flag.NOSCRIPT),
+                        "Manages function libraries.",
+                        functions::manage),
                 run(
                         "eval",
                         "Runs a script.",
@@ -66,7 +85,7 @@ public final class ScriptCommands {
             }
             // A script that runs too long is aborted automatically, and no client is served while one runs.
             case "kill" -> throw new CommandError("NOTBUSY No scripts in execution right now.");
-            default -> throw new CommandError("ERR unknown subcommand '" + call.text(1) + "'. Try SCRIPT HELP.");
+            default -> throw CommandError.unknownSubcommand(call);
         }
     }
 }

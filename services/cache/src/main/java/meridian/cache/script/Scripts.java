@@ -5,11 +5,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.cache.data.UndoLog;
@@ -34,7 +38,7 @@ final class Scripts {
     private static final String CHUNK = "@user_script";
     private static final Pattern LINE = Pattern.compile("^@user_script:(\\d+) ");
     private static final Pattern SHEBANG = Pattern.compile("#!lua(?: +flags=(\\S*))? *\r?");
-    private static final Set<String> FLAGS =
+    static final Set<String> FLAGS =
             Set.of("", "no-writes", "allow-oom", "allow-stale", "no-cluster", "allow-cross-slot-keys");
     private static final int KEPT_MAX = 10_000;
 
@@ -58,7 +62,11 @@ final class Scripts {
     private static final LuaTable LIBRARIES = libraries();
 
     private final SequencedMap<String, Compiled> known = new LinkedHashMap<>();
+    /** By digest. They are not evicted like scripts, but compiled again when they have been dropped. */
+    private final Map<String, Prototype> libraries = new HashMap<>();
+
     private int keptBytes;
+    private int libraryBytes;
 
     private record Compiled(Prototype code, boolean readOnly, int sourceBytes) {}
 
@@ -109,9 +117,7 @@ final class Scripts {
         String digest = digest(source);
         if (!known.containsKey(digest)) {
             int header = headerLength(source);
-            boolean readOnly = header > 0
-                    && flags(new String(source, 0, header, StandardCharsets.ISO_8859_1))
-                            .contains("no-writes");
+            boolean readOnly = header > 0 && flags(header(source)).contains("no-writes");
             try {
                 known.put(digest, new Compiled(compile(source, header, CHUNK), readOnly, source.length));
             } catch (LuaError e) {
@@ -134,6 +140,10 @@ final class Scripts {
             }
         }
         return length;
+    }
+
+    static String header(byte[] source) {
+        return new String(source, 0, headerLength(source), StandardCharsets.ISO_8859_1);
     }
 
     private static List<String> flags(String header) {
@@ -163,28 +173,81 @@ final class Scripts {
         if (script == null) {
             throw new CommandError("NOSCRIPT No matching script. Please use EVAL.");
         }
+        int firstArg = firstArg(call);
+        execute(call, digest, new RedisLibrary(call, readOnly || script.readOnly), (environment, redis) -> {
+            environment.rawset("KEYS", list(call, 3, firstArg));
+            environment.rawset("ARGV", list(call, firstArg, call.count()));
+            redis.reply(new LuaClosure(script.code, environment).call());
+        });
+    }
+
+    /** The library's source runs again for each call, so that no value outlives it. */
+    void runFunction(Call call, byte[] source, String digest, FunctionLibrary.Function function) {
+        int firstArg = firstArg(call);
+        Prototype code = library(source, digest);
+        execute(call, function.name(), new RedisLibrary(call, function.isReadOnly()), (environment, redis) -> {
+            LuaValue callback = redis.load(new LuaClosure(code, environment)).callback(function.name());
+            redis.reply(callback.call(list(call, 3, firstArg), list(call, firstArg, call.count())));
+        });
+    }
+
+    /** Runs a library's source, which cannot call commands. */
+    List<FunctionLibrary.Function> functionsOf(Call call, byte[] source) {
+        Prototype code = library(source, digest(source));
+        List<FunctionLibrary.Function> functions = new ArrayList<>();
+        execute(call, "load", new RedisLibrary(call, true), (environment, redis) -> {
+            try {
+                functions.addAll(redis.load(new LuaClosure(code, environment)).functions());
+            } catch (LuaError e) {
+                throw new CommandError(
+                        "ERR Error registering functions: " + Conversion.oneLine(String.valueOf(e.getMessage())));
+            }
+        });
+        return functions;
+    }
+
+    private Prototype library(byte[] source, String digest) {
+        Prototype code = libraries.get(digest);
+        if (code == null) {
+            try {
+                code = compile(source, headerLength(source), CHUNK);
+            } catch (LuaError e) {
+                throw new CommandError("ERR Error compiling function: " + e.getMessage());
+            }
+            libraryBytes += source.length;
+            if (libraryBytes > KEPT_BYTES_MAX) {
+                libraries.clear();
+                libraryBytes = source.length;
+            }
+            libraries.put(digest, code);
+        }
+        return code;
+    }
+
+    /** @param name of the script or function, for errors */
+    private static void execute(Call call, String name, RedisLibrary redis, BiConsumer<Globals, RedisLibrary> body) {
         Limits limits = new Limits();
-        LuaClosure main = new LuaClosure(script.code, environment(call, limits));
-        RedisLibrary redis = new RedisLibrary(call, readOnly || script.readOnly);
+        // LuaJ calls the limits only for functions whose environment is a Globals.
+        Globals environment = new Globals();
+        environment.debuglib = limits;
+        environment.setmetatable(Protection.METATABLE);
         try {
             UndoLog.atomically(() -> limits.enforce(() -> redis.serve(() -> {
                 try {
-                    LuaValue result = main.call();
-                    new Conversion(call.reply(), redis.isResp3()).write(result, 0);
+                    body.accept(environment, redis);
                 } catch (LuaError e) {
-                    call.reply().error(message(e, digest));
+                    call.reply().error(message(e, name));
                 }
             })));
         } catch (Limits.Exceeded e) {
-            throw new CommandError("ERR " + e.getMessage() + "; its writes were rolled back. script: " + digest);
+            throw new CommandError("ERR " + e.getMessage() + "; its writes were rolled back. script: " + name);
         } catch (StackOverflowError _) {
-            throw new CommandError(
-                    "ERR Script aborted: stack overflow; its writes were rolled back. script: " + digest);
+            throw new CommandError("ERR Script aborted: stack overflow; its writes were rolled back. script: " + name);
         }
     }
 
-    /** LuaJ calls the limits only for functions whose environment is a {@link Globals}. */
-    private static Globals environment(Call call, Limits limits) {
+    /** The position of the first argument after the keys. */
+    private static int firstArg(Call call) {
         long keys = call.number(2);
         if (keys < 0) {
             throw new CommandError("ERR Number of keys can't be negative");
@@ -192,12 +255,7 @@ final class Scripts {
         if (keys > call.count() - 3) {
             throw new CommandError("ERR Number of keys can't be greater than number of args");
         }
-        Globals environment = new Globals();
-        environment.debuglib = limits;
-        environment.rawset("KEYS", list(call, 3, 3 + (int) keys));
-        environment.rawset("ARGV", list(call, 3 + (int) keys, call.count()));
-        environment.setmetatable(Protection.METATABLE);
-        return environment;
+        return 3 + (int) keys;
     }
 
     private static LuaTable list(Call call, int from, int to) {

@@ -23,6 +23,7 @@ public record GuardConfig(
         String realm,
         Optional<BasicConfig> basic,
         Optional<JwtConfig> jwt,
+        Optional<TokenConfig> tokens,
         Optional<CorsConfig> cors,
         boolean securityHeaders,
         boolean override) {
@@ -32,6 +33,9 @@ public record GuardConfig(
         if (!QUOTABLE.matcher(realm).matches()) {
             throw new IllegalArgumentException(
                     "realm '" + realm + "' is not valid in a header: use plain letters, and no quotes");
+        }
+        if (jwt.isPresent() && tokens.isPresent()) {
+            throw new IllegalArgumentException("jwt and tokens both use bearer tokens: keep one of them");
         }
         allow = List.copyOf(allow);
         allowHeaders = List.copyOf(allowHeaders);
@@ -50,6 +54,10 @@ public record GuardConfig(
                 fields.value("realm", Kinds.TEXT, "Meridian", "The realm that browsers show in the password prompt."),
                 fields.optionalGroup("basic", BasicConfig::read, "HTTP basic authentication."),
                 fields.optionalGroup("jwt", JwtConfig::read, "Authentication by JWT."),
+                fields.optionalGroup(
+                        "tokens",
+                        TokenConfig::read,
+                        "Authentication by the cluster's API tokens; only in a node's gateway."),
                 fields.optionalGroup("cors", CorsConfig::read, "Cross-origin resource sharing (CORS)."),
                 fields.value(
                         "security-headers",

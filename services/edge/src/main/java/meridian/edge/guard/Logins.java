@@ -31,6 +31,13 @@ final class Logins implements Check, AutoCloseable {
 
     static Optional<Logins> of(String name, GuardConfig config, Ports ports) {
         List<Login> logins = new ArrayList<>();
+        config.tokens()
+                .ifPresent(tokens -> logins.add(new TokenLogin(
+                        config.realm(),
+                        tokens,
+                        ports.users()
+                                .orElseThrow(() -> new IllegalArgumentException(
+                                        "guard.tokens needs the cluster's users: run the gateway in a node")))));
         config.basic().ifPresent(basic -> logins.add(new Basic(name, config.realm(), basic, ports)));
         config.jwt().ifPresent(jwt -> logins.add(new Jwt(config.realm(), jwt, ports)));
         return logins.isEmpty() ? Optional.empty() : Optional.of(new Logins(List.copyOf(logins)));

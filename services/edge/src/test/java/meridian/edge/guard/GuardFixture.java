@@ -24,7 +24,7 @@ final class GuardFixture {
 
     GuardFixture() {
         SeededRandomness randomness = new SeededRandomness(2);
-        ports = new Ports(clock, ticker, randomness, disk, new LocalQuotas(ticker, randomness));
+        ports = new Ports(clock, ticker, randomness, disk, new LocalQuotas(ticker, randomness), Optional.empty());
     }
 
     void write(String file, String content) {

@@ -135,6 +135,7 @@ class ChangeTest {
                         Map.of(Discovery.By.STORE, slow),
                         new Metrics(ports.ticker()),
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()));
         gateway.apply(Gateways.config("""
                 listeners: {%s}

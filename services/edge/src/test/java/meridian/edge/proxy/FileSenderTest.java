@@ -54,7 +54,7 @@ class FileSenderTest {
             client.send("HEAD /digits HTTP/1.1\nHost: a\n\n");
             assertThat(client.hearHead()).startsWith("HTTP/1.1 200 ").containsIgnoringCase("\ncontent-length: 10\n");
             client.send("HEAD /missing HTTP/1.1\nHost: a\n\n");
-            assertThat(client.hearHead()).startsWith("HTTP/1.1 404 ").containsIgnoringCase("\ncontent-length: 42\n");
+            assertThat(client.hearHead()).startsWith("HTTP/1.1 404 ").containsIgnoringCase("\ncontent-length: 16\n");
         }
     }
 

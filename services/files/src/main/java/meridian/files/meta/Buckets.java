@@ -10,6 +10,10 @@ import meridian.s3.S3Error;
 /** Creates, finds and deletes buckets. */
 public record Buckets(MetaStore meta) {
     private static final Pattern NAME = Pattern.compile("[a-z0-9][a-z0-9.-]{1,61}[a-z0-9]");
+    /** Not valid as a host name, an IP address, or reserved by S3. */
+    private static final Pattern FORBIDDEN =
+            Pattern.compile(".*(\\.\\.|\\.-|-\\.).*|\\d+(\\.\\d+){3}|(xn--|sthree-).*|.*(-s3alias|--ol-s3)");
+
     private static final int BUCKETS_MAX = 1000;
 
     public List<Bucket> all() {
@@ -36,6 +40,9 @@ public record Buckets(MetaStore meta) {
         S3Error.InvalidBucketName.unless(
                 NAME.matcher(bucket.name()).matches(),
                 "A bucket name has 3 to 63 lowercase letters, digits, dots and dashes.");
+        S3Error.InvalidBucketName.unless(
+                !FORBIDDEN.matcher(bucket.name()).matches(),
+                "A bucket name must be a valid host name, and neither an IP address nor reserved by S3.");
         S3Error.TooManyBuckets.unless(all().size() < BUCKETS_MAX, "At most 1000 buckets are allowed.");
         meta.update(txn -> {
             S3Error.BucketAlreadyOwnedByYou.unless(

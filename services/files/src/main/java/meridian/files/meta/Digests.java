@@ -29,4 +29,9 @@ public record Digests(String etag, String algorithm, String checksum) {
     public String element() {
         return "Checksum" + algorithm;
     }
+
+    /** {@code COMPOSITE} or {@code FULL_OBJECT}; empty without a checksum. */
+    public String checksumType() {
+        return algorithm.isEmpty() ? "" : checksum.contains("-") ? "COMPOSITE" : "FULL_OBJECT";
+    }
 }

@@ -1,6 +1,7 @@
 package meridian.files.meta;
 
 import java.util.Map;
+import java.util.TreeMap;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 
@@ -14,5 +15,13 @@ public record ObjectMetadata(Map<String, String> headers, Map<String, String> ta
 
     static ObjectMetadata read(ByteReader in) {
         return new ObjectMetadata(RowFormat.map(in), RowFormat.map(in));
+    }
+
+    /** @param value empty to remove the header */
+    public ObjectMetadata withHeader(String name, String value) {
+        Map<String, String> next = new TreeMap<>(headers);
+        next.put(name, value);
+        next.remove(name, "");
+        return new ObjectMetadata(next, tags);
     }
 }

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import meridian.base.Bytes;
 import meridian.base.Environment;
 import meridian.base.Timestamp;
@@ -172,13 +173,14 @@ public record ObjectStore(MetaStore meta, Blobs blobs, WriterEpochs epochs, Envi
     }
 
     public void tag(ObjectName name, String id, Map<String, String> tags) {
+        relabel(name, id, labels -> new ObjectMetadata(labels.headers(), tags));
+    }
+
+    public void relabel(ObjectName name, String id, UnaryOperator<ObjectMetadata> change) {
         meta.update(txn -> {
             KeyValue row = txn.unchanged(row(name, id));
             ObjectVersion version = ObjectVersion.of(row);
-            txn.put(
-                    row.key(),
-                    version.with(new ObjectMetadata(version.labels().headers(), tags))
-                            .encode());
+            txn.put(row.key(), version.with(change.apply(version.labels())).encode());
         });
     }
 

@@ -2,7 +2,10 @@ package meridian.files.s3;
 
 import java.io.IOException;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import meridian.access.Permission;
 import meridian.files.meta.Bucket;
 import meridian.files.meta.ObjectStore;
@@ -12,14 +15,27 @@ import meridian.s3.Xml;
 
 /** Bucket operations. */
 record BucketApi(ObjectStore objects, S3Access access) {
+    private static final int PAGE_MAX = 10_000;
+
     void list(S3Request request) throws IOException {
+        int most = request.number("max-buckets", PAGE_MAX, PAGE_MAX);
+        S3Error.InvalidArgument.unless(most > 0, "max-buckets must be at least 1.");
+        String region = request.parameter("bucket-region");
+        List<Bucket> visible = objects.buckets().all().stream()
+                .filter(bucket -> bucket.name().startsWith(request.parameter("prefix"))
+                        && bucket.name().compareTo(request.parameter("continuation-token")) > 0
+                        && (region.isEmpty()
+                                || bucket.home().isEmpty()
+                                || bucket.home().equals(region))
+                        && access.mayAll(
+                                request.signed.caller(), Permission.Action.READ, new ObjectName(bucket.name(), "")))
+                .sorted(Comparator.comparing(Bucket::name))
+                .toList();
         Xml result = Xml.result("ListAllMyBucketsResult").addUser("Owner", request.user());
         Xml list = result.child("Buckets");
-        for (Bucket bucket : objects.buckets().all()) {
-            if (bucket.name().startsWith(request.parameter("prefix"))
-                    && access.mayAll(
-                            request.signed.caller(), Permission.Action.READ, new ObjectName(bucket.name(), ""))) {
-                list.child("Bucket")
+        visible.stream()
+                .limit(most)
+                .forEach(bucket -> list.child("Bucket")
                         .add("Name", bucket.name())
                         .add("CreationDate", Instant.ofEpochMilli(bucket.createdMillis()))
                         .addUnlessEmpty("BucketRegion", bucket.home())
@@ -27,10 +43,18 @@ record BucketApi(ObjectStore objects, S3Access access) {
                                 "Survives",
                                 objects.blobs().placement(bucket.home()).survives())
                         .add("Objects", bucket.usage().objects())
-                        .add("Bytes", bucket.usage().bytes());
-            }
-        }
-        request.respond(result);
+                        .add("Bytes", bucket.usage().bytes()));
+        request.respond(result.addUnlessEmpty(
+                        "ContinuationToken",
+                        visible.size() > most ? visible.get(most - 1).name() : "")
+                .addUnlessEmpty("Prefix", request.parameter("prefix")));
+    }
+
+    /** An owner's id is the name of the user who created the bucket. */
+    static void requireOwner(Bucket bucket, Optional<String> expected) {
+        S3Error.AccessDenied.unless(
+                expected.map(bucket.owner()::equals).orElse(true),
+                "The bucket has another owner than the expected one.");
     }
 
     /** Some clients try this before each upload, so a caller without permission still learns that the bucket exists. */
@@ -51,7 +75,9 @@ record BucketApi(ObjectStore objects, S3Access access) {
                         request.user(),
                         access.clock().unixMillis(),
                         isRegion ? requested : "",
-                        Map.of(),
+                        AclApi.isPublic(request.header(AclApi.HEADER).orElse(""))
+                                ? Map.of(AclApi.HEADER, AclApi.PUBLIC_READ)
+                                : Map.of(),
                         Bucket.Usage.NONE));
         request.response().set("Location", "/" + request.name.bucket());
         request.respond(200);
@@ -65,18 +91,5 @@ record BucketApi(ObjectStore objects, S3Access access) {
     void location(S3Request request) throws IOException {
         request.respond(Xml.result("LocationConstraint")
                 .set(objects.buckets().get(request.name.bucket()).home()));
-    }
-
-    /** Responds as S3 does with ACLs disabled. */
-    void acl(S3Request request) throws IOException {
-        String owner = objects.buckets().get(request.name.bucket()).owner();
-        Xml result = Xml.result("AccessControlPolicy").addUser("Owner", owner);
-        result.child("AccessControlList")
-                .child("Grant")
-                .addUser(
-                        "Grantee xmlns:xsi=\"http://www.w3.org/2001/XMLSchema-instance\" xsi:type=\"CanonicalUser\"",
-                        owner)
-                .add("Permission", "FULL_CONTROL");
-        request.respond(result);
     }
 }

@@ -63,10 +63,10 @@ record BucketSettings(Buckets buckets, S3Access access) {
                     case Tagging -> ObjectHeaders.tags(Xml.parse(document)).isEmpty() ? "" : document;
                     case Cors ->
                         Xml.parse(document).only("CORSRule").all("CORSRule").isEmpty() ? "" : document;
-                    case Lifecycle -> LifecycleRule.parse(document).isEmpty() ? "" : document;
+                    case Lifecycle -> LifecycleRule.validate(document);
                     case Policy ->
-                        PublicRead.patterns(request.name.bucket(), document).isEmpty() ? "" : document;
-                    case Website -> PublicRead.index(document).isEmpty() ? "" : document;
+                        BucketPolicy.parse(request.name.bucket(), document).isEmpty() ? "" : document;
+                    case Website -> Website.index(document).isEmpty() ? "" : document;
                     case Notification -> notification(request.signed.caller(), document);
                 };
         buckets.change(request.name.bucket(), bucket -> bucket.with(setting.word(), text));

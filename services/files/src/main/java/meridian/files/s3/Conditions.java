@@ -1,6 +1,7 @@
 package meridian.files.s3;
 
 import io.netty.handler.codec.DateFormatter;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.Stream;
 import meridian.files.meta.ObjectStore;
@@ -26,6 +27,30 @@ final class Conditions {
                             && noneMatch.filter(tags -> matches(tags, version)).isEmpty(),
                     FAILED));
         };
+    }
+
+    /** Deleting a key that does not exist succeeds, whatever its size and time should be. */
+    static ObjectStore.Precondition ofDelete(
+            ObjectStore.Precondition tags, Optional<String> size, Optional<String> modified) {
+        return there -> {
+            tags.check(there);
+            there.filter(version -> !version.isMarker()).ifPresent(version -> {
+                S3Error.PreconditionFailed.unless(
+                        size.map(text -> S3Request.number(text) == version.size())
+                                .orElse(true),
+                        FAILED);
+                requireTime(modified, version.modified());
+            });
+        };
+    }
+
+    /** @param expected an HTTP date or an ISO 8601 time, compared in whole seconds */
+    static void requireTime(Optional<String> expected, Instant actual) {
+        expected.map(text -> Optional.ofNullable(DateFormatter.parseHttpDate(text))
+                        .map(date -> date.toInstant())
+                        .orElseGet(() -> Instant.parse(text)))
+                .ifPresent(time ->
+                        S3Error.PreconditionFailed.unless(time.getEpochSecond() == actual.getEpochSecond(), FAILED));
     }
 
     /**

@@ -18,11 +18,13 @@ record CopySource(ObjectName name, String version) {
     private static final String HEADER = "x-amz-copy-source";
 
     /** Empty unless the request is a copy. */
-    static Optional<CopySource> of(S3Request request, S3Access access) {
+    static Optional<CopySource> of(S3Request request, S3Access access, ObjectStore objects) {
         return request.header(HEADER).map(text -> {
             String[] both = text.split("\\?versionId=", 2);
             ObjectName name = ObjectName.parse(S3Request.decodePath(both[0]));
             S3Access.require(access.may(request.signed.caller(), Permission.Action.READ, name));
+            BucketApi.requireOwner(
+                    objects.buckets().get(name.bucket()), request.header("x-amz-source-expected-bucket-owner"));
             return new CopySource(name, both.length > 1 ? both[1] : "");
         });
     }

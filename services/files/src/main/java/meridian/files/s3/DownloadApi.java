@@ -26,11 +26,16 @@ record DownloadApi(ObjectStore objects) {
         ObjectStore.Opened opened = open(request);
         ObjectVersion version = opened.version();
         ObjectStore.Span span = opened.span();
+        S3Access.require(!request.needsPublicAcl || AclApi.isPublic(version));
         boolean modified = Conditions.ofRead(request, "", version);
         describe(request, opened);
         if (!modified) {
             request.respond(304);
             return;
+        }
+        addChecksum(request, opened);
+        if (request.parameter("versionId").isEmpty()) {
+            request.addExpirationHeader(objects.buckets().get(request.name.bucket()), version);
         }
         boolean partial = version.size() > 0
                 && wanted(request, version, opened.manifest()).isPresent();
@@ -43,7 +48,7 @@ record DownloadApi(ObjectStore objects) {
 
     private ObjectStore.Opened open(S3Request request) {
         ObjectName name = request.isAnonymous()
-                ? PublicRead.page(objects.buckets().get(request.name.bucket()), request)
+                ? Website.page(objects.buckets().get(request.name.bucket()), request)
                 : request.name;
         String id = request.parameter("versionId");
         try {
@@ -94,7 +99,7 @@ record DownloadApi(ObjectStore objects) {
                 .set("Accept-Ranges", "bytes")
                 .set("ETag", version.digests().quotedEtag())
                 .set("Last-Modified", HTTP_TIME.format(version.modified()));
-        version.labels().headers().forEach(request.response()::set);
+        version.labels().withHeader(AclApi.HEADER, "").headers().forEach(request.response()::set);
         ObjectHeaders.KEPT.stream()
                 .filter(name -> request.query.containsKey("response-" + name))
                 .forEach(name -> request.response().set(name, request.parameter("response-" + name)));
@@ -103,16 +108,26 @@ record DownloadApi(ObjectStore objects) {
             request.response()
                     .set("x-amz-tagging-count", version.labels().tags().size());
         }
-        boolean onePart = version.isMultipart() && request.query.containsKey("partNumber");
-        if (onePart) {
+        if (isOnePart(request, version)) {
             request.response()
                     .set("x-amz-mp-parts-count", opened.manifest().extents().size());
         }
+    }
+
+    private static boolean isOnePart(S3Request request, ObjectVersion version) {
+        return version.isMultipart() && request.query.containsKey("partNumber");
+    }
+
+    /** Only with a body: clients verify it against these headers. */
+    private static void addChecksum(S3Request request, ObjectStore.Opened opened) {
+        ObjectVersion version = opened.version();
         if (request.header("x-amz-checksum-mode").isPresent()
                 && request.header("range").isEmpty()
                 && !version.digests().algorithm().isEmpty()) {
-            request.response().set("x-amz-checksum-type", MultipartApi.checksumType(version.digests()));
-            (onePart ? opened.parts().values().stream().map(BodyPart::digests) : Stream.of(version.digests()))
+            request.response().set("x-amz-checksum-type", version.digests().checksumType());
+            (isOnePart(request, version)
+                            ? opened.parts().values().stream().map(BodyPart::digests)
+                            : Stream.of(version.digests()))
                     .forEach(request::addChecksumHeader);
         }
     }

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
@@ -32,7 +33,8 @@ import meridian.s3.Xml;
 record FormUpload(ObjectStore objects, S3Access access, Quotas quotas) {
     private static final Pattern BOUNDARY = Pattern.compile("multipart/form-data; *boundary=\"?([^\";]{1,70})");
     private static final Pattern NAMES = Pattern.compile("; name=\"([^\"]*)\"(?:; filename=\"([^\"]*)\")?");
-    private static final Set<String> UNCHECKED = Set.of("policy", "x-amz-signature", "file");
+    private static final Set<String> UNCHECKED =
+            Set.of("policy", "x-amz-signature", "awsaccesskeyid", "signature", "file");
     private static final int FIELDS_MAX = 40;
 
     void post(S3Request request) throws IOException {
@@ -42,23 +44,33 @@ record FormUpload(ObjectStore objects, S3Access access, Quotas quotas) {
         PushbackInputStream in = new PushbackInputStream(request.exchange.body(), Delimited.WINDOW);
         Map<String, String> fields = fields(in, delimiter);
         UnaryOperator<String> field = name -> fields.getOrDefault(name, "");
-        request.signed = access.verify(
-                request,
-                field.apply("x-amz-credential"),
-                field.apply("x-amz-date"),
-                field.apply("x-amz-signature"),
-                key -> key.sign(field.apply("policy")));
+        S3Error.AccessDenied.unless(fields.containsKey("policy"), "A form needs a signed policy.");
+        request.signed = fields.containsKey("awsaccesskeyid")
+                ? access.verifyV2(
+                        request,
+                        field.apply("awsaccesskeyid"),
+                        field.apply("signature"),
+                        List.of(field.apply("policy")))
+                : access.verify(
+                        request,
+                        field.apply("x-amz-credential"),
+                        field.apply("x-amz-date"),
+                        field.apply("x-amz-signature"),
+                        key -> key.sign(field.apply("policy")));
         fields.put("bucket", request.name.bucket());
         S3Error.KeyTooLongError.unless(field.apply("file").length() <= 1024, "The file's name is too long.");
         ObjectName name = request.name.with(field.apply("key").replace("${filename}", field.apply("file")));
         fields.put("key", name.key());
         ObjectStore.Span sizes = check(
-                PublicRead.json(Bytes.wrap(Base64.getDecoder().decode(field.apply("policy")))
+                BucketPolicy.json(Bytes.wrap(Base64.getDecoder().decode(field.apply("policy")))
                         .toUtf8()),
                 fields);
         S3Access.require(!name.key().isEmpty() && access.may(request.signed.caller(), Permission.Action.WRITE, name));
         quotas.requireCapacity(name.bucket());
-        fields.put("x-amz-acl", field.apply("acl"));
+        fields.put(AclApi.HEADER, field.apply("acl"));
+        if (AclApi.isPublic(field.apply("acl"))) {
+            access.requireMayPublish(request.signed.caller(), name);
+        }
         Optional<ChecksumKind> kind = Stream.of(ChecksumKind.values())
                 .filter(each -> fields.containsKey(each.header()))
                 .findFirst();

@@ -11,6 +11,7 @@ import meridian.base.Bytes;
 import meridian.files.meta.Listings;
 import meridian.files.meta.ObjectStore;
 import meridian.files.meta.ObjectVersion;
+import meridian.s3.S3Error;
 import meridian.s3.SigV4;
 import meridian.s3.Xml;
 
@@ -21,6 +22,9 @@ record ListApi(ObjectStore store) {
     void objects(S3Request request) throws IOException {
         boolean second = request.parameter("list-type").equals("2");
         String token = request.parameter("continuation-token");
+        S3Error.InvalidArgument.unless(
+                token.length() % 2 == 0 && token.chars().allMatch(HexFormat::isHexDigit),
+                "The continuation token is invalid.");
         String start = request.parameter(second ? "start-after" : "marker");
         String owner = store.buckets().get(request.name.bucket()).owner();
         Xml result = Xml.result("ListBucketResult").add("Name", request.name.bucket());
@@ -100,7 +104,9 @@ record ListApi(ObjectStore store) {
                                 .add("Key", key)
                                 .add("UploadId", upload.id())
                                 .add("Initiated", upload.initiated())
-                                .add("StorageClass", "STANDARD"))
+                                .add("StorageClass", ObjectHeaders.storageClass(upload.labels()))
+                                .addUnlessEmpty("ChecksumAlgorithm", upload.algorithm())
+                                .addUnlessEmpty("ChecksumType", MultipartApi.checksumType(upload)))
                 .ifPresent(last -> result.add("NextKeyMarker", encoded(request, last.key()))
                         .addUnlessEmpty(
                                 "NextUploadIdMarker",
@@ -140,7 +146,9 @@ record ListApi(ObjectStore store) {
                 ? entry
                 : entry.add("ETag", version.digests().quotedEtag())
                         .add("Size", version.size())
-                        .add("StorageClass", "STANDARD");
+                        .add("StorageClass", ObjectHeaders.storageClass(version.labels()))
+                        .addUnlessEmpty("ChecksumAlgorithm", version.digests().algorithm())
+                        .addUnlessEmpty("ChecksumType", version.digests().checksumType());
     }
 
     private static String encoded(S3Request request, String key) {

@@ -11,6 +11,8 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import meridian.base.Hashes;
 import meridian.files.chunk.Uid;
 import meridian.files.meta.BodyPart;
@@ -28,10 +30,12 @@ import meridian.s3.Xml;
 record MultipartApi(ObjectStore objects, S3Access access) {
     private static final String FULL_OBJECT = "FULL_OBJECT";
     private static final String COMPOSITE = "COMPOSITE";
+    private static final Pattern SOURCE_RANGE = Pattern.compile("bytes=(\\d{1,18})-(\\d{1,18})");
     private static final int PAGE_MAX = 1000;
 
-    static String checksumType(Digests digests) {
-        return digests.checksum().contains("-") ? COMPOSITE : FULL_OBJECT;
+    /** Empty without a checksum. */
+    static String checksumType(Upload upload) {
+        return upload.algorithm().isEmpty() ? "" : upload.fullObject() ? FULL_OBJECT : COMPOSITE;
     }
 
     private static Xml result(String name, S3Request request) {
@@ -57,15 +61,15 @@ record MultipartApi(ObjectStore objects, S3Access access) {
                         full);
         kind.ifPresent(each -> request.response()
                 .set("x-amz-checksum-algorithm", each.name())
-                .set("x-amz-checksum-type", full ? FULL_OBJECT : COMPOSITE));
+                .set("x-amz-checksum-type", checksumType(upload)));
         request.respond(result("InitiateMultipartUploadResult", request).add("UploadId", upload.id()));
     }
 
     void part(S3Request request) throws IOException {
         Upload upload = upload(request);
         Optional<ChecksumKind> kind = ChecksumKind.parse(upload.algorithm());
-        Optional<Payload> copied =
-                CopySource.of(request, access).map(source -> CopySource.payload(objects, open(request, source), kind));
+        Optional<Payload> copied = CopySource.of(request, access, objects)
+                .map(source -> CopySource.payload(objects, open(request, source), kind));
         BodyPart part = objects.uploads()
                 .putPart(
                         upload,
@@ -84,10 +88,20 @@ record MultipartApi(ObjectStore objects, S3Access access) {
         return objects.open(source.name(), source.version(), (version, _) -> {
             CopySource.check(request, version);
             return request.header("x-amz-copy-source-range")
-                    .map(range -> DownloadApi.span(range, version.size())
-                            .orElseThrow(() -> S3Error.InvalidArgument.because("A range must be bytes=FIRST-LAST.")))
+                    .map(range -> sourceRange(range, version.size()))
                     .orElse(new ObjectStore.Span(0, version.size()));
         });
+    }
+
+    /** Unlike the range of a download, it is never shortened. */
+    private static ObjectStore.Span sourceRange(String range, long size) {
+        Matcher bounds = SOURCE_RANGE.matcher(range);
+        S3Error.InvalidArgument.unless(bounds.matches(), "A range must be bytes=FIRST-LAST.");
+        long first = Long.parseLong(bounds.group(1));
+        long last = Long.parseLong(bounds.group(2));
+        S3Error.InvalidArgument.unless(
+                first <= last && last < size, "Range specified is not valid for source object of size: " + size);
+        return new ObjectStore.Span(first, last + 1);
     }
 
     private static Xml describe(Xml entry, BodyPart part) {
@@ -101,7 +115,9 @@ record MultipartApi(ObjectStore objects, S3Access access) {
         request.respond(page(
                 result("ListPartsResult", request)
                         .add("UploadId", upload.id())
-                        .addUnlessEmpty("ChecksumAlgorithm", upload.algorithm()),
+                        .add("StorageClass", ObjectHeaders.storageClass(upload.labels()))
+                        .addUnlessEmpty("ChecksumAlgorithm", upload.algorithm())
+                        .addUnlessEmpty("ChecksumType", checksumType(upload)),
                 upload.id(),
                 name -> Optional.ofNullable(request.query.get(name))));
     }
@@ -138,12 +154,12 @@ record MultipartApi(ObjectStore objects, S3Access access) {
         Xml result = Xml.result("GetObjectAttributesResponse")
                 .add("ETag", version.digests().etag())
                 .add("ObjectSize", version.size())
-                .add("StorageClass", "STANDARD");
+                .add("StorageClass", ObjectHeaders.storageClass(version.labels()));
         if (!version.digests().algorithm().isEmpty()) {
             result.child("Checksum")
                     .addUnlessEmpty(
                             version.digests().element(), version.digests().checksum())
-                    .add("ChecksumType", checksumType(version.digests()));
+                    .add("ChecksumType", version.digests().checksumType());
         }
         if (version.isMultipart()) {
             page(
@@ -181,10 +197,12 @@ record MultipartApi(ObjectStore objects, S3Access access) {
                                     Conditions.ofWrite(request));
                 });
         request.addVersionHeader(version);
+        request.addExpirationHeader(objects.buckets().get(request.name.bucket()), version);
         request.respond(result("CompleteMultipartUploadResult", request)
                 .add("Location", SigV4.encodePath(request.path))
                 .add("ETag", version.digests().quotedEtag())
-                .addUnlessEmpty(version.digests().element(), version.digests().checksum()));
+                .addUnlessEmpty(version.digests().element(), version.digests().checksum())
+                .addUnlessEmpty("ChecksumType", version.digests().checksumType()));
     }
 
     private static String etag(Collection<String> ofParts) {
@@ -224,7 +242,9 @@ record MultipartApi(ObjectStore objects, S3Access access) {
     }
 
     void abort(S3Request request) throws IOException {
-        objects.uploads().abort(upload(request));
+        Upload upload = upload(request);
+        Conditions.requireTime(request.header("x-amz-if-match-initiated-time"), upload.initiated());
+        objects.uploads().abort(upload);
         request.respond(204);
     }
 }

@@ -23,31 +23,42 @@ record ObjectApi(ObjectStore objects, S3Access access) {
     void put(S3Request request) throws IOException {
         S3Error.InvalidArgument.unless(!request.query.containsKey("partNumber"), "A part needs an uploadId.");
         ObjectMetadata labels = ObjectHeaders.labels(request.headers());
-        Optional<CopySource> source = CopySource.of(request, access);
+        Optional<CopySource> source = CopySource.of(request, access, objects);
         if (source.isPresent()) {
             ObjectVersion copy = copy(request, source.get(), labels);
-            request.addVersionHeader(copy);
+            addHeaders(request, copy);
             request.respond(Xml.result("CopyObjectResult")
                     .add("LastModified", copy.modified())
                     .add("ETag", copy.digests().quotedEtag())
-                    .addUnlessEmpty(copy.digests().element(), copy.digests().checksum()));
+                    .addUnlessEmpty(copy.digests().element(), copy.digests().checksum())
+                    .addUnlessEmpty("ChecksumType", copy.digests().checksumType()));
             return;
         }
         ObjectVersion version = objects.put(
                 request.name, HashedPayload.of(request, Optional.empty()), labels, Conditions.ofWrite(request));
-        request.addVersionHeader(version);
+        addHeaders(request, version);
         request.addChecksumHeader(version.digests());
+        if (!version.digests().algorithm().isEmpty()) {
+            request.response().set("x-amz-checksum-type", version.digests().checksumType());
+        }
         request.response().set("ETag", version.digests().quotedEtag());
         request.respond(200);
+    }
+
+    private void addHeaders(S3Request request, ObjectVersion written) {
+        request.addVersionHeader(written);
+        objects.buckets().find(request.name.bucket()).ifPresent(bucket -> request.addExpirationHeader(bucket, written));
     }
 
     /** Data is copied only if it needs another placement or checksum. */
     private ObjectVersion copy(S3Request request, CopySource source, ObjectMetadata given) throws IOException {
         Function<ObjectVersion, ObjectMetadata> labels = original -> {
             CopySource.check(request, original);
-            return new ObjectMetadata(
-                    (replaces(request, "metadata") ? given : original.labels()).headers(),
-                    (replaces(request, "tagging") ? given : original.labels()).tags());
+            return ObjectHeaders.ofCopy(
+                    new ObjectMetadata(
+                            (replaces(request, "metadata") ? given : original.labels()).headers(),
+                            (replaces(request, "tagging") ? given : original.labels()).tags()),
+                    given);
         };
         Optional<ChecksumKind> checksum =
                 request.header("x-amz-checksum-algorithm").flatMap(ChecksumKind::parse);
@@ -76,7 +87,13 @@ record ObjectApi(ObjectStore objects, S3Access access) {
     }
 
     void delete(S3Request request) throws IOException {
-        objects.delete(request.name, request.parameter("versionId"), Conditions.ofWrite(request))
+        objects.delete(
+                        request.name,
+                        request.parameter("versionId"),
+                        Conditions.ofDelete(
+                                Conditions.ofWrite(request),
+                                request.header("x-amz-if-match-size"),
+                                request.header("x-amz-if-match-last-modified-time")))
                 .ifPresent(request::addVersionHeader);
         request.respond(204);
     }
@@ -100,11 +117,21 @@ record ObjectApi(ObjectStore objects, S3Access access) {
         try {
             ObjectName name = request.name.with(object.text("Key"));
             S3Error.InvalidArgument.unless(!name.key().isEmpty(), "The key is missing.");
-            S3Access.require(access.may(request.signed.caller(), Permission.Action.WRITE, name));
+            S3Access.require(access.may(request.signed.caller(), Permission.Action.WRITE, name)
+                    || BucketPolicy.allows(
+                            objects.buckets().get(name.bucket()),
+                            BucketPolicy.Action.DeleteObject.forVersion(id),
+                            name.key(),
+                            ""));
+            Function<String, Optional<String>> given =
+                    field -> object.texts(field).stream().findFirst();
             String marker = objects.delete(
                             name,
                             id,
-                            Conditions.ofWrite(object.texts("ETag").stream().findFirst(), Optional.empty()))
+                            Conditions.ofDelete(
+                                    Conditions.ofWrite(given.apply("ETag"), Optional.empty()),
+                                    given.apply("Size"),
+                                    given.apply("LastModifiedTime")))
                     .filter(ObjectVersion::isMarker)
                     .map(ObjectVersion::id)
                     .orElse("");

@@ -15,6 +15,12 @@ import meridian.s3.Xml;
 final class ObjectHeaders {
     static final Set<String> KEPT = Set.of(
             "content-type", "content-encoding", "content-language", "content-disposition", "cache-control", "expires");
+    static final String STORAGE_CLASS = "x-amz-storage-class";
+    private static final String STANDARD = "STANDARD";
+    /** Classes that are readable without a restore. They are only labels: all objects are stored alike. */
+    private static final Set<String> STORAGE_CLASSES =
+            Set.of(STANDARD, "REDUCED_REDUNDANCY", "STANDARD_IA", "ONEZONE_IA", "INTELLIGENT_TIERING", "GLACIER_IR");
+
     private static final int METADATA_MAX = 4 << 10;
     private static final int TAGS_MAX = 10;
     private static final Pattern UNIMPLEMENTED = Pattern.compile(
@@ -25,8 +31,7 @@ final class ObjectHeaders {
     /** Unknown headers are ignored, except those that a client would rely on. */
     static void refuseUnimplemented(Map<String, String> headers) {
         headers.forEach((name, value) -> {
-            boolean grants = name.equals("x-amz-acl") && !value.matches("|private|bucket-owner-.*");
-            if (grants || (UNIMPLEMENTED.matcher(name).matches() && !value.equals("false"))) {
+            if (UNIMPLEMENTED.matcher(name).matches() && !value.equals("false")) {
                 throw S3Error.NotImplemented.because(name + " is not implemented.");
             }
         });
@@ -47,7 +52,24 @@ final class ObjectHeaders {
                 kept.toString().length() <= METADATA_MAX, "An object's headers are limited to 4 KiB.");
         // Throws for headers that are invalid in a response.
         kept.forEach(new DefaultHttpHeaders()::set);
-        return new ObjectMetadata(kept, checked(S3Request.parameters(headers.getOrDefault("x-amz-tagging", ""))));
+        String storageClass = headers.getOrDefault(STORAGE_CLASS, STANDARD);
+        S3Error.InvalidStorageClass.unless(
+                STORAGE_CLASSES.contains(storageClass), "The storage class is not supported.");
+        return new ObjectMetadata(kept, checked(S3Request.parameters(headers.getOrDefault("x-amz-tagging", ""))))
+                .withHeader(STORAGE_CLASS, storageClass.equals(STANDARD) ? "" : storageClass)
+                .withHeader(
+                        AclApi.HEADER,
+                        AclApi.isPublic(headers.getOrDefault(AclApi.HEADER, "")) ? AclApi.PUBLIC_READ : "");
+    }
+
+    static String storageClass(ObjectMetadata labels) {
+        return labels.headers().getOrDefault(STORAGE_CLASS, STANDARD);
+    }
+
+    /** A copy never inherits the ACL or the storage class. */
+    static ObjectMetadata ofCopy(ObjectMetadata copied, ObjectMetadata given) {
+        return copied.withHeader(STORAGE_CLASS, given.headers().getOrDefault(STORAGE_CLASS, ""))
+                .withHeader(AclApi.HEADER, given.headers().getOrDefault(AclApi.HEADER, ""));
     }
 
     static Map<String, String> tags(Xml tagging) {

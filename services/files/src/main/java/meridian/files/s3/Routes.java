@@ -3,6 +3,7 @@ package meridian.files.s3;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -11,26 +12,14 @@ import meridian.s3.S3Error;
 
 /** Routing table of all S3 operations with their required permissions. Others are not implemented. */
 final class Routes {
-    /** Parameters that do not select an operation, besides those that begin with {@code x-} or {@code response-}. */
-    private static final Set<String> PLAIN = Set.of(
-            "prefix",
-            "delimiter",
-            "marker",
-            "max-keys",
-            "list-type",
-            "continuation-token",
-            "start-after",
-            "encoding-type",
-            "fetch-owner",
-            "key-marker",
-            "version-id-marker",
-            "upload-id-marker",
-            "max-uploads",
-            "max-parts",
-            "part-number-marker",
-            "partNumber",
-            "versionId",
-            "max-buckets");
+    /** The parameters that select an operation: S3's, implemented or not, and ours. */
+    static final Set<String> SUBRESOURCES = Set.of("""
+            accelerate acl analytics attributes cors delete encryption events intelligent-tiering inventory legal-hold \
+            lifecycle location logging metrics notification object-lock ownershipControls policy policyStatus \
+            publicAccessBlock replication requestPayment restore retention select session tagging torrent uploadId \
+            uploads versioning versions website access-key quota repair""".split(" ", -1));
+
+    private static final String DOWNLOAD = "GET /bucket/key";
 
     private final Map<String, Route> all = new HashMap<>();
 
@@ -43,15 +32,15 @@ final class Routes {
         /** No signature and no metadata; the operation decides. */
         TOKEN,
         LOGIN,
+        /** A login with any role: the response reveals only whether the bucket exists. */
+        ANY_ROLE,
         /** Some permission on files; the operation decides for each object. */
         ANY_GRANT,
-        /** A login, and no bucket yet; the operation decides the rest. */
+        /** As {@link #ANY_ROLE}, without a bucket yet; the operation decides the rest. */
         CREATE,
         LIST,
         READ_BUCKET,
         READ,
-        /** As above, unless the bucket policy allows public reads. */
-        DOWNLOAD,
         WRITE,
         /** As above, within the quota. */
         UPLOAD,
@@ -63,11 +52,17 @@ final class Routes {
         void run(S3Request request) throws IOException;
     }
 
-    record Route(String name, Need need, Action action) {}
+    /** @param orPolicy the action of a bucket policy that allows it to all clients */
+    record Route(String name, Need need, Optional<BucketPolicy.Action> orPolicy, Action action) {}
 
     Routes(ObjectStore objects, S3Access access, S3Handler.Cluster cluster, Quotas quotas) {
         addBuckets(new BucketApi(objects, access), new ListApi(objects), new BucketSettings(objects.buckets(), access));
         addObjects(new DownloadApi(objects), new ObjectApi(objects, access), new MultipartApi(objects, access));
+        AclApi acls = new AclApi(objects, access);
+        add("GET /bucket?acl", "GetBucketAcl", Need.READ_BUCKET, acls::get);
+        add("PUT /bucket?acl", "PutBucketAcl", Need.ADMIN, acls::put);
+        add("GET /bucket/key?acl", "GetObjectAcl", Need.READ, acls::get);
+        add("PUT /bucket/key?acl", "PutObjectAcl", Need.WRITE, acls::put);
         add("POST /bucket", "PostObject", Need.FORM, new FormUpload(objects, access, quotas)::post);
         add("POST /?access-key", "GetAccessKey", Need.TOKEN, access::exchange);
         add("POST /?repair", "Repair", Need.ROOT, request -> request.respond(cluster.repair()));
@@ -76,14 +71,32 @@ final class Routes {
     private void addBuckets(BucketApi buckets, ListApi lists, BucketSettings settings) {
         add("GET /", "ListBuckets", Need.LOGIN, buckets::list);
         add("PUT /bucket", "CreateBucket", Need.CREATE, buckets::create);
-        add("HEAD /bucket", "HeadBucket", Need.LOGIN, request -> request.respond(200));
+        add(
+                "HEAD /bucket",
+                "HeadBucket",
+                Need.ANY_ROLE,
+                BucketPolicy.Action.ListBucket,
+                request -> request.respond(200));
         add("DELETE /bucket", "DeleteBucket", Need.ADMIN, buckets::delete);
-        add("GET /bucket?location", "GetBucketLocation", Need.LOGIN, buckets::location);
-        add("GET /bucket?acl", "GetBucketAcl", Need.READ_BUCKET, buckets::acl);
-        add("GET /bucket/key?acl", "GetObjectAcl", Need.READ, buckets::acl);
-        add("GET /bucket", "ListObjects", Need.LIST, lists::objects);
-        add("GET /bucket?versions", "ListObjectVersions", Need.LIST, lists::versions);
-        add("GET /bucket?uploads", "ListMultipartUploads", Need.LIST, lists::uploads);
+        add(
+                "GET /bucket?location",
+                "GetBucketLocation",
+                Need.ANY_ROLE,
+                BucketPolicy.Action.GetBucketLocation,
+                buckets::location);
+        add("GET /bucket", "ListObjects", Need.LIST, BucketPolicy.Action.ListBucket, lists::objects);
+        add(
+                "GET /bucket?versions",
+                "ListObjectVersions",
+                Need.LIST,
+                BucketPolicy.Action.ListBucketVersions,
+                lists::versions);
+        add(
+                "GET /bucket?uploads",
+                "ListMultipartUploads",
+                Need.LIST,
+                BucketPolicy.Action.ListBucketMultipartUploads,
+                lists::uploads);
         for (BucketSettings.Setting each : BucketSettings.Setting.values()) {
             Need need = each == BucketSettings.Setting.Quota ? Need.ROOT : Need.ADMIN;
             add(
@@ -102,42 +115,74 @@ final class Routes {
     }
 
     private void addObjects(DownloadApi downloads, ObjectApi objects, MultipartApi uploads) {
-        add("GET /bucket/key", "GetObject", Need.DOWNLOAD, downloads::get);
-        add("HEAD /bucket/key", "HeadObject", Need.DOWNLOAD, downloads::get);
+        add(DOWNLOAD, "GetObject", Need.READ, BucketPolicy.Action.GetObject, downloads::get);
+        add("HEAD /bucket/key", "HeadObject", Need.READ, BucketPolicy.Action.GetObject, downloads::get);
         add("GET /bucket/key?attributes", "GetObjectAttributes", Need.READ, uploads::attributes);
-        add("PUT /bucket/key", "PutObject", Need.UPLOAD, objects::put);
-        add("DELETE /bucket/key", "DeleteObject", Need.WRITE, objects::delete);
-        add("POST /bucket?delete", "DeleteObjects", Need.ANY_GRANT, objects::deleteMany);
+        add("PUT /bucket/key", "PutObject", Need.UPLOAD, BucketPolicy.Action.PutObject, objects::put);
+        add("DELETE /bucket/key", "DeleteObject", Need.WRITE, BucketPolicy.Action.DeleteObject, objects::delete);
+        add(
+                "POST /bucket?delete",
+                "DeleteObjects",
+                Need.ANY_GRANT,
+                BucketPolicy.Action.DeleteObject,
+                objects::deleteMany);
         add("GET /bucket/key?tagging", "GetObjectTagging", Need.READ, objects::tags);
         add("PUT /bucket/key?tagging", "PutObjectTagging", Need.WRITE, objects::tag);
         add("DELETE /bucket/key?tagging", "DeleteObjectTagging", Need.WRITE, objects::untag);
-        add("POST /bucket/key?uploads", "CreateMultipartUpload", Need.UPLOAD, uploads::create);
-        add("PUT /bucket/key?uploadId", "UploadPart", Need.UPLOAD, uploads::part);
-        add("GET /bucket/key?uploadId", "ListParts", Need.WRITE, uploads::parts);
-        add("POST /bucket/key?uploadId", "CompleteMultipartUpload", Need.WRITE, uploads::complete);
-        add("DELETE /bucket/key?uploadId", "AbortMultipartUpload", Need.WRITE, uploads::abort);
+        add(
+                "POST /bucket/key?uploads",
+                "CreateMultipartUpload",
+                Need.UPLOAD,
+                BucketPolicy.Action.PutObject,
+                uploads::create);
+        add("PUT /bucket/key?uploadId", "UploadPart", Need.UPLOAD, BucketPolicy.Action.PutObject, uploads::part);
+        add(
+                "GET /bucket/key?uploadId",
+                "ListParts",
+                Need.WRITE,
+                BucketPolicy.Action.ListMultipartUploadParts,
+                uploads::parts);
+        add(
+                "POST /bucket/key?uploadId",
+                "CompleteMultipartUpload",
+                Need.WRITE,
+                BucketPolicy.Action.PutObject,
+                uploads::complete);
+        add(
+                "DELETE /bucket/key?uploadId",
+                "AbortMultipartUpload",
+                Need.WRITE,
+                BucketPolicy.Action.AbortMultipartUpload,
+                uploads::abort);
     }
 
     private void add(String shape, String name, Need need, Action action) {
-        all.put(shape, new Route(name, need, action));
+        all.put(shape, new Route(name, need, Optional.empty(), action));
+    }
+
+    private void add(String shape, String name, Need need, BucketPolicy.Action orPolicy, Action action) {
+        all.put(shape, new Route(name, need, Optional.of(orPolicy), action));
     }
 
     Route find(S3Request request) {
-        // Anonymous clients can only read objects, whose links often carry extra parameters.
-        boolean visits = request.isAnonymous() && (request.method.equals("GET") || request.method.equals("HEAD"));
-        String shape = request.method + " " + (visits ? "/bucket/key" : target(request));
+        String shape = request.method + " /" + (request.name.bucket().isEmpty() ? "" : "bucket")
+                + (request.name.key().isEmpty() ? "" : "/key")
+                + request.query.keySet().stream()
+                        .filter(each -> selectsOperation(request, each))
+                        .map(each -> "?" + each)
+                        .collect(Collectors.joining());
         return Optional.ofNullable(all.get(shape))
                 .orElseThrow(() -> S3Error.NotImplemented.because(shape + " is not implemented."));
     }
 
-    private static String target(S3Request request) {
-        return "/" + (request.name.bucket().isEmpty() ? "" : "bucket")
-                + (request.name.key().isEmpty() ? "" : "/key")
-                + request.query.keySet().stream()
-                        .filter(each -> !PLAIN.contains(each)
-                                && !each.regionMatches(true, 0, "x-", 0, 2)
-                                && !each.startsWith("response-"))
-                        .map(each -> "?" + each)
-                        .collect(Collectors.joining());
+    Route download() {
+        return Objects.requireNonNull(all.get(DOWNLOAD));
+    }
+
+    /** Other parameters are ignored. One without a value may be a newer subresource, whose PUT must not replace an object. */
+    private static boolean selectsOperation(S3Request request, String parameter) {
+        boolean reads = request.method.equals("GET") || request.method.equals("HEAD");
+        return SUBRESOURCES.contains(parameter)
+                || (!reads && request.parameter(parameter).isEmpty() && !parameter.matches("(?i)x-.*|versionId"));
     }
 }

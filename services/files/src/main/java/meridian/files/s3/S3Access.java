@@ -1,8 +1,10 @@
 package meridian.files.s3;
 
+import io.netty.handler.codec.DateFormatter;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.SortedMap;
@@ -29,14 +31,15 @@ import meridian.s3.Xml;
 /**
  * Authentication and role-based authorization of S3 requests. Permissions are on names of the form {@code bucket/key}.
  */
-public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underMasterKey) {
+public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underMasterKey, DefaultKeys defaultKeys) {
     public static final String KIND = "files";
 
     private static final Duration SKEW_MAX = Duration.ofMinutes(15);
     private static final Pattern AUTHORIZATION =
             Pattern.compile(SigV4.ALGORITHM + " Credential=([^,]+), ?SignedHeaders=([^,]+), ?Signature=(\\w+)");
     private static final Pattern CREDENTIAL = Pattern.compile("([^/]+)/((\\d{8})/[^/]*/s3/aws4_request)");
-    private static final String ONLY_V4 = "Requests must be signed with Signature Version 4 (s3v4).";
+    private static final Pattern AUTHORIZATION_V2 = Pattern.compile("AWS ([^:]+):(\\S+)");
+    private static final String SKEWED = "The clocks differ by more than 15 minutes.";
 
     /** The cluster's users. */
     public interface Users {
@@ -50,24 +53,47 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
     S3Request.Signed identify(S3Request request) {
         Optional<String> authorization = request.header("authorization");
         if (authorization.isPresent()) {
-            Matcher parts = AUTHORIZATION.matcher(authorization.get());
-            S3Error.AuthorizationHeaderMalformed.unless(parts.matches(), ONLY_V4);
-            String time = request.header("x-amz-date").orElse("");
-            S3Error.RequestTimeTooSkewed.unless(
-                    age(time).abs().compareTo(SKEW_MAX) <= 0, "The clocks differ by more than 15 minutes.");
-            String payload = request.header("x-amz-content-sha256")
-                    .orElseThrow(() -> S3Error.InvalidRequest.because("The header x-amz-content-sha256 is missing."));
-            return verify(
+            Matcher v2 = AUTHORIZATION_V2.matcher(authorization.get());
+            return v2.matches()
+                    ? identifyV2(request, v2.group(1), v2.group(2))
+                    : identifyV4(request, authorization.get());
+        }
+        if (request.query.containsKey("AWSAccessKeyId")) {
+            String expires = request.parameter("Expires");
+            S3Error.AccessDenied.unless(
+                    S3Request.number(expires) >= clock.unixMillis() / 1000, "The link has expired.");
+            return verifyV2(
                     request,
-                    parts.group(1),
-                    time,
-                    parts.group(3),
-                    key -> signature(request, key, parts.group(2), payload));
+                    request.parameter("AWSAccessKeyId"),
+                    request.parameter("Signature"),
+                    SigV2.stringsToSign(request, expires));
         }
-        S3Error.InvalidRequest.unless(!request.query.containsKey("AWSAccessKeyId"), ONLY_V4);
-        if (!request.query.containsKey("X-Amz-Algorithm")) {
-            return S3Request.Signed.ANONYMOUS;
-        }
+        return request.query.containsKey("X-Amz-Algorithm") ? identifyPresigned(request) : S3Request.Signed.ANONYMOUS;
+    }
+
+    private S3Request.Signed identifyV2(S3Request request, String id, String signature) {
+        Optional<String> own = request.header("x-amz-date");
+        String date = request.header("date").orElse("");
+        Instant time = Optional.ofNullable(DateFormatter.parseHttpDate(own.orElse(date)))
+                .orElseThrow(() -> S3Error.AccessDenied.because("The header Date or x-amz-date is missing."))
+                .toInstant();
+        S3Error.RequestTimeTooSkewed.unless(age(time).abs().compareTo(SKEW_MAX) <= 0, SKEWED);
+        return verifyV2(request, id, signature, SigV2.stringsToSign(request, own.isPresent() ? "" : date));
+    }
+
+    private S3Request.Signed identifyV4(S3Request request, String authorization) {
+        Matcher parts = AUTHORIZATION.matcher(authorization);
+        S3Error.AuthorizationHeaderMalformed.unless(
+                parts.matches(), "Requests must have a signature of version 2 or 4.");
+        String time = request.header("x-amz-date").orElse("");
+        S3Error.RequestTimeTooSkewed.unless(age(time).abs().compareTo(SKEW_MAX) <= 0, SKEWED);
+        String payload = request.header("x-amz-content-sha256")
+                .orElseThrow(() -> S3Error.InvalidRequest.because("The header x-amz-content-sha256 is missing."));
+        return verify(
+                request, parts.group(1), time, parts.group(3), key -> signature(request, key, parts.group(2), payload));
+    }
+
+    private S3Request.Signed identifyPresigned(S3Request request) {
         String time = request.parameter("X-Amz-Date");
         Duration expires = Duration.ofSeconds(S3Request.number(request.parameter("X-Amz-Expires")));
         S3Error.AccessDenied.unless(
@@ -84,7 +110,11 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
     }
 
     private Duration age(String time) {
-        return Duration.between(SigV4.TIME.parse(time, Instant::from), Instant.ofEpochMilli(clock.unixMillis()));
+        return age(SigV4.TIME.parse(time, Instant::from));
+    }
+
+    private Duration age(Instant time) {
+        return Duration.between(time, Instant.ofEpochMilli(clock.unixMillis()));
     }
 
     private static String signature(S3Request request, SigV4 key, String names, String payload) {
@@ -109,23 +139,35 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
         S3Error.AuthorizationHeaderMalformed.unless(
                 parts.matches() && time.startsWith(parts.group(3)),
                 "The credential is not KEY/DATE/REGION/s3/aws4_request.");
-        String id = parts.group(1);
-        boolean open = id.equals(AccessKey.OPEN.id()) && !users.known().enabled() && request.isLocal();
-        Optional<Access.Token> token = open ? Optional.empty() : Optional.of(token(id));
-        SigV4 key = new SigV4(
-                token.map(AccessKey::of)
-                        .map(underMasterKey)
-                        .orElse(AccessKey.OPEN)
-                        .secret(),
-                time,
-                parts.group(2));
+        Credential known = credential(request, parts.group(1));
+        SigV4 key = new SigV4(known.secret, time, parts.group(2));
         SigV4.require(expected.apply(key), signature);
         request.exchange.trust();
-        return new S3Request.Signed(
-                token.<Caller>map(each -> new Caller.Token(each.content().user(), id))
-                        .orElse(Caller.ANONYMOUS),
-                Optional.of(key),
-                signature);
+        return new S3Request.Signed(known.caller, Optional.of(key), signature);
+    }
+
+    /** @param texts one of them must have this signature */
+    S3Request.Signed verifyV2(S3Request request, String id, String signature, List<String> texts) {
+        Credential known = credential(request, id);
+        SigV4.requireAny(
+                texts.stream().map(text -> SigV2.sign(known.secret, text)).toList(), signature);
+        request.exchange.trust();
+        return new S3Request.Signed(known.caller, Optional.empty(), signature);
+    }
+
+    private record Credential(Caller caller, String secret) {}
+
+    private Credential credential(S3Request request, String id) {
+        return defaultKeys
+                .secret(id, request)
+                .filter(_ -> !users.known().enabled())
+                .map(secret -> new Credential(Caller.ANONYMOUS, secret))
+                .orElseGet(() -> {
+                    Access.Token token = token(id);
+                    return new Credential(
+                            new Caller.Token(token.content().user(), id),
+                            underMasterKey.apply(AccessKey.of(token)).secret());
+                });
     }
 
     /** Exchanges a token for the secret of its access key. The state holds only the token's hash. */
@@ -167,7 +209,13 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
         return authorizer(caller).use(KIND, action, Bytes.utf8(name.toString())).isEmpty();
     }
 
+    /** Write permission is not enough, or its holder could read any object by making it public. */
+    void requireMayPublish(Caller caller, ObjectName name) {
+        S3Error.AccessDenied.unless(
+                may(caller, Permission.Action.ADMIN, name), "The ACL public-read needs admin permission.");
+    }
+
     public static void require(boolean allowed) {
-        S3Error.AccessDenied.unless(allowed, "Your roles do not allow this.");
+        S3Error.AccessDenied.unless(allowed, "Access Denied");
     }
 }

@@ -7,7 +7,9 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import meridian.access.AuditEntry;
 import meridian.access.Caller;
 import meridian.access.Permission;
@@ -23,6 +25,8 @@ import org.slf4j.LoggerFactory;
 /** Request pipeline: signature, operation, permission, read barrier, response. */
 public final class S3Handler implements Consumer<StreamingExchange> {
     private static final Logger LOG = LoggerFactory.getLogger(S3Handler.class);
+
+    private static final Pattern HEALTH = Pattern.compile("/minio/health/(live|ready|cluster)");
 
     private final ObjectStore objects;
     private final S3Access access;
@@ -76,13 +80,8 @@ public final class S3Handler implements Consumer<StreamingExchange> {
     private void audited(S3Request request) throws IOException {
         String action = request.method;
         try {
-            boolean preflight = request.method.equals("OPTIONS");
-            request.signed = preflight ? request.signed : access.identify(request);
-            Routes.Route route = preflight
-                    ? new Routes.Route("Preflight", Routes.Need.NOTHING, CorsRules::preflight)
-                    : routes.find(request);
+            Routes.Route route = route(request);
             action = route.name();
-            S3Access.require(allows(route.need(), request));
             run(request, route);
             if (route.need() == Routes.Need.ADMIN
                     || route.need() == Routes.Need.ROOT
@@ -95,6 +94,27 @@ public final class S3Handler implements Consumer<StreamingExchange> {
             }
             throw e;
         }
+    }
+
+    private Routes.Route route(S3Request request) {
+        if (request.method.equals("OPTIONS")) {
+            return new Routes.Route("Preflight", Routes.Need.NOTHING, Optional.empty(), CorsRules::preflight);
+        }
+        request.signed = access.identify(request);
+        boolean probe = request.isAnonymous()
+                && request.method.matches("GET|HEAD")
+                && HEALTH.matcher(request.path).matches();
+        return probe
+                ? new Routes.Route("Health", Routes.Need.TOKEN, Optional.empty(), this::health)
+                : routes.find(request);
+    }
+
+    /** MinIO's probes. Only that of the cluster needs a leader. */
+    private void health(S3Request request) throws IOException {
+        if (request.path.endsWith("/cluster")) {
+            access.users().known();
+        }
+        request.respond(200);
     }
 
     private void audit(S3Request request, String action, AuditEntry.Outcome outcome, String reason) {
@@ -111,10 +131,11 @@ public final class S3Handler implements Consumer<StreamingExchange> {
         Caller caller = request.signed.caller();
         ObjectName name = request.name;
         return switch (need) {
-            case NOTHING, FORM, DOWNLOAD ->
-                !request.isAnonymous() || (cluster.isUsed() && !name.bucket().isEmpty());
+            case NOTHING, FORM -> !request.isAnonymous() || mayBePublic(request);
             case TOKEN -> true;
-            case LOGIN, CREATE -> !request.isAnonymous();
+            case LOGIN -> !request.isAnonymous();
+            case ANY_ROLE, CREATE ->
+                !request.isAnonymous() && access.authorizer(caller).anyRole().isEmpty();
             case ANY_GRANT -> access.authorizer(caller).hasAny(S3Access.KIND);
             case LIST -> access.mayAll(caller, Permission.Action.READ, name.with(request.parameter("prefix")));
             case READ_BUCKET -> access.mayAll(caller, Permission.Action.READ, name);
@@ -125,22 +146,29 @@ public final class S3Handler implements Consumer<StreamingExchange> {
         };
     }
 
-    private void run(S3Request request, Routes.Route route) throws IOException {
-        if (route.need() == Routes.Need.FORM) {
+    /** An unsigned request must not start the service. */
+    private boolean mayBePublic(S3Request request) {
+        return cluster.isUsed() && !request.name.bucket().isEmpty();
+    }
+
+    private void run(S3Request request, Routes.Route found) throws IOException {
+        boolean byRole = allows(found.need(), request);
+        S3Access.require(byRole || (found.orPolicy().isPresent() && mayBePublic(request)));
+        if (request.header(AclApi.HEADER).filter(AclApi.PUBLIC_READ::equals).isPresent()) {
+            access.requireMayPublish(request.signed.caller(), request.name);
+        }
+        if (found.need() == Routes.Need.FORM) {
             request.lease.takeForm();
         } else if (request.isAnonymous()) {
             request.lease.takeAnonymous();
         }
+        Routes.Route route = found;
         if (route.need() != Routes.Need.TOKEN) {
             cluster.open();
             objects.meta().catchUp();
-        }
-        if (!request.name.bucket().isEmpty() && route.need() != Routes.Need.CREATE) {
-            Bucket bucket = objects.buckets().get(request.name.bucket());
-            CorsRules.apply(bucket, request);
-            S3Access.require(route.need() != Routes.Need.DOWNLOAD
-                    || allows(Routes.Need.READ, request)
-                    || PublicRead.allows(bucket, request));
+            if (!request.name.bucket().isEmpty() && route.need() != Routes.Need.CREATE) {
+                route = admit(request, route, byRole);
+            }
         }
         if (route.need() == Routes.Need.CREATE || route.name().equals("PutObjectTagging")) {
             quotas.requireDisk();
@@ -149,6 +177,37 @@ public final class S3Handler implements Consumer<StreamingExchange> {
             quotas.requireCapacity(request.name.bucket());
         }
         route.action().run(request);
+    }
+
+    /** The checks that depend on the bucket. Returns the operation, which its website configuration may change. */
+    private Routes.Route admit(S3Request request, Routes.Route found, boolean byRole) {
+        S3Access.require(byRole || objects.buckets().find(request.name.bucket()).isPresent());
+        Bucket bucket = objects.buckets().get(request.name.bucket());
+        CorsRules.apply(bucket, request);
+        boolean lists = found.orPolicy().equals(Optional.of(BucketPolicy.Action.ListBucket));
+        Routes.Route route = lists && Website.isHomePage(bucket, request) ? routes.download() : found;
+        S3Access.require(byRole || isPublic(bucket, route, request));
+        BucketApi.requireOwner(bucket, request.header("x-amz-expected-bucket-owner"));
+        return route;
+    }
+
+    private boolean isPublic(Bucket bucket, Routes.Route route, S3Request request) {
+        BucketPolicy.Action action = route.orPolicy().orElseThrow();
+        String version = request.parameter("versionId");
+        ObjectName name = action == BucketPolicy.Action.GetObject ? Website.page(bucket, request) : request.name;
+        if (route.need() == Routes.Need.ANY_GRANT) {
+            // Each object is checked separately.
+            return BucketPolicy.allowsAny(bucket, action);
+        }
+        // Overrides would let a link change the content type of a public object.
+        boolean overrides = request.query.keySet().stream().anyMatch(each -> each.startsWith("response-"));
+        return !overrides
+                && (BucketPolicy.allows(bucket, action.forVersion(version), name.key(), request.parameter("prefix"))
+                        || switch (action) {
+                            case ListBucket, GetBucketLocation -> AclApi.isPublic(bucket);
+                            case GetObject -> request.admitByAcl(objects.find(name, version));
+                            default -> false;
+                        });
     }
 
     private static S3Error.Raised translate(Exception failure) {

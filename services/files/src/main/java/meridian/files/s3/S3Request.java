@@ -11,8 +11,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.regex.Pattern;
 import meridian.access.Caller;
+import meridian.files.meta.Bucket;
 import meridian.files.meta.Digests;
 import meridian.files.meta.ObjectVersion;
 import meridian.files.meta.Payload;
@@ -25,8 +25,6 @@ import meridian.server.streaming.StreamingExchange;
 /** A parsed S3 request: object, parameters and signer. */
 final class S3Request {
     private static final int DOCUMENT_BYTES_MAX = 2 << 20;
-    private static final Pattern LOOPBACK =
-            Pattern.compile("(?i)(https?://)?(([\\w.-]+\\.)?localhost|127(\\.\\d+){3}|0\\.0\\.0\\.0|\\[::1])(:\\d+)?");
 
     final StreamingExchange exchange;
     final String method;
@@ -36,7 +34,10 @@ final class S3Request {
     final RequestLimits.Lease lease;
     private final String domain;
     Signed signed = Signed.ANONYMOUS;
+    /** Whether only the object's ACL allows it. The object may be replaced by a private one before it is opened. */
+    boolean needsPublicAcl;
 
+    /** @param key for the chunks of a body; only with Signature Version 4 */
     record Signed(Caller caller, Optional<SigV4> key, String signature) {
         static final Signed ANONYMOUS = new Signed(Caller.UNAUTHENTICATED, Optional.empty(), "");
     }
@@ -54,19 +55,28 @@ final class S3Request {
         method = exchange.head().method().name();
         path = decodePath(target[0]);
         query = parameters(target.length > 1 ? target[1] : "");
-        String host = header("host").orElse("").split(":", 2)[0];
-        name = ObjectName.parse(
-                host.endsWith("." + domain) ? host.substring(0, host.length() - domain.length() - 1) + path : path);
+        name = ObjectName.parse(hostBucket() + path);
     }
 
-    /** Whether it is from this machine, and not a cross-site or DNS rebinding request from a browser. */
-    boolean isLocal() {
-        String host = header("host").orElse("");
-        return exchange.from().isLoopbackAddress()
-                && (LOOPBACK.matcher(host).matches() || ("." + host.split(":", 2)[0]).endsWith("." + domain))
-                && header("origin")
-                        .map(origin -> LOOPBACK.matcher(origin).matches())
-                        .orElse(true);
+    /** Whether its host is {@code files.domain} or below it. */
+    boolean isInDomain() {
+        return ("." + host()).endsWith("." + domain);
+    }
+
+    private String host() {
+        return header("host").orElse("").split(":", 2)[0];
+    }
+
+    /** The bucket of a virtual-hosted-style request, else empty. */
+    private String hostBucket() {
+        String host = host();
+        return host.endsWith("." + domain) ? host.substring(0, host.length() - domain.length() - 1) : "";
+    }
+
+    /** The path as it was sent, in path style. */
+    String rawPathWithBucket() {
+        return (hostBucket().isEmpty() ? "" : "/" + hostBucket())
+                + exchange.head().uri().split("\\?", 2)[0];
     }
 
     static String decodePath(String raw) {
@@ -133,8 +143,13 @@ final class S3Request {
         return all;
     }
 
+    boolean admitByAcl(Optional<ObjectVersion> version) {
+        needsPublicAcl = true;
+        return version.filter(AclApi::isPublic).isPresent();
+    }
+
     boolean isAnonymous() {
-        return signed.key.isEmpty();
+        return signed.equals(Signed.ANONYMOUS);
     }
 
     String user() {
@@ -177,5 +192,11 @@ final class S3Request {
 
     void addChecksumHeader(Digests digests) {
         ChecksumKind.parse(digests.algorithm()).ifPresent(kind -> response().set(kind.header(), digests.checksum()));
+    }
+
+    /** For the newest version of its key. */
+    void addExpirationHeader(Bucket bucket, ObjectVersion version) {
+        LifecycleRule.expirationHeader(bucket, name.key(), version)
+                .ifPresent(value -> response().set("x-amz-expiration", value));
     }
 }

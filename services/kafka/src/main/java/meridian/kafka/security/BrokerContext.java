@@ -1,5 +1,6 @@
 package meridian.kafka.security;
 
+import java.net.InetAddress;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -22,6 +23,9 @@ public interface BrokerContext {
     Access access();
 
     long unixMillis();
+
+    /** The caller of a connection without a login or a certificate. */
+    Caller anonymous(InetAddress client);
 
     default Authorizer authorizer(Caller caller) {
         return Authorizer.at(unixMillis(), access(), caller);

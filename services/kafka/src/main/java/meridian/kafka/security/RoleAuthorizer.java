@@ -109,7 +109,7 @@ public final class RoleAuthorizer implements Authorizer {
         if (!principal.equals(KafkaPrincipal.ANONYMOUS)) {
             return new Caller.Certified(principal.getName());
         }
-        return address.isLoopbackAddress() ? Caller.ANONYMOUS : Caller.UNAUTHENTICATED;
+        return BrokerContext.current().anonymous(address);
     }
 
     /** Kafka turns the exception into the error code of the response, and producers retry. */

@@ -1,14 +1,14 @@
-package meridian.cli;
+package meridian.command;
 
 import java.time.Duration;
 import java.util.Optional;
 
 /** Parses human-readable durations. */
-final class DurationConverter {
+public final class DurationConverter {
     private DurationConverter() {}
 
     /** Parses {@code 30s}, {@code 15m}, {@code 2h} or {@code 7d}; empty if invalid. */
-    static Optional<Duration> parse(String text) {
+    public static Optional<Duration> parse(String text) {
         if (!text.matches("\\d{1,9}[smhd]")) {
             return Optional.empty();
         }

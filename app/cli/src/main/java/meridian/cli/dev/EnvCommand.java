@@ -1,0 +1,115 @@
+package meridian.cli.dev;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import meridian.base.Address;
+import meridian.command.DurationConverter;
+import meridian.command.ExitCode;
+import meridian.command.Failure;
+import meridian.command.PasswordSource;
+import meridian.command.Remote;
+import meridian.command.Screen;
+import meridian.component.ClientProtocol;
+import meridian.component.Component;
+import meridian.protocol.CreateTokenRequest;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+        name = "env",
+        description = "Prints addresses and credentials as the clients' environment variables.",
+        footer = {
+            "",
+            "With --user it creates one API token, which all protocols accept.",
+            "A token in MERIDIAN_TOKEN is used instead.",
+            "",
+            "Examples:",
+            "  eval \"$(meridian env)\"",
+            "  meridian env --user anna --output dotenv > .env"
+        })
+public final class EnvCommand implements Callable<Integer> {
+    @Mixin
+    private final Remote remote;
+
+    @Option(names = "--output", paramLabel = "FORMAT", description = "shell, dotenv or json (default: shell).")
+    private EnvFormat output = EnvFormat.shell;
+
+    @Option(
+            names = "--ttl",
+            paramLabel = "TIME",
+            description = "Time to live of a new token (default: ${DEFAULT-VALUE}).",
+            defaultValue = "12h")
+    private String timeToLive = "";
+
+    private final List<Component<?>> components;
+    private final PasswordSource passwords;
+    private final Screen screen;
+
+    public EnvCommand(List<Component<?>> components, Remote remote, PasswordSource passwords, Screen screen) {
+        this.components = components;
+        this.remote = remote;
+        this.passwords = passwords;
+        this.screen = screen;
+    }
+
+    @Override
+    public Integer call() {
+        List<JsonNode> statuses = remote.localStatuses();
+        List<Address> endpoints = remote.reachableEndpoints();
+        Optional<ClientProtocol.Login> login = login();
+        Map<String, String> variables = new LinkedHashMap<>();
+        for (Component<?> component : components) {
+            component.protocol().ifPresent(protocol -> {
+                List<Address> addresses = addresses(component, endpoints, statuses).stream()
+                        .map(Address::connectable)
+                        .toList();
+                if (!addresses.isEmpty()) {
+                    variables.putAll(protocol.variables(new ClientProtocol.Target(addresses, remote.tls(), login)));
+                }
+            });
+        }
+        login.ifPresent(each -> variables.put(PasswordSource.TOKEN, each.token()));
+        screen.print(output.format(variables));
+        return ExitCode.OK;
+    }
+
+    /** What the local nodes report, which leaves out disabled components; on other machines the usual ports. */
+    private static List<Address> addresses(Component<?> component, List<Address> endpoints, List<JsonNode> statuses) {
+        if (component.ports().isEmpty()) {
+            return endpoints;
+        }
+        int usual = component.ports().getFirst().usual();
+        return statuses.isEmpty()
+                ? endpoints.stream()
+                        .map(each -> new Address(each.host(), usual))
+                        .distinct()
+                        .toList()
+                : Remote.reported(statuses, component.name());
+    }
+
+    private Optional<ClientProtocol.Login> login() {
+        Optional<String> token = passwords.token();
+        if (token.isPresent() && remote.user().isEmpty()) {
+            throw new Failure("Name the user of " + PasswordSource.TOKEN + " with --user NAME.");
+        }
+        return remote.user().map(user -> new ClientProtocol.Login(user, token.orElseGet(() -> createToken(user))));
+    }
+
+    private String createToken(String user) {
+        Duration life = DurationConverter.parse(timeToLive)
+                .filter(Duration::isPositive)
+                .orElseThrow(() -> new Failure("--ttl '" + timeToLive + "' is not a duration such as 12h or 90d."));
+        CreateTokenRequest request = CreateTokenRequest.newBuilder()
+                .setUser(user)
+                .setTitle("env")
+                .setTtlSeconds(life.toSeconds())
+                .build();
+        return remote.with(cluster -> cluster.access().createToken(request)).getSecret();
+    }
+}

@@ -1,0 +1,30 @@
+package meridian.cli.dev;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.Map;
+import java.util.stream.Collectors;
+import meridian.command.Json;
+
+/** How environment variables are printed. */
+enum EnvFormat {
+    shell,
+    dotenv,
+    /** One line. */
+    json;
+
+    String format(Map<String, String> variables) {
+        if (this == json) {
+            ObjectNode object = Json.object();
+            variables.forEach(object::put);
+            return object.toString();
+        }
+        return variables.entrySet().stream()
+                .map(each -> (this == shell ? "export " : "") + each.getKey() + "=" + quote(each.getValue()))
+                .collect(Collectors.joining("\n"));
+    }
+
+    /** Only where necessary, because Docker's {@code --env-file} keeps quotes. */
+    private static String quote(String value) {
+        return value.matches("[\\w.,:/@%+=-]*") ? value : "'" + value.replace("'", "'\\''") + "'";
+    }
+}

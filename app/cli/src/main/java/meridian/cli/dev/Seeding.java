@@ -1,0 +1,119 @@
+package meridian.cli.dev;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Supplier;
+import java.util.stream.Gatherers;
+import meridian.component.Component;
+import meridian.component.ComponentStatus;
+import meridian.component.HealthCheck;
+import meridian.component.NodeContext;
+import meridian.component.NodeReport;
+import meridian.component.RunningComponent;
+import meridian.server.Refusal;
+import meridian.server.config.Fields;
+
+/**
+ * The last component of a development node. It waits for the others and creates the initial data, and keeps
+ * {@code /ready} false until then.
+ */
+final class Seeding implements Component<Boolean> {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
+    private static final Set<ComponentStatus.State> SERVING =
+            Set.of(ComponentStatus.State.READY, ComponentStatus.State.SYNCING, ComponentStatus.State.DEGRADED);
+
+    private final DevPlan plan;
+    private final CompletableFuture<Boolean> done = new CompletableFuture<>();
+
+    Seeding(DevPlan plan) {
+        this.plan = plan;
+    }
+
+    /** Completes when all protocols are served and the initial data exists. */
+    CompletableFuture<Boolean> done() {
+        return done;
+    }
+
+    @Override
+    public String name() {
+        return "seeding";
+    }
+
+    @Override
+    public String meaning() {
+        return "The initial data of `meridian dev`.";
+    }
+
+    @Override
+    public Boolean configure(Fields section) {
+        return true;
+    }
+
+    @Override
+    public RunningComponent start(Boolean config, NodeContext node) {
+        Thread thread = Thread.ofVirtual().name(name()).start(() -> {
+            try {
+                seed(node);
+                done.complete(true);
+            } catch (RuntimeException e) {
+                done.completeExceptionally(e);
+            }
+        });
+        return new RunningComponent() {
+            @Override
+            public Optional<ComponentStatus> status() {
+                return done.state() == Future.State.SUCCESS
+                        ? Optional.empty()
+                        : Optional.of(new ComponentStatus(ComponentStatus.State.STARTING, "creating the initial data"));
+            }
+
+            @Override
+            public void close() {
+                done.cancel(false);
+                thread.interrupt();
+            }
+        };
+    }
+
+    /** Side by side, so that the slowest component delays no other. */
+    private void seed(NodeContext node) {
+        await(node, () -> new HealthCheck(node.store()).error().join());
+        plan.served().stream()
+                .gather(Gatherers.mapConcurrent(plan.served().size(), each -> {
+                    await(node, () -> pending(node, each));
+                    each.protocol().seed(node, each.listen().connectable(), plan.options());
+                    return each;
+                }))
+                .forEach(_ -> {});
+    }
+
+    /** Why it is not served yet. */
+    private static Optional<String> pending(NodeContext node, DevPlan.Served served) {
+        ComponentStatus status = ComponentStatus.allOf(
+                        node.use(NodeReport.class).status())
+                .get(served.component().name());
+        if (status == null || SERVING.contains(status.state())) {
+            return Optional.empty();
+        }
+        String reason = served.protocol().name() + ": " + status.summary();
+        if (status.state() == ComponentStatus.State.FAILED || status.state() == ComponentStatus.State.DISABLED) {
+            throw new Refusal("Failed to start " + reason);
+        }
+        return Optional.of(reason);
+    }
+
+    private void await(NodeContext node, Supplier<Optional<String>> pending) {
+        long begin = node.ports().ticker().nanos();
+        for (Optional<String> reason = pending.get(); reason.isPresent(); reason = pending.get()) {
+            if (done.isDone() || node.ports().ticker().since(begin).compareTo(TIMEOUT) > 0) {
+                throw new Refusal("Not ready after " + TIMEOUT.toSeconds() + " s: " + reason.get());
+            }
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+    }
+}

@@ -1,0 +1,50 @@
+package meridian.component;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import meridian.base.Address;
+import meridian.command.Remote;
+
+/** A protocol that a component serves to third-party clients. */
+public interface ClientProtocol {
+    /** As users know it, such as {@code s3}. */
+    String name();
+
+    /** An address in the form that its clients accept. */
+    String url(Address address, boolean tls);
+
+    /** The environment variables that its clients usually read. */
+    Map<String, String> variables(Target target);
+
+    /** The options that it adds to {@code meridian dev}. */
+    default List<DevOption> devOptions() {
+        return List.of();
+    }
+
+    /**
+     * Adds the settings for development to its section of the configuration.
+     *
+     * @param options the values of {@link #devOptions}
+     */
+    default void configureDev(ObjectNode section, String advertisedHost, Function<DevOption, List<String>> options) {}
+
+    /** Creates what the options name, unless it exists. Called when the component is ready on this address. */
+    default void seed(NodeContext node, Address address, Function<DevOption, List<String>> options) {}
+
+    /** @param addresses at least one */
+    record Target(List<Address> addresses, Optional<Remote.ClientTls> tls, Optional<Login> login) {}
+
+    /** @param token an API token of the user */
+    record Login(String user, String token) {}
+
+    /** A repeatable option. {@code topic} stands for {@code --topic}, and for a list in {@code MERIDIAN_TOPICS}. */
+    record DevOption(String name, String label, String description) {
+        public String variable() {
+            return "MERIDIAN_" + name.toUpperCase(Locale.ROOT).replace('-', '_') + "S";
+        }
+    }
+}

@@ -1,0 +1,5 @@
+/** A JUnit extension that runs Meridian for tests. */
+@NullMarked
+package meridian.junit;
+
+import org.jspecify.annotations.NullMarked;

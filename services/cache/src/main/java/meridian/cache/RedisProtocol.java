@@ -1,0 +1,47 @@
+package meridian.cache;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import meridian.base.Address;
+import meridian.component.ClientProtocol;
+
+/** How Redis clients find the cache. */
+final class RedisProtocol implements ClientProtocol {
+    @Override
+    public String name() {
+        return "redis";
+    }
+
+    @Override
+    public String url(Address address, boolean tls) {
+        return (tls ? "rediss://" : "redis://") + address;
+    }
+
+    @Override
+    public Map<String, String> variables(Target target) {
+        Address address = target.addresses().getFirst();
+        String credentials = target.login()
+                .map(login -> URLEncoder.encode(login.user(), StandardCharsets.UTF_8)
+                                .replace("+", "%20") + ":" + login.token() + "@")
+                .orElse("");
+        Map<String, String> variables = new LinkedHashMap<>();
+        variables.put("REDIS_URL", url(address, target.tls().isPresent()).replace("://", "://" + credentials));
+        variables.put("REDIS_HOST", address.host());
+        variables.put("REDIS_PORT", Integer.toString(address.port()));
+        target.login().ifPresent(login -> variables.put("REDISCLI_AUTH", login.token()));
+        return variables;
+    }
+
+    @Override
+    public void configureDev(ObjectNode section, String advertisedHost, Function<DevOption, List<String>> options) {
+        // Redis' default, which job queues such as BullMQ expect.
+        section.put("advertised-host", advertisedHost)
+                .put("eviction", "noeviction")
+                .put("memory", "25%");
+    }
+}

@@ -1,0 +1,86 @@
+package meridian.files;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.net.URI;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import meridian.access.AccessKey;
+import meridian.base.Address;
+import meridian.command.Failure;
+import meridian.command.Remote;
+import meridian.component.ClientProtocol;
+import meridian.component.NodeContext;
+import meridian.s3.S3Client;
+import meridian.s3.SigV4;
+import meridian.server.TlsFiles;
+
+/** How S3 clients find the object storage. */
+final class S3Protocol implements ClientProtocol {
+    private static final DevOption BUCKET = new DevOption("bucket", "NAME", "A bucket to create.");
+    private static final DevOption ACCESS_KEY =
+            new DevOption("access-key", "ID:SECRET", "An S3 access key to accept besides meridian:meridian.");
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+
+    @Override
+    public String name() {
+        return "s3";
+    }
+
+    @Override
+    public String url(Address address, boolean tls) {
+        return (tls ? "https://" : "http://") + address;
+    }
+
+    /** Only a node knows the master key, so it derives the access key of a token. */
+    @Override
+    public Map<String, String> variables(Target target) {
+        String endpoint = url(target.addresses().getFirst(), target.tls().isPresent());
+        AccessKey key = target.login()
+                .map(login ->
+                        client(endpoint, target.tls()).withKeyOf(login.token()).key())
+                .orElse(AccessKey.OPEN);
+        Map<String, String> variables = new LinkedHashMap<>();
+        variables.put("AWS_ENDPOINT_URL", endpoint);
+        variables.put("AWS_ACCESS_KEY_ID", key.id());
+        variables.put("AWS_SECRET_ACCESS_KEY", key.secret());
+        variables.put("AWS_REGION", SigV4.ANY_REGION);
+        variables.put("AWS_DEFAULT_REGION", SigV4.ANY_REGION);
+        target.tls()
+                .ifPresent(tls -> variables.put(
+                        "AWS_CA_BUNDLE", tls.authorities().toAbsolutePath().toString()));
+        return variables;
+    }
+
+    private static S3Client client(String endpoint, Optional<Remote.ClientTls> tls) {
+        return new S3Client(
+                URI.create(endpoint),
+                AccessKey.OPEN,
+                tls.map(files -> TlsFiles.clientSockets(files.authorities(), null, null)),
+                TIMEOUT);
+    }
+
+    @Override
+    public List<DevOption> devOptions() {
+        return List.of(BUCKET, ACCESS_KEY);
+    }
+
+    @Override
+    public void configureDev(ObjectNode section, String advertisedHost, Function<DevOption, List<String>> options) {
+        if (!options.apply(ACCESS_KEY).stream().allMatch(key -> key.contains(":"))) {
+            throw new Failure("--access-key must be ID:SECRET.");
+        }
+        options.apply(ACCESS_KEY).forEach(section.putArray("extra-keys")::add);
+        if (!advertisedHost.matches("[\\d.]+|.*:.*")) {
+            section.put("domain", advertisedHost);
+        }
+    }
+
+    @Override
+    public void seed(NodeContext node, Address address, Function<DevOption, List<String>> options) {
+        options.apply(BUCKET).forEach(node.use(BucketCreator.class)::create);
+    }
+}
