@@ -14,6 +14,13 @@ isolate() {
   ip link set lo up
 }
 
+# from_conda_forge PACKAGE: installs a program that Debian lacks, with micromamba, and puts it on the path.
+from_conda_forge() {
+  local folder=$PWD/target/conda/${1%%=*}
+  [ -d "$folder/bin" ] || micromamba create -q -y -p "$folder" -c conda-forge "$1"
+  PATH=$PATH:$folder/bin
+}
+
 # refused PATTERN COMMAND…: the command must fail, and print the pattern.
 refused() {
   if "${@:2}" >"$SCRATCH/refused.txt" 2>&1; then echo "Expected a failure: ${*:2}"; exit 1; fi
