@@ -40,7 +40,7 @@ class BrokerProcessTest {
 
     @BeforeEach
     void awaitBroker() {
-        commands.until("status", "kafka +healthy .* leads");
+        commands.until("status", "kafka +ready .* leads");
     }
 
     private static ProcessHandle broker() {
