@@ -67,7 +67,7 @@ class ElectionTest extends WithServedStore {
 
     @Test
     void a_leader_whose_session_ends_is_notified() throws Exception {
-        Session session = client.openSession(Duration.ofSeconds(10));
+        Session session = client.openSession(Duration.ofSeconds(2));
         Leadership ada = client.election(Bytes.utf8("chair"), session).campaign("ada");
         Queue<SessionLostException> reported = new ConcurrentLinkedQueue<>();
         ada.onLost(reported::add);

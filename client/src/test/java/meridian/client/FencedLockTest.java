@@ -181,7 +181,7 @@ class FencedLockTest extends WithServedStore {
 
     @Test
     void when_its_session_is_lost_so_is_the_lock() throws Exception {
-        Session session = client.openSession(Duration.ofSeconds(10));
+        Session session = client.openSession(Duration.ofSeconds(2));
         FencedLock lock = client.lock(Bytes.utf8("job"), session);
         LockHold hold = lock.lock();
         Queue<SessionLostException> reported = new ConcurrentLinkedQueue<>();
@@ -241,7 +241,7 @@ class FencedLockTest extends WithServedStore {
     @Test
     void a_waiter_whose_session_ends_is_notified() throws Exception {
         try (LockHold hold = client.lock("job").lock()) {
-            Session session = other.openSession(Duration.ofSeconds(10));
+            Session session = other.openSession(Duration.ofSeconds(2));
             CompletableFuture<LockHold> waiting =
                     other.lock(Bytes.utf8("job"), session).lockAsync();
             awaitInLine(2);
