@@ -1,6 +1,6 @@
 package meridian.edge.guard;
 
-import static meridian.edge.guard.Visitor.SOMEBODY;
+import static meridian.edge.guard.Visitor.CLIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -50,7 +50,7 @@ class BasicTest {
     }
 
     private static Request as(String credentials) {
-        return SOMEBODY.get("authorization", basic(credentials));
+        return CLIENT.get("authorization", basic(credentials));
     }
 
     @Test
@@ -61,13 +61,13 @@ class BasicTest {
         assertThat(GuardFixture.status(guard, as("jürgen:"))).isEqualTo(401);
         assertThat(GuardFixture.status(guard, as("nobody:password"))).isEqualTo(401);
         assertThat(GuardFixture.status(guard, as("password"))).isEqualTo(401);
-        assertThat(GuardFixture.status(guard, SOMEBODY.get("authorization", "Basic %%%")))
+        assertThat(GuardFixture.status(guard, CLIENT.get("authorization", "Basic %%%")))
                 .isEqualTo(401);
     }
 
     @Test
     void a_request_without_credentials_is_challenged() throws Exception {
-        Reply reply = GuardFixture.respond(guard(""), SOMEBODY.get()).orElseThrow();
+        Reply reply = GuardFixture.respond(guard(""), CLIENT.get()).orElseThrow();
         assertThat(reply.status().code()).isEqualTo(401);
         assertThat(reply.headers().get("www-authenticate")).isEqualTo("Basic realm=\"Shop\", charset=\"UTF-8\"");
     }
@@ -78,7 +78,7 @@ class BasicTest {
         assertThat(guard.request(as("eve:password"))).isNotNull();
         GuardFixture.respond(guard, as("eve:password"));
         assertThat(guard.request(as("eve:password"))).isNull();
-        Request later = SOMEBODY.at(Duration.ofMinutes(1).toNanos()).get("authorization", basic("eve:password"));
+        Request later = CLIENT.at(Duration.ofMinutes(1).toNanos()).get("authorization", basic("eve:password"));
         assertThat(guard.request(later)).isNotNull();
     }
 
@@ -103,7 +103,7 @@ class BasicTest {
         Reply reply = GuardFixture.respond(guard, as("eve:password")).orElseThrow();
         assertThat(reply.status().code()).isEqualTo(429);
         assertThat(reply.headers().get("retry-after")).isEqualTo("1800");
-        Request elsewhere = SOMEBODY.from("192.0.2.2").get("authorization", basic("eve:password"));
+        Request elsewhere = CLIENT.from("192.0.2.2").get("authorization", basic("eve:password"));
         assertThat(GuardFixture.status(guard, elsewhere)).isZero();
         assertThat(GuardFixture.status(guard, as("eve:password"))).isZero();
     }
@@ -147,7 +147,7 @@ class BasicTest {
     @Test
     void the_origin_gets_the_name_but_not_the_password() throws Exception {
         Guard guard = guard(", user-header: x-user");
-        Request request = SOMEBODY.get("authorization", basic("jürgen:password"), "X-User", "root", "x_user", "root");
+        Request request = CLIENT.get("authorization", basic("jürgen:password"), "X-User", "root", "x_user", "root");
         assertThat(GuardFixture.status(guard, request)).isZero();
         HttpHeaders toOrigin = request.headers().copy();
         guard.introduce(request, toOrigin);

@@ -1,6 +1,6 @@
 package meridian.edge.guard;
 
-import static meridian.edge.guard.Visitor.SOMEBODY;
+import static meridian.edge.guard.Visitor.CLIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,7 +20,7 @@ class CorsTest {
     private final GuardFixture world = new GuardFixture();
 
     private static Request preflight(String origin) {
-        return SOMEBODY.request(HttpMethod.OPTIONS, "origin", origin, "access-control-request-method", "PUT");
+        return CLIENT.request(HttpMethod.OPTIONS, "origin", origin, "access-control-request-method", "PUT");
     }
 
     private static HttpHeaders completed(Guard guard, String origin, String... response) {
@@ -28,7 +28,7 @@ class CorsTest {
         for (int i = 0; i < response.length; i += 2) {
             headers.add(response[i], response[i + 1]);
         }
-        guard.complete(origin.isEmpty() ? SOMEBODY.get() : SOMEBODY.get("origin", origin), headers);
+        guard.complete(origin.isEmpty() ? CLIENT.get() : CLIENT.get("origin", origin), headers);
         return headers;
     }
 
@@ -103,13 +103,13 @@ class CorsTest {
     @Test
     void a_plain_options_request_is_not_a_preflight() throws Exception {
         assertThat(GuardFixture.status(
-                        world.guard(SHOP), SOMEBODY.request(HttpMethod.OPTIONS, "origin", "https://c.org")))
+                        world.guard(SHOP), CLIENT.request(HttpMethod.OPTIONS, "origin", "https://c.org")))
                 .isZero();
     }
 
     @Test
     void a_denied_client_fails_the_preflight() throws Exception {
-        Request request = SOMEBODY.from("10.0.0.1")
+        Request request = CLIENT.from("10.0.0.1")
                 .request(HttpMethod.OPTIONS, "origin", "https://a.org", "access-control-request-method", "PUT");
         assertThat(GuardFixture.status(world.guard(SHOP), request)).isEqualTo(403);
     }

@@ -1,6 +1,6 @@
 package meridian.edge.guard;
 
-import static meridian.edge.guard.Visitor.SOMEBODY;
+import static meridian.edge.guard.Visitor.CLIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,7 +16,7 @@ class GuardTest {
     @Test
     void without_rules_requests_pass_unchanged() {
         Guard guard = world.guard("");
-        Request request = SOMEBODY.get("authorization", "Basic YTpi");
+        Request request = CLIENT.get("authorization", "Basic YTpi");
         HttpHeaders headers = request.headers().copy();
         assertThat(guard.refuse(request)).isNull();
         assertThat(guard.request(request)).isNull();
@@ -29,19 +29,19 @@ class GuardTest {
     void security_headers_are_added() {
         Guard guard = world.guard("security-headers: true");
         HttpHeaders response = new DefaultHttpHeaders().set("X-Frame-Options", "DENY");
-        guard.complete(SOMEBODY.get(), response);
+        guard.complete(CLIENT.get(), response);
         assertThat(response.get("x-content-type-options")).isEqualTo("nosniff");
         assertThat(response.get("referrer-policy")).isEqualTo("strict-origin-when-cross-origin");
         assertThat(response.getAll("x-frame-options")).containsExactly("DENY");
         assertThat(response.contains("strict-transport-security")).isFalse();
-        guard.complete(SOMEBODY.overTls().get(), response);
+        guard.complete(CLIENT.overTls().get(), response);
         assertThat(response.get("strict-transport-security")).isEqualTo("max-age=31536000");
     }
 
     @Test
     void the_origins_security_headers_are_replaced_if_configured() {
         HttpHeaders response = new DefaultHttpHeaders().set("x-frame-options", "ALLOWALL");
-        world.guard("{security-headers: true, override: true}").complete(SOMEBODY.get(), response);
+        world.guard("{security-headers: true, override: true}").complete(CLIENT.get(), response);
         assertThat(response.getAll("x-frame-options")).containsExactly("SAMEORIGIN");
     }
 

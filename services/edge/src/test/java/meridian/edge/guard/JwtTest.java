@@ -1,6 +1,6 @@
 package meridian.edge.guard;
 
-import static meridian.edge.guard.Visitor.SOMEBODY;
+import static meridian.edge.guard.Visitor.CLIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -64,7 +64,7 @@ class JwtTest {
     }
 
     private static Request with(String token) {
-        return SOMEBODY.get("authorization", "Bearer " + token);
+        return CLIENT.get("authorization", "Bearer " + token);
     }
 
     private static String problem(Guard guard, String token) throws Exception {
@@ -190,7 +190,7 @@ class JwtTest {
         String token = RSA.token("RS256", HOLDS);
         assertThat(problem(guard, token)).isEmpty();
         world.ticker.advance(Duration.ofSeconds(90));
-        Request later = SOMEBODY.at(world.ticker.nanos()).get("authorization", "bearer " + token);
+        Request later = CLIENT.at(world.ticker.nanos()).get("authorization", "bearer " + token);
         assertThat(GuardFixture.status(guard, later)).isEqualTo(401);
     }
 
@@ -214,7 +214,7 @@ class JwtTest {
         String token = RSA.token(
                 "RS256", "{\"sub\": \"eve\\r\\n \", \"roles\": [\"a\", \"b,c\"], \"exp\": " + (NOW + 60) + "}");
         Request request =
-                SOMEBODY.get("authorization", "Bearer " + token, "X-Mail", "root@example.org", "x-user", "root");
+                CLIENT.get("authorization", "Bearer " + token, "X-Mail", "root@example.org", "x-user", "root");
         assertThat(GuardFixture.status(guard, request)).isZero();
         HttpHeaders toOrigin = request.headers().copy();
         guard.introduce(request, toOrigin);
@@ -226,7 +226,7 @@ class JwtTest {
     void the_origin_gets_the_verified_token() throws Exception {
         Guard guard = guard("");
         String token = "Bearer " + RSA.token("RS256", HOLDS);
-        Request request = SOMEBODY.get("authorization", token, "authorization", "Bearer other");
+        Request request = CLIENT.get("authorization", token, "authorization", "Bearer other");
         assertThat(GuardFixture.status(guard, request)).isZero();
         HttpHeaders toOrigin = request.headers().copy();
         guard.introduce(request, toOrigin);
@@ -309,7 +309,7 @@ class JwtTest {
         world.write("users", "");
         Guard guard = world.guard("{jwt: {keys: keys.json}, basic: {users: users}}");
         open.add(guard);
-        assertThat(GuardFixture.respond(guard, SOMEBODY.get())
+        assertThat(GuardFixture.respond(guard, CLIENT.get())
                         .orElseThrow()
                         .headers()
                         .getAll("www-authenticate"))

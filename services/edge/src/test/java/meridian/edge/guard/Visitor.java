@@ -15,7 +15,7 @@ import meridian.edge.request.Target;
 
 /** Builds the requests of one client. */
 record Visitor(String address, boolean secure, long now) {
-    static final Visitor SOMEBODY = new Visitor("192.0.2.1", false, 0);
+    static final Visitor CLIENT = new Visitor("192.0.2.1", false, 0);
 
     Visitor from(String other) {
         return new Visitor(other, secure, now);
