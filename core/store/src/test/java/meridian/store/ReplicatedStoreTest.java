@@ -76,7 +76,7 @@ class ReplicatedStoreTest {
     @Test
     void a_refused_request_costs_no_entry() throws Exception {
         put("a", "1");
-        long applied = machine.applied().index();
+        long applied = entries();
         Operation put = Operation.Put.of(bytes("a"), bytes("1"));
         assertThat(get(store.transact(new Transaction(List.of(), List.of(put, put), List.of()))))
                 .isEqualTo(new Reply.Refused<>(new StoreError.DuplicateKey()));
@@ -88,7 +88,7 @@ class ReplicatedStoreTest {
     @Test
     void a_transaction_that_only_reads_costs_no_entry() throws Exception {
         put("a", "1");
-        long applied = machine.applied().index();
+        long applied = entries();
         Comparison isThere = new Comparison(
                 KeyRange.single(bytes("a")), Comparison.Target.VERSION, Comparison.Relation.GREATER, 0, bytes(""));
         Operation read = new Operation.Read(ALL);
@@ -213,5 +213,13 @@ class ReplicatedStoreTest {
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
         return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
+    }
+
+    /** The log's length, once the quota has been set: a new leader does that in the background. */
+    private long entries() throws InterruptedException {
+        while (store.status().quota() != StoreConfig.DEFAULT.quotaBytes()) {
+            TimeUnit.MILLISECONDS.sleep(5);
+        }
+        return machine.applied().index();
     }
 }

@@ -23,7 +23,9 @@ import meridian.store.Store;
 import meridian.store.StoreConfig;
 import meridian.store.Transaction;
 import meridian.store.rocks.StorageConfig;
+import meridian.store.state.FeatureLevel;
 import meridian.store.state.StoreMachine;
+import meridian.store.state.View;
 import meridian.testkit.SimulatedGroup;
 
 /** The recipes on a real store of one node, with real threads. */
@@ -66,8 +68,14 @@ final class CoordinationFixture implements AutoCloseable {
         return coordination.lock(bytes(name));
     }
 
-    /** The number of log entries. */
+    /** The number of log entries, once the two that a new leader writes in the background have been applied. */
     long entries() {
+        Await.until("the feature level and the quota are set", () -> {
+            try (View view = machine.view()) {
+                return view.state().featureLevel() != FeatureLevel.FIRST
+                        && view.quota() == StoreConfig.DEFAULT.quotaBytes();
+            }
+        });
         return machine.applied().index();
     }
 
