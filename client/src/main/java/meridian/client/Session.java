@@ -51,6 +51,16 @@ public final class Session implements AutoCloseable {
     static Session open(Leases leases, Duration timeToLive, Executor executor, Consumer<Session> ended) {
         long requested = Machine.nanos();
         Lease lease = leases.grant(timeToLive);
+        if (Deadline.after(requested, lease.timeToLive().dividedBy(RENEWALS_PER_LIFE))
+                .hasPassed()) {
+            // The grant had to wait, as for the first connection, and the session would begin almost or already lost.
+            requested = Machine.nanos();
+            if (leases.renew(lease.id(), Deadline.in(leases.calls().settings().timeLimit()))
+                            .now()
+                    <= 0) {
+                throw new SessionLostException("session " + lease.name() + " expired while it was opened", null);
+            }
+        }
         Session session = new Session(leases, lease, Deadline.after(requested, lease.timeToLive()), executor, ended);
         executor.execute(session::keepAlive);
         return session;

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import meridian.client.internal.Deadline;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -154,5 +155,16 @@ class SessionTest extends WithServedStore {
             assertThat(waiting).isNotDone();
         }
         assertThat(client.kv().list(KeyRange.prefix("job/")).entries()).isEmpty();
+    }
+
+    @Test
+    void it_is_alive_when_opening_it_took_longer_than_its_ttl() throws Exception {
+        served.stopAll();
+        CompletableFuture<Session> opening =
+                CompletableFuture.supplyAsync(() -> client.openSession(SHORT), Thread.ofVirtual()::start);
+        Deadline later = Deadline.in(SHORT.plusMillis(500));
+        Await.until("the TTL has passed", later::hasPassed);
+        served.start(0);
+        opening.get(60, TimeUnit.SECONDS).requireAlive();
     }
 }
