@@ -35,7 +35,8 @@ class CacheGuaranteesTest {
                 assertThat(near.read()).hasToString("[$invalidate, [$k]]");
                 near.request("subscribe", "news");
                 // The key is in the second shard, which has no subscribers.
-                nodes.request(0, "eval", "return redis.call('publish', 'news', 'hello')", "1", "a");
+                assertThat(nodes.request(0, "eval", "return redis.call('publish', 'news', 'hello')", "1", "a"))
+                        .isEqualTo(":0");
                 assertThat(near.read()).hasToString("[$message, $news, $hello]");
             }
 

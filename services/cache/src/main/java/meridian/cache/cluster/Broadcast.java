@@ -2,7 +2,6 @@ package meridian.cache.cluster;
 
 import io.netty.channel.EventLoop;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +42,7 @@ final class Broadcast {
 
     /** @param shard whose own subscribers have it already */
     void publish(int shard, byte[] channel, byte[] text) {
-        List<NodeId> nodes = new ArrayList<>(placement.ownersElsewhere(0).values());
+        List<NodeId> nodes = placement.subscribersElsewhere();
         if (shard != 0) {
             first.primary().ifPresent(nodes::add);
         }

@@ -150,6 +150,22 @@ final class ShardController {
         return primaries;
     }
 
+    /**
+     * The nodes of other regions that may have subscribers: the primaries of the first shard, and the members that no
+     * map lists, because the map of their region may not have arrived here yet.
+     */
+    List<NodeId> subscribersElsewhere() {
+        List<NodeId> nodes = new ArrayList<>(ownersElsewhere(0).values());
+        if (!region.isEmpty()) {
+            for (NodeId node : others()) {
+                if (maps.values().stream().noneMatch(map -> map.places().containsKey(node.name()))) {
+                    nodes.add(node);
+                }
+            }
+        }
+        return nodes;
+    }
+
     /** Each message begins with the map that all regions share, as versions without regions expect. */
     private ByteWriter writeShared() {
         ByteWriter out = new ByteWriter(1 << 10);
