@@ -75,6 +75,10 @@
     <snakeyaml.version>2.5</snakeyaml.version>
     <micrometer.version>1.17.2</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
+    <caffeine.version>3.2.0</caffeine.version>
+    <zstd.version>1.5.7-17</zstd.version>
+    <brotli.version>1.24.0</brotli.version>
+    <acme4j.version>4.0.0</acme4j.version>
     <nimbus-jose.version>10.5</nimbus-jose.version>
     <kafka.version>4.4.0</kafka.version>
     <luaj.version>3.0.1</luaj.version>
@@ -360,6 +364,36 @@
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
         <version>${nimbus-jose.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.ben-manes.caffeine</groupId>
+        <artifactId>caffeine</artifactId>
+        <version>${caffeine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.github.luben</groupId>
+        <artifactId>zstd-jni</artifactId>
+        <version>${zstd.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.aayushatharva.brotli4j</groupId>
+        <artifactId>brotli4j</artifactId>
+        <version>${brotli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.aayushatharva.brotli4j</groupId>
+        <artifactId>native-linux-x86_64</artifactId>
+        <version>${brotli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.aayushatharva.brotli4j</groupId>
+        <artifactId>native-linux-aarch64</artifactId>
+        <version>${brotli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.shredzone.acme4j</groupId>
+        <artifactId>acme4j-client</artifactId>
+        <version>${acme4j.version}</version>
       </dependency>
       <!-- What jackson-dataformat-yaml reads with; by itself it also tells in which line something stands. -->
       <dependency>

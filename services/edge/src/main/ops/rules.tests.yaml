@@ -23,3 +23,13 @@ tests:
       - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
         eval_time: 45m
         exp_samples: [{labels: '{alertname="MeridianGatewayErrors"}', value: 1}]
+
+  - name: a certificate was not renewed
+    interval: 1m
+    input_series:
+      - {series: 'meridian_edge_certificate_expiry_timestamp_seconds{cluster="c", instance="n1", source="acme"}', values: '88200x60'}
+    promql_expr_test:
+      - {expr: 'count by (alertname) (ALERTS{alertstate="firing"})', eval_time: 30m, exp_samples: []}
+      - expr: 'count by (alertname) (ALERTS{alertstate="firing"})'
+        eval_time: 50m
+        exp_samples: [{labels: '{alertname="MeridianGatewayCertificateExpiring"}', value: 1}]

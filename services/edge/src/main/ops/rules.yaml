@@ -21,3 +21,10 @@ groups:
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests of the route {{ $labels.route }} fail at {{ $labels.instance }}"
           description: "They got a 5xx status or no response. The dashboard Edge shows the endpoints."
+      - alert: MeridianGatewayCertificateExpiring
+        expr: meridian_edge_certificate_expiry_timestamp_seconds - time() < 86400
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "The ACME certificate at {{ $labels.instance }} is missing, or expires within a day"
+          description: "It should have been renewed long before. The log of the gateway that tried has the error."

@@ -1,11 +1,13 @@
 import { useEffect, useRef, useState } from "preact/hooks";
 import { useRequest } from "@console/request";
 import { cluster } from "@console/live";
+import { session } from "@console/node";
 import type { PageOf } from "@console/pages";
 import { Summary } from "@console/pieces/summary";
 import { Empty, Section, ErrorNotice } from "@console/pieces/pieces";
 import { type Column, Table } from "@console/pieces/table";
 import { count, say, several } from "@console/text";
+import { Caches } from "./cache";
 import { ErrorShare, took } from "./cells";
 import { Endpoints, rowsOf } from "./endpoints";
 import { type Sample, type Status, type Traffic, traffic } from "./samples";
@@ -109,6 +111,7 @@ function Gateway() {
             empty={<p class="empty">No requests yet.</p>}
           />
         </Section>
+        {session.value !== "nobody" && session.value?.root && <Caches />}
       </div>
     </>
   );

@@ -23,10 +23,10 @@ public final class Components {
             new TracingComponent(),
             new SpacesComponent(),
             new EtcdComponent(),
-            new GatewayComponent(),
             new KafkaComponent(),
             new CacheComponent(),
             new FilesComponent(),
+            new GatewayComponent(),
             new BackupComponent(),
             new ConsoleComponent());
 

@@ -53,7 +53,9 @@ final class ArchitectureRules {
             Map.entry(
                     "coordination",
                     List.of("protocol", "base", "server", "access", "store", "command", "cluster", "component")),
-            Map.entry("edge", List.of("base", "server", "access", "store", "command", "cluster", "component")),
+            Map.entry(
+                    "edge",
+                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
             Map.entry("s3", List.of("base", "server", "access", "command")),
             Map.entry(
                     "backup",

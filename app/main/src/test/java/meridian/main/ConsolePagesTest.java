@@ -4,14 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 import static org.junit.jupiter.api.Assumptions.abort;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import meridian.command.ExitCode;
+import meridian.command.HttpJson;
 import meridian.terminal.Terminal;
+import meridian.testcluster.Await;
 import meridian.testcluster.TestCluster;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -52,7 +57,10 @@ class ConsolePagesTest {
         if (chromium.isEmpty()) {
             abandon("there is no Chromium here (on Debian: apt install chromium)");
         }
-        cluster = TestCluster.inRegions("eu", "us", "ap").with(Components.ALL).start();
+        cluster = TestCluster.inRegions("eu", "us", "ap")
+                .with(Components.ALL)
+                .settings("edge: {key: gateway}")
+                .start();
         browser = new Browser(chromium.orElseThrow(), Files.createDirectory(home.resolve("chromium")));
         browser.size(1280, 950);
     }
@@ -100,6 +108,7 @@ class ConsolePagesTest {
         writesAKey();
         followsWhatOthersWrite();
         showsMarkupAsItIs();
+        purgesTheCache();
         everyPageOpens();
         uploadsAFile();
         assertThat(browser.complaints()).isEmpty();
@@ -145,6 +154,41 @@ class ConsolePagesTest {
                         .asInt())
                 .isZero();
         assertThat(browser.evaluate("document.title").asText()).doesNotContain("broken");
+    }
+
+    private void purgesTheCache() throws IOException, InterruptedException {
+        Path site = Files.createDirectories(home.resolve("site"));
+        List<String> files = List.of("index.html", "app.js", "logo.svg");
+        for (String file : files) {
+            Files.writeString(site.resolve(file), file.repeat(3_000));
+        }
+        command("kv", "put", "gateway", """
+                listeners: {web: {address: '127.0.0.1:0'}}
+                routes: [{name: site, files: {folder: '%s', cache-control: max-age=3600}, cache: true}]
+                """.formatted(site));
+        for (int node = 0; node < 3; node++) {
+            String api = "http://127.0.0.1:" + cluster.port(node, "metrics") + "/api/edge/";
+            JsonNode status = Await.await(
+                            "the gateway",
+                            () -> HttpJson.get(api + "status", Duration.ofMinutes(1)),
+                            Optional::isPresent)
+                    .orElseThrow();
+            Await.await(false, () -> command("edge", "cached", "site/").matches("(?s).*(no route|bypassed).*"));
+            for (int i = 0; i < 10 * (node + 1); i++) {
+                URI.create("http://127.0.0.1:" + status.at("/listeners/web") + "/" + files.get(i * i % 7 % 3))
+                        .toURL()
+                        .openStream()
+                        .close();
+            }
+        }
+        open("edge");
+        browser.awaitText("Top objects");
+        browser.press("Prefix");
+        browser.type("What to purge", "127.0.0.1/app");
+        keep("edge");
+        browser.press("Purge…");
+        browser.press("Purge");
+        browser.awaitText("Purged 3 responses on 3 nodes");
     }
 
     private void uploadsAFile() throws IOException, InterruptedException {

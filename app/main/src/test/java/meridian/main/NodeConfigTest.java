@@ -343,7 +343,6 @@ class NodeConfigTest {
                                                 Duration.ofSeconds(5),
                                                 Duration.ofSeconds(6)),
                                         new HttpLimits(17, Duration.ofSeconds(7))),
-                                new GatewayComponent.Config(Optional.of(FOLDER.resolve("edge.yaml")), Optional.empty()),
                                 new KafkaComponentConfig(
                                         Startup.ALWAYS,
                                         3L << 30,
@@ -386,6 +385,7 @@ class NodeConfigTest {
                                         3 << 20,
                                         Duration.ofSeconds(7),
                                         Duration.ZERO),
+                                new GatewayComponent.Config(Optional.of(FOLDER.resolve("edge.yaml")), Optional.empty()),
                                 new BackupConfig(
                                         Optional.of(new StorageLocation(
                                                 "/mnt/backups", "us-east-1", Optional.empty(), Optional.empty())),

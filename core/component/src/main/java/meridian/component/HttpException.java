@@ -31,7 +31,7 @@ public final class HttpException extends RuntimeException {
         return status;
     }
 
-    AdminResponse response() {
+    public AdminResponse response() {
         return AdminResponse.json(status, JsonNodeFactory.instance.objectNode().put("error", getMessage()));
     }
 

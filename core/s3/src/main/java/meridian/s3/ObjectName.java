@@ -11,6 +11,10 @@ public record ObjectName(String bucket, String key) {
         S3Error.InvalidArgument.unless(key.indexOf(0) < 0, "A key cannot hold NUL.");
     }
 
+    public static boolean isValidKey(String key) {
+        return Bytes.utf8(key).length() <= KEY_BYTES_MAX && key.indexOf(0) < 0;
+    }
+
     /** @param path {@code bucket/key}, with a slash before it or without */
     public static ObjectName parse(String path) {
         String[] both = path.substring(path.startsWith("/") ? 1 : 0).split("/", 2);

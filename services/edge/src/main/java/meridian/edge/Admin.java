@@ -2,8 +2,10 @@ package meridian.edge;
 
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.edge.socket.Loops;
@@ -29,14 +31,15 @@ final class Admin implements AutoCloseable {
         this.wanted = address;
         this.gateway = gateway;
         GatewayControl control = gateway.control();
-        Map<String, AdminHandler> pages = Map.of(
+        Map<String, AdminHandler> pages = new HashMap<>(Map.of(
                 "GET /health", AdminHandler.of(this::health),
                 "GET /metrics", AdminHandler.of(metrics::response),
                 "GET /status",
                         AdminHandler.of(() -> new AdminResponse(
                                 OK, JSON, Bytes.utf8(control.status().toPrettyString() + "\n"))),
                 "POST /drain", AdminHandler.of(this::drain),
-                "POST /services/*", question -> control.change(question.path(), question.query()));
+                "POST /services/*", question -> control.change(question.path(), question.query())));
+        pages.putAll(CacheOperations.of(gateway).pages(UnaryOperator.identity()));
         try {
             server = HttpServer.start(loops.shared(), "admin", address, Optional.empty(), pages);
         } catch (UncheckedIOException e) {

@@ -12,10 +12,13 @@ import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Collectors;
 import meridian.base.Environment;
+import meridian.edge.acme.AcmeCertificate;
 import meridian.edge.proxy.ConfigSnapshot;
 import meridian.edge.proxy.Proxy;
+import meridian.edge.proxy.Tiers;
 import meridian.edge.service.Service;
 import meridian.edge.socket.Loops;
+import meridian.edge.socket.QuicListener;
 import meridian.edge.socket.TcpRelay;
 import meridian.edge.socket.UdpRelay;
 import org.jspecify.annotations.Nullable;
@@ -49,9 +52,16 @@ public final class Gateway implements AutoCloseable {
         this.config = config;
         this.loops = Loops.start(config.loops(), context.loops());
         this.planner = new Planner(context, loops, config);
-        this.snapshot = planner.snapshot(config);
-        this.serviceMetrics = new ServiceMetrics(context.metrics(), () -> snapshot.services());
-        this.proxy = new Proxy(loops, () -> snapshot, () -> draining, ports.ticker(), ports.clock(), ports.disk());
+        context.node().ifPresent(node -> node.tiers().refresh());
+        try {
+            this.snapshot = planner.snapshot(config);
+        } catch (IllegalArgumentException e) {
+            planner.close();
+            loops.close();
+            throw e;
+        }
+        this.serviceMetrics = new ServiceMetrics(context.metrics(), () -> snapshot.services(), planner.cdn());
+        this.proxy = new Proxy(loops, () -> snapshot, () -> draining, ports.ticker(), ports.clock());
     }
 
     /** @throws IllegalArgumentException if a configured resource, such as a port, is unavailable */
@@ -69,6 +79,8 @@ public final class Gateway implements AutoCloseable {
     private synchronized void open() {
         openAdmin(config);
         openEntrances(config);
+        planner.cdn().acme().ifPresent(AcmeCertificate::start);
+        context.node().ifPresent(node -> node.attach(this, proxy));
     }
 
     /**
@@ -93,6 +105,11 @@ public final class Gateway implements AutoCloseable {
         openEntrances(wanted);
         snapshot = next;
         planner.serves(wanted);
+        planner.cdn().acme().ifPresent(AcmeCertificate::start);
+    }
+
+    synchronized void regionsChanged() {
+        planner.regionsChanged();
     }
 
     private void openEntrances(GatewayConfig wanted) {
@@ -103,7 +120,11 @@ public final class Gateway implements AutoCloseable {
         Map<String, GatewayListener> next = new LinkedHashMap<>();
         List<GatewayListener> added = new ArrayList<>();
         try {
-            wanted.listeners().forEach((name, each) -> {
+            wanted.listeners().forEach((name, configured) -> {
+                GatewayListenerConfig each = planner.cdn()
+                        .acme()
+                        .map(acme -> configured.withOrdered(acme.files()))
+                        .orElse(configured);
                 GatewayListener known = entrances.get(name);
                 if (known == null || !known.canBecome(each)) {
                     known = open(name, each);
@@ -142,13 +163,29 @@ public final class Gateway implements AutoCloseable {
 
     private GatewayListener open(String name, GatewayListenerConfig wanted) {
         return switch (wanted.protocol()) {
-            case HTTP -> new TcpGatewayListener(wanted, _ -> proxy.newHost(name), loops, ports.disk());
+            case HTTP -> openHttp(name, wanted);
             case TCP -> new TcpGatewayListener(wanted, now -> relay(name, now), loops, ports.disk());
             case UDP ->
                 new UdpGatewayListener(
                         wanted,
                         now -> UdpRelay.open(loops, now.listener().address(), now.udp(), destinations(name, now)));
         };
+    }
+
+    private GatewayListener openHttp(String name, GatewayListenerConfig wanted) {
+        GatewayListener tcp = new TcpGatewayListener(wanted, _ -> proxy.newHost(name), loops, ports.disk());
+        if (!wanted.http3()) {
+            return tcp;
+        }
+        return new Http3GatewayListener(
+                tcp,
+                address -> new QuicListener(
+                        loops,
+                        address,
+                        wanted.listener(),
+                        snapshot.http().streamsMax(),
+                        ports,
+                        connection -> proxy.serveHttp3(name, connection)));
     }
 
     private TcpRelay relay(String name, GatewayListenerConfig wanted) {
@@ -182,6 +219,12 @@ public final class Gateway implements AutoCloseable {
                 .address();
     }
 
+    /** The bound port of each listener. */
+    synchronized Map<String, Integer> ports() {
+        return entrances.keySet().stream()
+                .collect(Collectors.toMap(name -> name, name -> address(name).getPort()));
+    }
+
     /** The admin listener's bound address, if it is enabled. */
     synchronized Optional<InetSocketAddress> adminAddress() {
         return Optional.ofNullable(admin).map(Admin::address);
@@ -189,6 +232,15 @@ public final class Gateway implements AutoCloseable {
 
     GatewayControl control() {
         return new GatewayControl(this, planner.metrics());
+    }
+
+    /** Nearest first; none for a standalone gateway. */
+    List<Tiers.Region> regions() {
+        return context.node().map(node -> node.tiers().regions()).orElse(List.of());
+    }
+
+    CdnPlanner cdn() {
+        return planner.cdn();
     }
 
     Map<String, Service> services() {
@@ -213,7 +265,13 @@ public final class Gateway implements AutoCloseable {
 
     /** Also aborts requests in flight; see {@link #drain}. */
     @Override
-    public synchronized void close() {
+    public void close() {
+        // Outside the lock, because it waits for a job that takes it.
+        context.node().ifPresent(GatewayNode::detach);
+        stop();
+    }
+
+    private synchronized void stop() {
         serviceMetrics.close();
         if (admin != null) {
             admin.close();

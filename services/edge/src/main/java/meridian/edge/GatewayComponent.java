@@ -2,6 +2,7 @@ package meridian.edge;
 
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +20,10 @@ import meridian.component.Formats;
 import meridian.component.HttpException;
 import meridian.component.Meters;
 import meridian.component.NodeContext;
+import meridian.component.Problem;
 import meridian.component.RunningComponent;
+import meridian.edge.acme.AcmeCertificate;
+import meridian.edge.cache.HttpCache;
 import meridian.edge.command.EdgeCommands;
 import meridian.edge.guard.ClusterUsers;
 import meridian.edge.service.Discovery;
@@ -75,6 +79,14 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
     @Override
     public RunningComponent start(Config config, NodeContext node) {
         AccessControl access = node.access();
+        // Also without a gateway, since any node takes purges and is asked to confirm them.
+        GatewayNode host = new GatewayNode(node);
+        CacheOperations cache = CacheOperations.of(host);
+        node.operations().handle(CacheOperations.PURGE, cache::purge);
+        node.operations()
+                .handle(
+                        CacheOperations.CACHED,
+                        request -> cache.describe(request.path("url").asText()));
         GatewayContext context = new GatewayContext(
                 node.ports(),
                 Map.of(Discovery.By.STORE, new StoreDirectory(node.store())),
@@ -82,14 +94,16 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                 Optional.of(node.loops()),
                 node.find(Tracer.class),
                 Optional.of(
-                        token -> access.userOf(token).map(user -> new ClusterUsers.User(user.name(), user.roles()))));
+                        token -> access.userOf(token).map(user -> new ClusterUsers.User(user.name(), user.roles()))),
+                Optional.of(host));
         try {
             if (config.file.isPresent()) {
-                return new OfFile(GatewayFile.follow(config.file.get(), context), new AdminAuth(node));
+                GatewayFile followed = GatewayFile.follow(config.file.get(), context);
+                return new Running(() -> describe(followed.gateway()), pages(node, host, cache), followed::close);
             }
             if (config.key.isPresent()) {
-                return new OfKey(
-                        new StoredGateway(node.store(), config.key.get(), node.folder(), context), new AdminAuth(node));
+                StoredGateway stored = new StoredGateway(node.store(), config.key.get(), node.folder(), context);
+                return new Running(stored::status, pages(node, host, cache), stored::close);
             }
             return RunningComponent.disabled("");
         } catch (IllegalArgumentException | UncheckedIOException e) {
@@ -129,6 +143,17 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
         return List.of(
                 Chart.rate("gatewayRequests", "Gateway requests", requests),
                 Chart.share(
+                        "gatewayCacheHits",
+                        "Gateway cache hit rate",
+                        Meters.of(
+                                "meridian.edge.cache.requests",
+                                "result",
+                                List.of("hit", "stale", "revalidated", "collapsed")),
+                        Meters.of(
+                                "meridian.edge.cache.requests",
+                                "result",
+                                List.of("hit", "stale", "revalidated", "collapsed", "miss"))),
+                Chart.share(
                         "gatewayErrors",
                         "Gateway errors",
                         Meters.of("meridian.edge.requests", "answer", List.of("5xx", "none")),
@@ -138,58 +163,59 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
     private record Details(int services, long requests) {}
 
     static ComponentStatus describe(Gateway gateway) {
-        return new ComponentStatus(
-                        ComponentStatus.State.READY,
+        Optional<HttpCache> cache = gateway.cdn().cache();
+        boolean isBypassed = cache.filter(it -> !it.progress().isCurrent()).isPresent();
+        ComponentStatus status = new ComponentStatus(
+                        isBypassed ? ComponentStatus.State.SYNCING : ComponentStatus.State.READY,
                         gateway.services().size() + " services, " + gateway.underWay() + " requests in flight"
+                                + (isBypassed ? ", bypasses its cache until it has caught up with the purges" : "")
                                 + (gateway.isDraining() ? ", accepts no new connections" : ""))
                 .withDetails(new Details(gateway.services().size(), gateway.underWay()));
+        Optional<String> diskError = cache.flatMap(it -> it.usage().diskError());
+        if (diskError.isPresent()) {
+            status = status.with(Problem.warning("The gateway cannot write to its disk cache", diskError.get()));
+        }
+        Optional<AcmeCertificate.Status> acme = gateway.cdn().acme().map(AcmeCertificate::status);
+        if (acme.filter(it -> it.expires().isEmpty() || !it.error().isEmpty()).isPresent()) {
+            status = status.with(Problem.warning(
+                    acme.get()
+                            .expires()
+                            .map(time -> "The gateway cannot renew its certificate, which expires at " + time)
+                            .orElse("The gateway has no certificate yet"),
+                    acme.get().error().isEmpty()
+                            ? "It is being ordered."
+                            : "The last attempt failed; node.log of the node that made it has the error."));
+        }
+        return status;
     }
 
     /** The pages of the gateway's admin listener, for authorized users. */
-    private static Map<String, AdminHandler> pages(AdminAuth guard, Supplier<Optional<Gateway>> gateway) {
-        Supplier<GatewayControl> control = () -> gateway.get()
+    private static Map<String, AdminHandler> pages(NodeContext node, GatewayNode host, CacheOperations cache) {
+        AdminAuth guard = new AdminAuth(node);
+        Supplier<GatewayControl> control = () -> host.gateway()
                 .map(Gateway::control)
                 .orElseThrow(() -> new HttpException(AdminResponse.NOT_FOUND, "No gateway runs here yet."));
-        return Map.of(
+        Map<String, AdminHandler> pages = new HashMap<>(Map.of(
                 "GET /status",
                 guard.forUsers(
                         _ -> AdminResponse.json(AdminResponse.OK, control.get().status())),
                 "POST /services/*",
                 guard.forRoot(question ->
-                        control.get().change(question.path().substring("/api/edge".length()), question.query())));
+                        control.get().change(question.path().substring("/api/edge".length()), question.query()))));
+        pages.putAll(cache.pages(guard::forRoot));
+        return pages;
     }
 
-    private record OfFile(GatewayFile followed, AdminAuth guard) implements RunningComponent {
-        @Override
-        public Map<String, AdminHandler> pages() {
-            return GatewayComponent.pages(guard, () -> Optional.of(followed.gateway()));
-        }
-
+    private record Running(Supplier<ComponentStatus> current, Map<String, AdminHandler> pages, Runnable stop)
+            implements RunningComponent {
         @Override
         public Optional<ComponentStatus> status() {
-            return Optional.of(describe(followed.gateway()));
+            return Optional.of(current.get());
         }
 
         @Override
         public void close() {
-            followed.close();
-        }
-    }
-
-    private record OfKey(StoredGateway stored, AdminAuth guard) implements RunningComponent {
-        @Override
-        public Map<String, AdminHandler> pages() {
-            return GatewayComponent.pages(guard, stored::gateway);
-        }
-
-        @Override
-        public Optional<ComponentStatus> status() {
-            return Optional.of(stored.status());
-        }
-
-        @Override
-        public void close() {
-            stored.close();
+            stop.run();
         }
     }
 }

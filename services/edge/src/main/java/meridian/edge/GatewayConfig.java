@@ -1,9 +1,12 @@
 package meridian.edge;
 
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Address;
+import meridian.edge.acme.AcmeConfig;
+import meridian.edge.cache.CacheConfig;
 import meridian.edge.guard.GuardConfig;
 import meridian.edge.proxy.ForwardedHeadersConfig;
 import meridian.edge.proxy.HttpConfig;
@@ -14,8 +17,13 @@ import meridian.edge.socket.LoopsConfig;
 import meridian.edge.telemetry.AccessLogConfig;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
+import meridian.server.config.Kinds;
 
-/** A gateway's complete configuration. */
+/**
+ * A gateway's complete configuration.
+ *
+ * @param folder where its relative paths start
+ */
 public record GatewayConfig(
         Map<String, GatewayListenerConfig> listeners,
         Map<String, ServiceConfig> services,
@@ -26,7 +34,12 @@ public record GatewayConfig(
         Optional<AccessLogConfig> accessLog,
         Optional<Address> admin,
         DnsConfig dns,
-        LoopsConfig loops) {
+        LoopsConfig loops,
+        CacheConfig cache,
+        boolean tiers,
+        Optional<AcmeConfig> acme,
+        Optional<Path> data,
+        Path folder) {
     private static final Kind<Address> LOOPBACK =
             Kind.of("an address that only this machine reaches, such as 127.0.0.1:9901", "127.0.0.1:9901", text -> {
                 Address address = Address.parse(text);
@@ -35,6 +48,15 @@ public record GatewayConfig(
                 }
                 return address;
             });
+
+    public GatewayConfig {
+        acme.ifPresent(AcmeConfig::check);
+        if (acme.isPresent()
+                != listeners.values().stream().anyMatch(each -> each.listener().usesAcme())) {
+            throw new IllegalArgumentException(
+                    "the section acme and a listener with tls.acme go together: add the other one");
+        }
+    }
 
     public static GatewayConfig read(Fields fields) {
         return new GatewayConfig(
@@ -51,6 +73,23 @@ public record GatewayConfig(
                 fields.optional(
                         "admin", LOOPBACK, "The admin listener, for `./meridian edge top`, Prometheus and operators."),
                 fields.group("dns", DnsConfig::read, "DNS resolution of endpoint names."),
-                fields.group("loops", LoopsConfig::read, "Event loops for all connections. Changes need a restart."));
+                fields.group("loops", LoopsConfig::read, "Event loops for all connections. Changes need a restart."),
+                fields.group(
+                        "cache",
+                        CacheConfig::read,
+                        "Limits of the cache that routes with cache share, and who may purge it."),
+                fields.value(
+                        "tiers",
+                        Kinds.YES_OR_NO,
+                        "true",
+                        "In a node: whether requests reach endpoints with a region through a gateway of that region."),
+                fields.optionalGroup(
+                        "acme", AcmeConfig::read, "Orders and renews a certificate, for listeners with tls.acme."),
+                fields.optional(
+                                "data",
+                                Kinds.FILE,
+                                "The folder for the disk cache and certificates; by default edge-data beside this file, or in a node edge in its data folder.")
+                        .map(fields.folder()::resolve),
+                fields.folder());
     }
 }

@@ -16,6 +16,7 @@ import meridian.server.trace.TracingConfig;
  *
  * @param directories endpoint discovery sources besides DNS
  * @param loops the process's existing event loops
+ * @param node empty for a standalone gateway
  */
 public record GatewayContext(
         Environment ports,
@@ -23,12 +24,19 @@ public record GatewayContext(
         Metrics metrics,
         Optional<EventLoops> loops,
         Optional<Tracer> tracer,
-        Optional<ClusterUsers> users) {
+        Optional<ClusterUsers> users,
+        Optional<GatewayNode> node) {
     /** For a standalone gateway. */
     public static GatewayContext alone() {
         Environment ports = Environment.ofMachine();
         return new GatewayContext(
-                ports, Map.of(), new Metrics(ports.ticker()), Optional.empty(), Optional.empty(), Optional.empty());
+                ports,
+                Map.of(),
+                new Metrics(ports.ticker()),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
     }
 
     /** The caller closes its tracer. */
@@ -39,6 +47,7 @@ public record GatewayContext(
                 metrics,
                 loops,
                 config.open(Map.of("service.name", "meridian-gateway"), ports),
-                users);
+                users,
+                node);
     }
 }

@@ -8,6 +8,7 @@ import java.util.regex.Pattern;
 import meridian.base.Address;
 import meridian.base.Amount;
 import meridian.edge.balance.Endpoint;
+import meridian.edge.proxy.Tiers;
 import meridian.edge.service.Service;
 import meridian.edge.service.ServiceStatus;
 import meridian.edge.service.ServiceStatus.EndpointStatus;
@@ -69,6 +70,16 @@ record GatewayControl(Gateway gateway, GatewayMetrics counted) {
     ObjectNode status() {
         ObjectNode status = counted.status();
         status.put("draining", gateway.isDraining()).put("underWay", gateway.underWay());
+        ObjectNode listeners = status.putObject("listeners");
+        gateway.ports().forEach(listeners::put);
+        ArrayNode tiers = status.putArray("tiers");
+        for (Tiers.Region region : gateway.regions()) {
+            ArrayNode nodes = tiers.addObject()
+                    .put("region", region.name())
+                    .put("roundTripSeconds", region.roundTrip().toNanos() / 1e9)
+                    .putArray("nodes");
+            region.nodes().forEach(node -> nodes.add(node.name()));
+        }
         ArrayNode services = status.putArray("services");
         gateway.services().values().forEach(service -> describe(services.addObject(), service.status()));
         return status;

@@ -9,6 +9,7 @@ interface GatewayListener extends AutoCloseable {
     /** Whether it can apply this configuration on its current socket. */
     default boolean canBecome(GatewayListenerConfig next) {
         return next.protocol() == config().protocol()
+                && next.http3() == config().http3()
                 && next.listener().address().equals(config().listener().address());
     }
 

@@ -1,6 +1,7 @@
 package meridian.edge;
 
 import java.util.Optional;
+import meridian.edge.socket.KeyFiles;
 import meridian.edge.socket.ListenerConfig;
 import meridian.edge.socket.TcpRelayConfig;
 import meridian.edge.socket.UdpRelayConfig;
@@ -14,7 +15,12 @@ import meridian.server.config.Kinds;
  * @param service the target of TCP connections and datagrams; HTTP requests use routes instead
  */
 public record GatewayListenerConfig(
-        Protocol protocol, ListenerConfig listener, Optional<String> service, TcpRelayConfig tcp, UdpRelayConfig udp) {
+        Protocol protocol,
+        ListenerConfig listener,
+        Optional<String> service,
+        TcpRelayConfig tcp,
+        UdpRelayConfig udp,
+        boolean http3) {
     /** The client protocol. */
     public enum Protocol {
         HTTP,
@@ -23,6 +29,15 @@ public record GatewayListenerConfig(
     }
 
     public GatewayListenerConfig {
+        boolean hasPlainTls =
+                listener.tls().filter(tls -> tls.clients().isEmpty()).isPresent();
+        if (http3
+                && (protocol != Protocol.HTTP
+                        || !hasPlainTls
+                        || listener.proxies().isPresent())) {
+            throw new IllegalArgumentException(
+                    "http3 needs protocol http and tls, without client certificates and proxy-protocol");
+        }
         if (protocol != Protocol.HTTP && service.isEmpty()) {
             throw new IllegalArgumentException(
                     "connections of " + Kind.written(protocol) + " have no routes: say by service: where they go");
@@ -35,6 +50,16 @@ public record GatewayListenerConfig(
                 ListenerConfig.read(fields),
                 fields.optional("service", Kinds.SERVICE, "The target service for tcp and udp."),
                 fields.group("tcp", TcpRelayConfig::read, "How connections are relayed, with protocol: tcp."),
-                fields.group("udp", UdpRelayConfig::read, "How datagrams are relayed, with protocol: udp."));
+                fields.group("udp", UdpRelayConfig::read, "How datagrams are relayed, with protocol: udp."),
+                fields.value(
+                        "http3",
+                        Kinds.YES_OR_NO,
+                        "false",
+                        "Also serves HTTP/3 on the same UDP port, and announces it in Alt-Svc."));
+    }
+
+    /** @param files of the certificate that the gateway orders */
+    GatewayListenerConfig withOrdered(KeyFiles files) {
+        return new GatewayListenerConfig(protocol, listener.withOrdered(files), service, tcp, udp, http3);
     }
 }

@@ -14,11 +14,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import meridian.base.Environment;
 import meridian.edge.guard.Guard;
 import meridian.edge.guard.GuardConfig;
 import meridian.edge.proxy.ConfigSnapshot;
 import meridian.edge.proxy.ForwardedHeaders;
+import meridian.edge.proxy.Tiers;
 import meridian.edge.route.Route;
 import meridian.edge.route.RouteConfig;
 import meridian.edge.route.Router;
@@ -60,6 +62,8 @@ final class Planner implements AutoCloseable {
     private final Map<Discovery.By, EndpointResolver> directories;
     private final DnsResolver names;
     private final GatewayMetrics metrics;
+    private final CdnPlanner cdn;
+    private final Optional<Tiers> tiers;
     private final Map<String, Service> services = new HashMap<>();
     private final Map<String, Secured> security = new HashMap<>();
     private final Map<Guarded, Guard> guards = new HashMap<>();
@@ -86,6 +90,8 @@ final class Planner implements AutoCloseable {
         this.ports = context.ports();
         this.tracer = context.tracer();
         this.metrics = new GatewayMetrics(context.metrics().registry());
+        this.cdn = new CdnPlanner(context);
+        this.tiers = context.node().map(GatewayNode::tiers);
         this.serving = first;
         this.guardPorts = meridian.edge.guard.Ports.of(
                 ports.clock(), ports.ticker(), ports.randomness(), ports.disk(), context.users());
@@ -99,7 +105,8 @@ final class Planner implements AutoCloseable {
     ConfigSnapshot snapshot(GatewayConfig config) {
         config.services().forEach(this::serve);
         awaitEndpoints(config);
-        Router router = new Router(config.routes(), ports.disk(), ports.randomness());
+        cdn.configure(config);
+        Router router = new Router(config.routes(), ports.disk(), cdn.objects(), ports.randomness());
         router.warnings().forEach(LOG::warn);
         Guard all = guard(Guarded.all(config));
         Map<Route, Guard> byRoute = new HashMap<>();
@@ -117,7 +124,16 @@ final class Planner implements AutoCloseable {
                 Map.copyOf(named),
                 tls(),
                 observer(config.accessLog()),
-                tracer);
+                tracer,
+                cdn.builtIns(config),
+                cdn.cache(),
+                tiers.filter(_ -> config.tiers()),
+                cdn.cacheName(),
+                config.listeners().keySet().stream()
+                        .filter(name -> Objects.requireNonNull(
+                                        config.listeners().get(name))
+                                .http3())
+                        .collect(Collectors.toUnmodifiableSet()));
     }
 
     /**
@@ -152,7 +168,28 @@ final class Planner implements AutoCloseable {
         return guards.computeIfAbsent(guarded, _ -> new Guard(guarded.name(), guarded.config(), guardPorts));
     }
 
-    private void serve(String name, ServiceConfig config) {
+    /** Applies the current order of the cluster's regions to the services that balance by it. */
+    void regionsChanged() {
+        serving.services().forEach((name, configured) -> {
+            if (configured.balance().needsRegions()
+                    && !withRegions(name, configured).equals(service(name).config())) {
+                serve(name, configured);
+            }
+        });
+    }
+
+    private ServiceConfig withRegions(String name, ServiceConfig config) {
+        if (!config.balance().needsRegions()) {
+            return config;
+        }
+        Tiers cluster = tiers.orElseThrow(() -> new IllegalArgumentException("services." + name
+                + ": outside a node nearest requires regions: list them, beginning with the gateway's own"));
+        return config.with(config.balance()
+                .withRegions(cluster.regions().stream().map(Tiers.Region::name).toList()));
+    }
+
+    private void serve(String name, ServiceConfig configured) {
+        ServiceConfig config = withRegions(name, configured);
         Service known = services.get(name);
         if (known != null) {
             known.update(config);
@@ -232,6 +269,10 @@ final class Planner implements AutoCloseable {
         return secured == null ? null : secured.tls();
     }
 
+    CdnPlanner cdn() {
+        return cdn;
+    }
+
     GatewayMetrics metrics() {
         return metrics;
     }
@@ -243,5 +284,6 @@ final class Planner implements AutoCloseable {
         security.values().forEach(secured -> secured.tls().close());
         log.ifPresent(written -> written.log().close());
         names.close();
+        cdn.close();
     }
 }

@@ -1,20 +1,54 @@
 package meridian.edge;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 import java.util.stream.Collectors;
+import meridian.edge.cache.HttpCache;
 import meridian.edge.service.Service;
 import meridian.edge.service.ServiceStatus;
 import meridian.server.Metrics;
 
-/** Prometheus gauges for a gateway's current services, registered for the gateway's lifetime. */
+/** Prometheus gauges for a gateway's current services, cache and certificate, registered for the gateway's lifetime. */
 final class ServiceMetrics implements AutoCloseable {
     private final List<Runnable> reported;
 
-    ServiceMetrics(Metrics metrics, Supplier<Map<String, Service>> services) {
+    ServiceMetrics(Metrics metrics, Supplier<Map<String, Service>> services, CdnPlanner cdn) {
         this.reported = List.of(
+                metrics.gauges(
+                        "meridian_edge_cache_bytes",
+                        "Size of the stored responses, and of those in transit",
+                        "tier",
+                        () -> of(
+                                cdn,
+                                now -> Map.of(
+                                        "memory",
+                                        (double) now.memoryBytes(),
+                                        "disk",
+                                        (double) now.diskBytes(),
+                                        "buffers",
+                                        (double) now.bufferBytes()))),
+                metrics.gauges(
+                        "meridian_edge_cache_objects",
+                        "Stored responses and slices",
+                        "tier",
+                        () -> of(
+                                cdn,
+                                now -> Map.of(
+                                        "memory", (double) now.memoryEntries(), "disk", (double) now.diskEntries()))),
+                metrics.gauges(
+                        "meridian_edge_certificate_expiry_timestamp_seconds",
+                        "When the certificate expires; 0 until there is one",
+                        "source",
+                        () -> cdn.acme()
+                                .map(acme -> Map.of("acme", (double) acme.status()
+                                        .expires()
+                                        .map(Instant::getEpochSecond)
+                                        .orElse(0L)))
+                                .orElse(Map.of())),
                 metrics.gauges(
                         "meridian_edge_service_endpoints",
                         "Endpoints of the service",
@@ -47,5 +81,9 @@ final class ServiceMetrics implements AutoCloseable {
                 .collect(Collectors.toMap(
                         Map.Entry::getKey,
                         service -> number.applyAsDouble(service.getValue().status())));
+    }
+
+    private static Map<String, Double> of(CdnPlanner cdn, Function<HttpCache.Usage, Map<String, Double>> numbers) {
+        return cdn.cache().map(HttpCache::usage).map(numbers).orElse(Map.of());
     }
 }

@@ -63,11 +63,6 @@ final class StoredGateway implements AutoCloseable {
         }
     }
 
-    /** Empty while the key does not exist. */
-    synchronized Optional<Gateway> gateway() {
-        return Optional.ofNullable(gateway);
-    }
-
     /** Without the error itself, which may quote a secret: every user sees the status. */
     synchronized ComponentStatus status() {
         String error = "The configuration in the key of edge.key cannot be applied; node.log has the error";

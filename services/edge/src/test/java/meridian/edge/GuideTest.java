@@ -9,21 +9,22 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 import meridian.server.config.ConfigFile;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** The examples in {@code docs/guides/edge.md} are valid. */
+/** The examples in the guides are valid. */
 class GuideTest {
-    private static final Path GUIDE = Path.of("../../docs/guides/edge.md");
     private static final Pattern EXAMPLE = Pattern.compile("(?ms)^```yaml\n(.*?)^```$");
 
-    @Test
-    void every_example_is_a_configuration() throws IOException {
-        List<String> examples = EXAMPLE.matcher(Files.readString(GUIDE))
+    @ParameterizedTest
+    @CsvSource({"edge.md, 10", "cdn.md, 4"})
+    void every_example_is_a_configuration(String guide, int count) throws IOException {
+        List<String> examples = EXAMPLE.matcher(Files.readString(Path.of("../../docs/guides", guide)))
                 .results()
                 .map(found -> found.group(1))
                 .filter(example -> !isOfNode(example))
                 .toList();
-        assertThat(examples).hasSizeGreaterThan(10);
+        assertThat(examples).hasSizeGreaterThan(count);
         for (String example : examples) {
             assertThatCode(() -> ConfigFile.read(example, Path.of("/etc/edge"), GatewayConfig::read))
                     .as(example)

@@ -35,6 +35,10 @@ final class MetadataSpace implements Spaces.Listener {
         return store.isPresent();
     }
 
+    Optional<Store> ifOpen() {
+        return store;
+    }
+
     void whenOpened(Runnable action) {
         first.thenRun(action);
     }

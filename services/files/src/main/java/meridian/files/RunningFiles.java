@@ -17,6 +17,7 @@ import meridian.cluster.ClusterMember;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
+import meridian.component.ObjectSource;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.files.chunk.Blobs;
@@ -111,6 +112,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
             upkeep.start(metadata::group);
         });
         spaces.listen(metadata);
+        node.offer(ObjectSource.class, new LocalObjects(objects, metadata));
         node.offer(BucketCreator.class, new BucketCreator(objects, node.ports().clock()));
         if (config.startup() == Startup.ALWAYS) {
             opener.start();

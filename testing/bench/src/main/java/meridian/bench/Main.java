@@ -5,6 +5,7 @@ import io.netty.util.internal.logging.JdkLoggerFactory;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import meridian.bench.cache.CacheCommand;
+import meridian.bench.edge.CdnCommand;
 import meridian.bench.edge.EdgeCommand;
 import meridian.bench.etcd.EtcdCommand;
 import meridian.bench.etcd.LoadCommand;
@@ -34,6 +35,7 @@ import picocli.CommandLine.Model.OptionSpec;
             ClockCommand.class,
             BoundCommand.class,
             EdgeCommand.class,
+            CdnCommand.class,
             LoadCommand.class
         })
 public final class Main {

@@ -65,7 +65,7 @@ public final class Main implements Callable<Integer> {
             names = "--workload",
             paramLabel = "NAME",
             split = ",",
-            description = "The workloads, which run concurrently (default: all but log and cache).")
+            description = "The workloads, which run concurrently (default: kv, txn, lock, watch and lease).")
     private List<String> workloads = List.of();
 
     @Option(

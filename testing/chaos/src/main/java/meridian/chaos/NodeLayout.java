@@ -6,6 +6,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -95,7 +96,9 @@ public record NodeLayout(
     }
 
     public Endpoint endpoint() {
-        return new Endpoint(id, client, ports, certificates, "");
+        Map<String, Address> all = new HashMap<>(ports);
+        all.put("metrics", metrics);
+        return new Endpoint(id, client, Map.copyOf(all), certificates, "");
     }
 
     public Address port(String component) {

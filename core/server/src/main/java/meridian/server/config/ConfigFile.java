@@ -237,6 +237,13 @@ public final class ConfigFile implements Fields {
     }
 
     @Override
+    public <T> Optional<T> groupOrSwitch(String name, Part<T> part, String meaning) {
+        return find(name)
+                .filter(node -> !(node instanceof ScalarNode) || parse(Kinds.YES_OR_NO, name, node))
+                .map(node -> read(part, within(name), node instanceof ScalarNode ? NOTHING : node));
+    }
+
+    @Override
     public <T> List<T> groups(String name, Part<T> part, String meaning) {
         return elements(name, element -> read(part, within(name), element));
     }

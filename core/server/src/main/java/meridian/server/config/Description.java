@@ -90,6 +90,13 @@ public final class Description implements Fields {
     }
 
     @Override
+    public <T> Optional<T> groupOrSwitch(String name, Part<T> part, String meaning) {
+        group(name, part, meaning);
+        ((ObjectNode) properties.get(name)).putArray("type").add("object").add("boolean");
+        return Optional.empty();
+    }
+
+    @Override
     public <T> List<T> groups(String name, Part<T> part, String meaning) {
         Description inner = new Description();
         T value = part.read(inner);

@@ -31,6 +31,9 @@ public interface Fields {
 
     <T> Optional<T> optionalGroup(String name, Part<T> part, String meaning);
 
+    /** As above, but it may also be {@code true} for its defaults, or {@code false}. */
+    <T> Optional<T> groupOrSwitch(String name, Part<T> part, String meaning);
+
     <T> List<T> groups(String name, Part<T> part, String meaning);
 
     /** Groups under names of the user's choice, in the order of the file. */

@@ -38,9 +38,15 @@ public record BalanceConfig(
             throw new IllegalArgumentException(
                     "load-factor " + loadFactor + " is not above the mean: choose more than 1, such as 1.25");
         }
-        if (by == Algorithm.NEAREST && regions.isEmpty()) {
-            throw new IllegalArgumentException("nearest requires regions: list them, beginning with the gateway's own");
-        }
+    }
+
+    /** Whether it is to use the cluster's regions. */
+    public boolean needsRegions() {
+        return by == Algorithm.NEAREST && regions.isEmpty();
+    }
+
+    public BalanceConfig withRegions(List<String> nearestFirst) {
+        return new BalanceConfig(by, decay, slowStart, loadFactor, reportAgeMax, nearestFirst, spillOver);
     }
 
     public static BalanceConfig read(Fields fields) {
@@ -65,7 +71,7 @@ public record BalanceConfig(
                 fields.values(
                         "regions",
                         Kinds.NAME,
-                        "For nearest: the regions, nearest first, beginning with the gateway's own."),
+                        "For nearest: the regions, nearest first, beginning with the gateway's own. In a node by default the cluster's, by round trip."),
                 fields.value(
                         "spill-over",
                         Kinds.COUNT,

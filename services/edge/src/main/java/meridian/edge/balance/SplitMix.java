@@ -7,7 +7,7 @@ import meridian.base.Randomness;
  * Cheap PRNG shared by all event loops (SplitMix64: Steele, Lea, Flood, "Fast splittable pseudorandom number
  * generators"). Predictable, so not for secrets.
  */
-final class SplitMix {
+public final class SplitMix {
     private static final long STEP = 0x9e3779b97f4a7c15L;
 
     private final AtomicLong state;
@@ -30,7 +30,7 @@ final class SplitMix {
     }
 
     /** Deterministic bit mixer that spreads similar inputs over all values. */
-    static long mix(long value) {
+    public static long mix(long value) {
         long mixed = value + STEP;
         mixed = (mixed ^ (mixed >>> 30)) * 0xbf58476d1ce4e5b9L;
         mixed = (mixed ^ (mixed >>> 27)) * 0x94d049bb133111ebL;

@@ -9,7 +9,8 @@ public final class EdgeCommands {
     private EdgeCommands() {}
 
     public static List<CommandEntry> all(CommandContext context) {
-        return List.of(CommandEntry.group("edge", "Runs, checks and watches gateways.", () -> below(context)));
+        return List.of(CommandEntry.group(
+                "edge", "Runs and watches gateways, and purges their caches.", () -> below(context)));
     }
 
     private static List<CommandEntry> below(CommandContext context) {
@@ -18,6 +19,8 @@ public final class EdgeCommands {
                 CommandEntry.of("check", () -> new EdgeCommand.Check(context.screen(), context.disk())),
                 CommandEntry.of("schema", () -> new EdgeCommand.Schema(context.screen())),
                 CommandEntry.of("top", () -> new EdgeTopCommand(context.screen())),
+                CommandEntry.of("purge", () -> new CacheCommand.Purge(context)),
+                CommandEntry.of("cached", () -> new CacheCommand.Cached(context)),
                 CommandEntry.of("password", () -> new EdgeCommand.Password(context.screen(), context.passwords())));
     }
 }

@@ -104,6 +104,10 @@ final class EdgeTopCommand implements Callable<Integer> {
                 screen.print("");
                 screen.table(now.routeRows(earlier));
                 screen.print("");
+                if (!now.caches().isEmpty()) {
+                    screen.table(now.cacheRows(earlier));
+                    screen.print("");
+                }
                 screen.table(now.endpointRows(earlier));
                 screen.print("");
             }

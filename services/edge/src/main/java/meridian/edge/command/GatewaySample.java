@@ -10,15 +10,23 @@ import java.util.Map;
 import java.util.TreeMap;
 import meridian.command.Durations;
 import meridian.command.Json;
+import meridian.component.Formats;
+import meridian.edge.telemetry.CacheCounters;
 
 /**
  * A snapshot of a gateway's status.
  *
  * @param nanos when, by the ticker
  * @param routes by name
+ * @param caches by the name of each route that has used its cache
  */
 record GatewaySample(
-        long nanos, long underWay, boolean draining, Map<String, TrafficCounters> routes, List<End> endpoints) {
+        long nanos,
+        long underWay,
+        boolean draining,
+        Map<String, TrafficCounters> routes,
+        List<End> endpoints,
+        Map<String, CacheCounters> caches) {
     private static final double NANOS_PER_SECOND = 1e9;
     private static final double MEDIAN = 0.5;
     private static final double NEARLY_ALL = 0.99;
@@ -50,8 +58,25 @@ record GatewaySample(
                         counted.getOrDefault(key(name, each), TrafficCounters.NOTHING)));
             }
         }
+        Map<String, CacheCounters> caches = new TreeMap<>();
+        for (JsonNode route : status.path("routes")) {
+            JsonNode cache = route.path("cache");
+            if (cache.isObject()) {
+                caches.put(
+                        route.path("route").asText(),
+                        new CacheCounters(
+                                cache.path("lookups").asLong(),
+                                cache.path("hits").asLong(),
+                                cache.path("savedBytes").asLong()));
+            }
+        }
         return new GatewaySample(
-                nanos, status.path("underWay").asLong(), status.path("draining").asBoolean(), routes, endpoints);
+                nanos,
+                status.path("underWay").asLong(),
+                status.path("draining").asBoolean(),
+                routes,
+                endpoints,
+                caches);
     }
 
     private static String key(String service, JsonNode endpoint) {
@@ -79,6 +104,29 @@ record GatewaySample(
             rows.add(row);
         });
         return rows;
+    }
+
+    /** The same for each route's cache. */
+    List<List<String>> cacheRows(GatewaySample earlier) {
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(List.of("CACHED ROUTE", "LOOKUPS/S", "HIT RATE", "SAVED/S", "SAVED IN TOTAL"));
+        caches.forEach((name, total) -> {
+            CacheCounters recent = cacheSince(earlier, name);
+            rows.add(List.of(
+                    name,
+                    String.format(Locale.ROOT, "%.1f", recent.lookups() / seconds(earlier)),
+                    recent.lookups() == 0
+                            ? "-"
+                            : String.format(Locale.ROOT, "%.1f %%", 100.0 * recent.hits() / recent.lookups()),
+                    Formats.bytes(Math.round(recent.savedBytes() / seconds(earlier))),
+                    Formats.bytes(total.savedBytes())));
+        });
+        return rows;
+    }
+
+    private CacheCounters cacheSince(GatewaySample earlier, String route) {
+        return caches.getOrDefault(route, CacheCounters.NONE)
+                .since(earlier.caches.getOrDefault(route, CacheCounters.NONE));
     }
 
     /** The same for each endpoint, with its status. */
@@ -128,6 +176,15 @@ record GatewaySample(
         var byRoute = json.putArray("routes");
         routes.forEach((name, counted) ->
                 describe(byRoute.addObject().put("route", name), since(earlier, name, counted), seconds));
+        var byCache = json.putArray("caches");
+        for (String name : caches.keySet()) {
+            CacheCounters recent = cacheSince(earlier, name);
+            byCache.addObject()
+                    .put("route", name)
+                    .put("lookupsPerSecond", recent.lookups() / seconds)
+                    .put("hitsPerSecond", recent.hits() / seconds)
+                    .put("savedBytesPerSecond", recent.savedBytes() / seconds);
+        }
         var byEndpoint = json.putArray("endpoints");
         endpoints.forEach(end -> describe(
                 byEndpoint

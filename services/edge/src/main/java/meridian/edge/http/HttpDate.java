@@ -1,11 +1,15 @@
 package meridian.edge.http;
 
+import io.netty.handler.codec.DateFormatter;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Date;
 import java.util.Locale;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Clock;
+import org.jspecify.annotations.Nullable;
 
 /** The value of the Date header, to a second. For one event loop. */
 public final class HttpDate {
@@ -25,8 +29,19 @@ public final class HttpDate {
         long current = TimeUnit.MILLISECONDS.toSeconds(clock.unixMillis());
         if (current != second) {
             second = current;
-            text = FORMAT.format(Instant.ofEpochSecond(current));
+            text = format(TimeUnit.SECONDS.toMillis(current));
         }
         return text;
+    }
+
+    public static String format(long unixMillis) {
+        return FORMAT.format(Instant.ofEpochMilli(unixMillis));
+    }
+
+    /** In Unix milliseconds; empty if the text is absent or not a date. */
+    @SuppressWarnings("JavaUtilDate") // Netty's parser returns one.
+    public static OptionalLong parse(@Nullable String text) {
+        Date date = text == null ? null : DateFormatter.parseHttpDate(text);
+        return date == null ? OptionalLong.empty() : OptionalLong.of(date.getTime());
     }
 }

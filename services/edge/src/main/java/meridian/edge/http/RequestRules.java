@@ -112,6 +112,11 @@ public final class RequestRules {
         };
     }
 
+    public static boolean hasBody(HttpHeaders headers) {
+        return headers.contains(HttpHeaderNames.TRANSFER_ENCODING)
+                || !headers.get(HttpHeaderNames.CONTENT_LENGTH, "0").equals("0");
+    }
+
     public static Reply bad(String why) {
         return Reply.of(HttpResponseStatus.BAD_REQUEST, "The request cannot be understood: " + why + ".");
     }

@@ -10,10 +10,13 @@ import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.handler.codec.http2.DefaultHttp2Headers;
 import io.netty.handler.codec.http2.Http2Error;
 import io.netty.handler.codec.http2.Http2Exception;
 import io.netty.handler.codec.http2.Http2Headers;
 import io.netty.handler.codec.http2.ReadOnlyHttp2Headers;
+import io.netty.handler.codec.http3.DefaultHttp3Headers;
+import io.netty.handler.codec.http3.Http3Headers;
 import io.netty.util.AsciiString;
 import java.util.Arrays;
 import java.util.Iterator;
@@ -69,6 +72,35 @@ public final class StreamMessages {
             headers.set(HttpHeaderNames.TRANSFER_ENCODING, HttpHeaderValues.CHUNKED);
         }
         return new DefaultHttpRequest(HttpVersion.HTTP_1_1, method, target.toString(), headers);
+    }
+
+    /**
+     * The request of an HTTP/3 stream, whose rules are those of HTTP/2.
+     *
+     * @throws IllegalArgumentException if it is malformed
+     */
+    public static HttpRequest request(Http3Headers from, boolean isWhole) {
+        Http2Headers validated = new DefaultHttp2Headers(true, true, from.size());
+        from.forEach(header -> validated.add(header.getKey(), header.getValue()));
+        if (OF_CONNECTIONS.stream().anyMatch(validated::contains)) {
+            throw new IllegalArgumentException("the request has a connection-specific header");
+        }
+        try {
+            StreamHeads.check(1, validated);
+        } catch (Http2Exception e) {
+            throw new IllegalArgumentException(e.getMessage(), e);
+        }
+        return request(validated, isWhole);
+    }
+
+    /** For HTTP/3, without a status. */
+    public static Http3Headers fields(HttpHeaders from) {
+        Http3Headers fields = new DefaultHttp3Headers(false);
+        AsciiString[] all = namesAndValues(from);
+        for (int i = 0; i < all.length; i += 2) {
+            fields.add(all[i], all[i + 1]);
+        }
+        return fields;
     }
 
     public static HttpHeaders trailers(int stream, Http2Headers from) throws Http2Exception {

@@ -262,10 +262,7 @@ final class ClientConnection extends ChannelInboundHandlerAdapter implements Cli
 
     /** The end of a request without a body may be unconsumed, but it has arrived. */
     private boolean isAllThere(Request request) {
-        HttpHeaders headers = request.headers();
-        return requestEnded
-                || (!headers.contains(HttpHeaderNames.TRANSFER_ENCODING)
-                        && headers.get(HttpHeaderNames.CONTENT_LENGTH, "0").equals("0"));
+        return requestEnded || !RequestRules.hasBody(request.headers());
     }
 
     /** @param last the end of the response, if it is still to be written */

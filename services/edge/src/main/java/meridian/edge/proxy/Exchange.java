@@ -13,17 +13,22 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import meridian.base.NodeId;
 import meridian.edge.guard.Guard;
+import meridian.edge.http.HopByHopHeaders;
 import meridian.edge.http.RequestRules;
 import meridian.edge.proxy.Deadlines.Deadline;
 import meridian.edge.proxy.RequestHandler.Upstream;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import meridian.edge.route.Action;
-import meridian.edge.route.Route;
 import meridian.edge.route.RouteConfig;
+import meridian.edge.service.Service;
+import meridian.edge.telemetry.CacheResult;
 import meridian.edge.telemetry.Entry.Result;
 import meridian.edge.telemetry.RequestEntry;
 import meridian.edge.telemetry.RequestSpans;
@@ -35,8 +40,19 @@ final class Exchange {
     private static final Reply UNDECIDED =
             Reply.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "The permission could not be checked.");
 
+    private static final Reply FAILED = Reply.of(HttpResponseStatus.INTERNAL_SERVER_ERROR, "The request failed.");
     private static final long NO_END = Long.MIN_VALUE;
 
+    /** Who sent a request. */
+    enum Source {
+        CLIENT,
+        /** The gateway of another node, which has applied the guards and edited the headers. */
+        GATEWAY,
+        /** This gateway's cache. As above, and it is not logged: the requests that it serves are. */
+        CACHE
+    }
+
+    private final Source source;
     private final ClientSide client;
     private final LoopContext loop;
     private final ConfigSnapshot snapshot;
@@ -47,6 +63,12 @@ final class Exchange {
     private @Nullable RequestHandler handling;
     private final @Nullable Reply problem;
     private boolean isOver;
+
+    /** Whether the request has the headers for the origin. */
+    private boolean isPrepared;
+
+    private CacheResult cacheResult = CacheResult.NONE;
+    private Consumer<HttpResponse> responseFilter = _ -> {};
 
     /** Maximum body size in bytes; 0 for no limit. */
     private long bodyMax;
@@ -62,6 +84,31 @@ final class Exchange {
 
     /** @param problem why the request is malformed */
     Exchange(ClientSide client, LoopContext loop, ConfigSnapshot snapshot, Request request, @Nullable Reply problem) {
+        this(Source.CLIENT, client, loop, snapshot, request, problem);
+    }
+
+    /** For a request that is already routed. */
+    Exchange(
+            Source source,
+            ClientSide client,
+            LoopContext loop,
+            ConfigSnapshot snapshot,
+            Request request,
+            RouteMatch match) {
+        this(source, client, loop, snapshot, request, (Reply) null);
+        this.match = match;
+        this.isPrepared = true;
+        limits(match);
+    }
+
+    private Exchange(
+            Source source,
+            ClientSide client,
+            LoopContext loop,
+            ConfigSnapshot snapshot,
+            Request request,
+            @Nullable Reply problem) {
+        this.source = source;
         this.client = client;
         this.loop = loop;
         this.snapshot = snapshot;
@@ -71,7 +118,23 @@ final class Exchange {
         this.bodyMax = snapshot.http().bodyMax();
         this.deadline = loop.deadlines().begin(this::timeUp);
         deadline.in(snapshot.http().bodyIdle());
-        loop.underWay().increment();
+        loop.underWay().add(source == Source.CACHE ? 0 : 1);
+    }
+
+    Source source() {
+        return source;
+    }
+
+    LoopContext loop() {
+        return loop;
+    }
+
+    ConfigSnapshot snapshot() {
+        return snapshot;
+    }
+
+    RouteMatch match() {
+        return Objects.requireNonNull(match, "it is routed");
     }
 
     Request request() {
@@ -98,6 +161,9 @@ final class Exchange {
         if (snapshot.tracer().isPresent()) {
             span = RequestSpans.begin(snapshot.tracer().get(), request);
         }
+        if (problem == null && handleBuiltIn()) {
+            return;
+        }
         Reply refusal = problem == null ? snapshot.guard().refuse(request) : problem;
         if (refusal != null) {
             reply(refusal);
@@ -116,6 +182,17 @@ final class Exchange {
             return;
         }
         query(snapshot.guard(), () -> query(found.guard(), () -> act(found)));
+    }
+
+    private boolean handleBuiltIn() {
+        for (BuiltInHandler handler : snapshot.builtIns()) {
+            CompletionStage<Reply> reply = handler.handle(request);
+            if (reply != null) {
+                reply.exceptionally(_ -> FAILED).thenAccept(done -> loop.execute(() -> reply(done)));
+                return true;
+            }
+        }
+        return false;
     }
 
     private void limits(RouteMatch taken) {
@@ -163,20 +240,57 @@ final class Exchange {
     }
 
     private void handle(RouteMatch taken) {
-        Route route = taken.route();
-        switch (route.action(request)) {
+        Action action = taken.route().action(request);
+        if (taken.route().config().cache().isPresent()) {
+            CacheHandler.handle(this, action);
+        } else {
+            forward(action);
+        }
+    }
+
+    /** Gets the response without the cache. */
+    void forward(Action action) {
+        switch (action) {
             case Action.Respond(Reply reply) -> reply(reply);
-            case Action.Files files -> {
-                FileSender sender = new FileSender(files, this, loop);
-                handling = sender;
-                sender.begin();
-            }
+            case Action.Files files -> handleWith(new FileSender(files, this, loop));
             case Action.ToService(String name) -> {
-                Relay relay = new Relay(this, loop, snapshot, taken, snapshot.service(name));
-                handling = relay;
-                relay.begin();
+                Service service = snapshot.service(name);
+                NodeId parent = source == Source.CLIENT ? HopClient.parentFor(this, service) : null;
+                handleWith(parent == null ? new Relay(this, service) : new HopClient(this, service, parent, null));
             }
         }
+    }
+
+    /** The handler takes over from the previous one. */
+    void handleWith(RequestHandler handler) {
+        handling = handler;
+        handler.begin();
+    }
+
+    /**
+     * From here on the request's headers are those for the origin.
+     *
+     * @param as the request, or one with the same headers and another target
+     */
+    void prepareForOrigin(Request as) {
+        if (!isPrepared) {
+            isPrepared = true;
+            HttpHeaders headers = as.headers();
+            HopByHopHeaders.remove(headers, HopByHopHeaders.isUpgrade(headers));
+            snapshot.forwarded().report(as, headers);
+            snapshot.guard().introduce(as, headers);
+            match().guard().introduce(as, headers);
+            match().route().editRequest(as, headers);
+        }
+    }
+
+    void cacheResult(CacheResult result) {
+        cacheResult = result;
+    }
+
+    /** @param filter sees and may edit the head of the origin's response */
+    void filterResponse(Consumer<HttpResponse> filter) {
+        responseFilter = filter;
     }
 
     /** Takes ownership of the next part of the request. */
@@ -259,7 +373,17 @@ final class Exchange {
                 EmptyHttpHeaders.INSTANCE);
     }
 
+    /** Sends a complete response at once. */
+    void respondInFull(FullHttpResponse response) {
+        note(response.status());
+        complete(response.headers());
+        responseBytes = response.content().readableBytes();
+        over(Result.COMPLETE);
+        client.reply(request, response);
+    }
+
     void respond(HttpResponse head) {
+        responseFilter.accept(head);
         note(head.status());
         complete(head.headers());
         client.respond(request, head);
@@ -272,6 +396,10 @@ final class Exchange {
 
     /** Adds the headers that every response gets, whatever its source. */
     private void complete(HttpHeaders headers) {
+        if (source != Source.CLIENT) {
+            return;
+        }
+        snapshot.advertiseHttp3(request, headers);
         if (match != null) {
             match.guard().complete(request, headers);
             match.route().editResponse(request, headers);
@@ -312,16 +440,23 @@ final class Exchange {
         }
     }
 
+    Upstream upstream() {
+        return handling == null ? Upstream.NOBODY : handling.requested();
+    }
+
     void over(Result result) {
         if (isOver) {
             return;
         }
         isOver = true;
-        loop.underWay().decrement();
         deadline.stop();
         body.release();
+        if (source == Source.CACHE) {
+            return;
+        }
+        loop.underWay().decrement();
         long ended = loop.deadlines().now() - request.begun();
-        Upstream requested = handling == null ? Upstream.NOBODY : handling.requested();
+        Upstream requested = upstream();
         RequestEntry entry = new RequestEntry(
                 request,
                 match == null ? "" : match.route().name(),
@@ -333,7 +468,8 @@ final class Exchange {
                 responseBytes,
                 respondedNanos,
                 ended,
-                result);
+                result,
+                cacheResult);
         snapshot.observer().ended(entry);
         if (span != null) {
             RequestSpans.end(span, entry);

@@ -36,10 +36,11 @@ final class FileSender implements RequestHandler {
         this.loop = loop;
     }
 
-    void begin() {
+    @Override
+    public void begin() {
         exchange.setTimeout(TIMEOUT);
         feed();
-        read(files::find, this::found);
+        read(() -> files.find(exchange.request(), exchange.source() == Exchange.Source.CACHE), this::found);
     }
 
     /** The request body is ignored. */
@@ -62,9 +63,7 @@ final class FileSender implements RequestHandler {
                 });
             } catch (UncheckedIOException e) {
                 LOG.warn(
-                        "a file could not be read for {}: {}",
-                        exchange.request().path(),
-                        e.getMessage());
+                        "Failed to read the file for {}: {}", exchange.request().path(), e.getMessage());
                 loop.execute(this::failed);
             }
         });
@@ -97,7 +96,7 @@ final class FileSender implements RequestHandler {
             return;
         }
         int length = (int) Math.min(PIECE_MAX, wanted.length() - sent);
-        read(() -> loop.disk().read(wanted.file(), wanted.offset() + sent, length), this::send);
+        read(() -> wanted.content().read(wanted.offset() + sent, length), this::send);
     }
 
     private void send(byte[] piece) {

@@ -6,7 +6,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import meridian.base.Disk;
 import meridian.edge.http.HttpDate;
 
 /**
@@ -22,7 +21,6 @@ record LoopContext(
         OriginPool origins,
         Deadlines deadlines,
         BooleanSupplier draining,
-        Disk disk,
         HttpDate date,
         LongAdder underWay) {
     void execute(Runnable task) {

@@ -9,24 +9,28 @@ import io.netty.channel.EventLoop;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.quic.QuicChannel;
 import io.netty.handler.flush.FlushConsolidationHandler;
 import io.netty.handler.ssl.ApplicationProtocolNames;
 import io.netty.handler.ssl.ApplicationProtocolNegotiationHandler;
 import io.netty.util.concurrent.GlobalEventExecutor;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import meridian.base.Clock;
-import meridian.base.Disk;
 import meridian.base.Ticker;
 import meridian.edge.http.HttpDate;
 import meridian.edge.http.RequestDecoder;
 import meridian.edge.proxy.Deadlines.Deadline;
+import meridian.edge.request.Client;
 import meridian.edge.socket.Clients;
 import meridian.edge.socket.Loops;
 import org.slf4j.Logger;
@@ -46,21 +50,14 @@ public final class Proxy {
      * @param plans supplies the latest snapshot
      * @param draining true once clients should go elsewhere
      */
-    public Proxy(
-            Loops loops,
-            Supplier<ConfigSnapshot> plans,
-            BooleanSupplier draining,
-            Ticker ticker,
-            Clock clock,
-            Disk disk) {
+    public Proxy(Loops loops, Supplier<ConfigSnapshot> plans, BooleanSupplier draining, Ticker ticker, Clock clock) {
         for (EventLoop loop : loops.all()) {
             Deadlines deadlines = new Deadlines(ticker);
             loops.every(loop, Deadlines.EVERY, deadlines::poll);
             OriginDialer dialer = new OriginDialer(loops.client(loop), plans);
             OriginPool origins = new OriginPool(dialer, deadlines);
             contexts.put(
-                    loop,
-                    new LoopContext(loop, plans, origins, deadlines, draining, disk, new HttpDate(clock), underWay));
+                    loop, new LoopContext(loop, plans, origins, deadlines, draining, new HttpDate(clock), underWay));
         }
     }
 
@@ -83,6 +80,11 @@ public final class Proxy {
         clients.newCloseFuture().awaitUninterruptibly(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
+    /** For requests from other gateways. */
+    List<LoopContext> contexts() {
+        return List.copyOf(contexts.values());
+    }
+
     private LoopContext contextOf(Channel channel) {
         return Objects.requireNonNull(contexts.get(channel.eventLoop()), "the connection is on one of our loops");
     }
@@ -90,6 +92,14 @@ public final class Proxy {
     /** Creates a listener's connection handler. With TLS the protocol is negotiated in the handshake. */
     public ChannelHandler newHost(String listener) {
         return new Host(listener);
+    }
+
+    /** Serves a QUIC connection whose handshake is complete. */
+    public void serveHttp3(String listener, QuicChannel connection) {
+        InetSocketAddress address = (InetSocketAddress) Objects.requireNonNull(connection.remoteSocketAddress());
+        clients.add(connection);
+        Http3Connection.serve(
+                connection, new Sender(new Client(address, true, Optional.empty()), listener, contextOf(connection)));
     }
 
     @Sharable

@@ -2,7 +2,6 @@ package meridian.edge.proxy;
 
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpContent;
-import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
@@ -54,26 +53,20 @@ final class Relay implements RequestHandler {
     private boolean hasSwitched;
     private boolean isCopied;
 
-    Relay(Exchange exchange, LoopContext loop, ConfigSnapshot snapshot, RouteMatch match, Service service) {
+    Relay(Exchange exchange, Service service) {
         this.exchange = exchange;
-        this.loop = loop;
-        this.snapshot = snapshot;
-        this.match = match;
+        this.loop = exchange.loop();
+        this.snapshot = exchange.snapshot();
+        this.match = exchange.match();
         this.service = service;
         this.isUpgrade = HopByHopHeaders.isUpgrade(exchange.request().headers());
         this.head = head(exchange.request());
     }
 
-    /** The upstream request. From here on the request's headers are the upstream ones. */
     private HttpRequest head(Request request) {
-        HttpHeaders headers = request.headers();
         String uri = match.route().uri(request);
-        HopByHopHeaders.remove(headers, isUpgrade);
-        snapshot.forwarded().report(request, headers);
-        snapshot.guard().introduce(request, headers);
-        match.guard().introduce(request, headers);
-        match.route().editRequest(request, headers);
-        return new DefaultHttpRequest(HttpVersion.HTTP_1_1, request.method(), uri, headers);
+        exchange.prepareForOrigin(request);
+        return new DefaultHttpRequest(HttpVersion.HTTP_1_1, request.method(), uri, request.headers());
     }
 
     HttpRequest head() {
@@ -89,7 +82,8 @@ final class Relay implements RequestHandler {
         return service.config();
     }
 
-    void begin() {
+    @Override
+    public void begin() {
         config().timeouts().whole().ifPresent(exchange::endWithin);
         config().retries().hedge().filter(_ -> isRepeatable()).ifPresent(this::hedgeLater);
         request();
@@ -235,10 +229,14 @@ final class Relay implements RequestHandler {
         exchange.respond(response);
     }
 
-    /** Whether the request is safe to repeat although an origin may have processed it. */
     private boolean isRepeatable() {
+        return isRepeatable(exchange);
+    }
+
+    /** Whether the request is safe to repeat although an origin may have processed it. */
+    static boolean isRepeatable(Exchange exchange) {
         return IDEMPOTENT.contains(exchange.request().method())
-                && match.route().config().retries();
+                && exchange.match().route().config().retries();
     }
 
     private boolean mayRetry() {

@@ -1,12 +1,15 @@
 package meridian.edge.proxy;
 
+import io.netty.buffer.ByteBufUtil;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.LastHttpContent;
+import java.io.ByteArrayOutputStream;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.Stream;
+import meridian.base.Bytes;
 
 /**
  * Buffer for a request body. Parts wait here until an origin reads them; for a small body the sent parts are kept too,
@@ -61,6 +64,14 @@ final class RequestBody {
         return Stream.concat(sent.stream(), unsent.stream())
                 .map(HttpContent::retainedDuplicate)
                 .toList();
+    }
+
+    /** The content so far; only while the whole body is buffered. */
+    Bytes toBytes() {
+        ByteArrayOutputStream content = new ByteArrayOutputStream();
+        Stream.concat(sent.stream(), unsent.stream())
+                .forEach(part -> content.writeBytes(ByteBufUtil.getBytes(part.content())));
+        return Bytes.wrap(content.toByteArray());
     }
 
     boolean isWhole() {

@@ -5,6 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Produces the response to a request, and receives downstream events. */
 interface RequestHandler {
+    void begin();
+
     /** More of the request body is available. */
     default void feed() {}
 

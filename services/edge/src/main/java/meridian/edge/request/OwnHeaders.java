@@ -30,17 +30,22 @@ public final class OwnHeaders {
 
     /** Removes them in all spellings. */
     public void removeFrom(HttpHeaders headers) {
-        remove(headers, true);
+        find(headers, true).forEach(headers::remove);
     }
 
     /** Removes only the alternative spellings. */
     public void removeLookalikesFrom(HttpHeaders headers) {
-        remove(headers, false);
+        find(headers, false).forEach(headers::remove);
     }
 
-    private void remove(HttpHeaders headers, boolean alsoExact) {
+    /** The names of those that are present, in any spelling. */
+    public List<CharSequence> findIn(HttpHeaders headers) {
+        return find(headers, true);
+    }
+
+    private List<CharSequence> find(HttpHeaders headers, boolean alsoExact) {
         if (names.isEmpty()) {
-            return;
+            return List.of();
         }
         List<CharSequence> found = null;
         Iterator<Map.Entry<CharSequence, CharSequence>> each = headers.iteratorCharSequence();
@@ -51,9 +56,7 @@ public final class OwnHeaders {
                 found.add(name);
             }
         }
-        if (found != null) {
-            found.forEach(headers::remove);
-        }
+        return found == null ? List.of() : found;
     }
 
     private boolean isOwn(CharSequence name, boolean alsoExact) {

@@ -27,4 +27,8 @@ public record Request(HttpRequest message, Target target, Client client, String 
     public String path() {
         return target.path();
     }
+
+    public Request with(Target other) {
+        return other.equals(target) ? this : new Request(message, other, client, listener, begun);
+    }
 }

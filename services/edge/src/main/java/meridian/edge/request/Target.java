@@ -73,6 +73,20 @@ public record Target(String host, String path, Optional<String> query) {
         return other.query.isPresent() ? other : new Target(host, other.path, query);
     }
 
+    /** Resolves a reference, such as a Location header, against this target; empty if it is invalid. */
+    public Optional<Target> resolve(String reference, Slashes slashes) {
+        String uri = reference.split("#", 2)[0];
+        try {
+            if (uri.contains(SCHEME_END) || uri.startsWith("//")) {
+                return Optional.of(absolute(uri.startsWith("//") ? "http:" + uri : uri, slashes));
+            }
+            String base = uri.startsWith("?") || uri.isEmpty() ? path : path.substring(0, path.lastIndexOf('/') + 1);
+            return Optional.of(relative(host, uri.startsWith("/") ? uri : base + uri, slashes));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
     /** The form that is sent to an origin. */
     public String uri() {
         return query.isEmpty() ? path : path + "?" + query.get();

@@ -12,15 +12,16 @@ public sealed interface Action {
     record Respond(Reply reply) implements Action {}
 
     /** Serve a file. */
-    record Files(StaticFiles files, Request request, String path) implements Action {
+    record Files(StaticFiles files, String path) implements Action {
         /**
          * Looks up the file. It blocks on the disk, so it must never run on an event loop; the request must not change
          * meanwhile.
          *
+         * @param isForCache whether the response goes to the gateway's cache
          * @throws java.io.UncheckedIOException on a disk error
          */
-        public FileReply find() {
-            return files.find(request, path);
+        public FileReply find(Request request, boolean isForCache) {
+            return files.find(request, path, isForCache);
         }
     }
 }

@@ -10,6 +10,7 @@ import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.edge.request.Reply;
 import meridian.server.config.Fields;
+import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
 
 /** A route's configured destination. */
@@ -97,17 +98,31 @@ sealed interface Destination {
      * @param fallback served if no file matches, for applications with client-side routing
      */
     record Folder(
-            Path folder, List<String> index, Optional<String> fallback, String cacheControl, boolean precompressed)
+            Optional<Path> folder,
+            Optional<String> bucket,
+            List<String> index,
+            Optional<String> fallback,
+            String cacheControl,
+            boolean precompressed)
             implements Destination {
+        private static final Kind<String> BUCKET = Kind.of("a bucket's name", "site", name -> {
+            if (!name.matches("[a-z0-9][a-z0-9.-]*")) {
+                throw new IllegalArgumentException("only lower-case letters, digits, dots and dashes are allowed");
+            }
+            return name;
+        });
+
         static Folder read(Fields fields) {
             List<String> index = fields.values(
                     "index", Kinds.TEXT, "Index files of a folder, in this order; by default index.html.");
             return new Folder(
-                    fields.folder()
-                            .resolve(fields.required(
+                    fields.optional(
                                     "folder",
                                     Kinds.FILE,
-                                    "The root folder; the route's rewrite gives the path below it.")),
+                                    "The root folder; the route's rewrite gives the path below it.")
+                            .map(fields.folder()::resolve),
+                    fields.optional(
+                            "bucket", BUCKET, "A bucket of the cluster instead of a folder; only in a node's gateway."),
                     index.isEmpty() ? List.of("index.html") : index,
                     fields.optional("fallback", Kinds.TEXT, "A file in the folder that is served if no file matches."),
                     fields.value("cache-control", Kinds.TEXT, "no-cache", "How long responses may be cached."),
@@ -115,7 +130,7 @@ sealed interface Destination {
                             "precompressed",
                             Kinds.YES_OR_NO,
                             "true",
-                            "Serves precompressed files (.br, .gz) to clients that accept them."));
+                            "Serves precompressed files (.br, .zst, .gz) to clients that accept them."));
         }
     }
 }

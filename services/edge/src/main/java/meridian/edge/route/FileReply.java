@@ -1,7 +1,7 @@
 package meridian.edge.route;
 
-import java.nio.file.Path;
 import java.util.Optional;
+import meridian.component.ObjectSource;
 import meridian.edge.request.Reply;
 
 /**
@@ -11,6 +11,6 @@ import meridian.edge.request.Reply;
  * @param part sent after the headers instead of the reply's own body, which is then empty
  */
 public record FileReply(Reply reply, Optional<Part> part) {
-    /** A range of a file. Even with links resolved, it is inside the configured folder. */
-    public record Part(Path file, long offset, long length) {}
+    /** A range of a file. */
+    public record Part(ObjectSource.Content content, long offset, long length) {}
 }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.edge.request.Request;
@@ -80,6 +81,19 @@ record Match(
         return which
                 + (host.equals(HostPattern.ANY) ? "" : host)
                 + paths.getFirst().text();
+    }
+
+    /** All conditions, in the same words in every process. */
+    String describe() {
+        return List.of(
+                        hosts,
+                        paths.stream().map(PathPattern::text).toList(),
+                        methods,
+                        new TreeMap<>(headers),
+                        new TreeMap<>(query),
+                        listeners,
+                        scheme)
+                .toString();
     }
 
     /** Checks all conditions but host and path. */

@@ -4,13 +4,16 @@ import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpResponseStatus;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.base.Randomness;
+import meridian.component.ObjectSource;
 import meridian.edge.request.OwnHeaders;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
@@ -31,8 +34,10 @@ public final class Route {
     private final Leads leads;
     private final Optional<String> mirror;
     private final AtomicInteger dice;
+    private final String fingerprint;
 
-    Route(RouteConfig config, Disk disk, Randomness randomness) {
+    Route(RouteConfig config, Disk disk, Optional<ObjectSource> objects, Randomness randomness) {
+        this.fingerprint = fingerprint(config);
         this.config = config;
         this.own = config.requestHeaders().own();
         this.mirror = config.mirror().map(Mirror::service);
@@ -41,7 +46,7 @@ public final class Route {
             case Services(var shares) -> split(shares);
             case Redirect redirect -> request -> new Action.Respond(reply(redirect, request));
             case Fixed(var reply) -> always(new Action.Respond(reply));
-            case Folder folder -> files(new StaticFiles(folder, disk));
+            case Folder folder -> files(new StaticFiles(folder, disk, objects));
         };
     }
 
@@ -65,7 +70,7 @@ public final class Route {
     }
 
     private Leads files(StaticFiles files) {
-        return request -> new Action.Files(files, request, target(request).path());
+        return request -> new Action.Files(files, target(request).path());
     }
 
     /** Cheap and predictable: nothing secret depends on it. */
@@ -75,6 +80,28 @@ public final class Route {
 
     public String name() {
         return config.name();
+    }
+
+    /** A digest of the settings that its responses depend on: the same in every process. */
+    public String fingerprint() {
+        return fingerprint;
+    }
+
+    /** The weights of a split are left out: the chosen service is part of a cache key. */
+    private static String fingerprint(RouteConfig config) {
+        Object files = config.destination() instanceof Folder folder ? folder : "";
+        String settings = List.of(
+                        config.name(),
+                        config.match().describe(),
+                        config.timeout(),
+                        config.retries(),
+                        files,
+                        config.rewrite(),
+                        config.requestHeaders(),
+                        config.cache())
+                .toString();
+        return Long.toHexString(UUID.nameUUIDFromBytes(settings.getBytes(StandardCharsets.UTF_8))
+                .getLeastSignificantBits());
     }
 
     /** Includes the route's overrides: timeout, maximum body size, retries. */

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import meridian.edge.cache.CachePolicy;
 import meridian.edge.guard.GuardConfig;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
@@ -28,7 +29,8 @@ public record RouteConfig(
         Optional<Duration> timeout,
         Optional<Long> bodyMax,
         boolean retries,
-        Optional<GuardConfig> guard) {
+        Optional<GuardConfig> guard,
+        Optional<CachePolicy> cache) {
     public RouteConfig {
         if (rewrite.isPresent() && !rewrite.get().text().startsWith("/")) {
             throw new IllegalArgumentException("rewrite: '" + rewrite.get().text()
@@ -40,6 +42,19 @@ public record RouteConfig(
         if (destination instanceof Destination.Redirect redirect) {
             redirect.to().check("redirect", match.paths());
         }
+        if (destination instanceof Destination.Folder files
+                && files.folder().isPresent() == files.bucket().isPresent()) {
+            throw new IllegalArgumentException("files needs exactly one of folder and bucket");
+        }
+        if (cache.isPresent()
+                && (destination instanceof Destination.Redirect || destination instanceof Destination.Fixed)) {
+            throw new IllegalArgumentException("cache has no effect on a redirect or an answer: remove it");
+        }
+    }
+
+    /** The bucket that it serves. */
+    public Optional<String> bucket() {
+        return destination instanceof Destination.Folder files ? files.bucket() : Optional.empty();
     }
 
     public static RouteConfig read(Fields fields) {
@@ -59,7 +74,8 @@ public record RouteConfig(
                 fields.optional("timeout", Kinds.DURATION, "The request timeout; overrides the service's."),
                 fields.optional("body-max", Kinds.BYTES, "The maximum request body size; overrides the global one."),
                 fields.value("retries", Kinds.YES_OR_NO, "true", "Whether requests are retried where that is safe."),
-                fields.optionalGroup("guard", GuardConfig::read, "Access rules and rate limits."));
+                fields.optionalGroup("guard", GuardConfig::read, "Access rules and rate limits."),
+                fields.groupOrSwitch("cache", CachePolicy::read, "Caches responses: true, or settings."));
     }
 
     private static Destination destination(Fields fields) {

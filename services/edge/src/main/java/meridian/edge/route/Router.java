@@ -5,11 +5,13 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import meridian.base.Disk;
 import meridian.base.Randomness;
+import meridian.component.ObjectSource;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;
 
@@ -22,18 +24,21 @@ public final class Router {
     private final SubstringMap<PathTree> domains;
     private final boolean hasDomains;
     private final PathTree anywhere;
+    private final Map<String, Route> byFingerprint = new HashMap<>();
 
     /**
      * @param disk for static files
+     * @param objects for buckets; only a node has them
      * @param randomness used only here, for seeds
      */
-    public Router(List<RouteConfig> configs, Disk disk, Randomness randomness) {
+    public Router(List<RouteConfig> configs, Disk disk, Optional<ObjectSource> objects, Randomness randomness) {
         routes = configs.stream()
-                .map(config -> new Route(config, disk, randomness))
+                .map(config -> new Route(config, disk, objects, randomness))
                 .toList();
         Map<HostPattern, PathTree.Draft> drafts = new HashMap<>();
         for (int order = 0; order < routes.size(); order++) {
             Route route = routes.get(order);
+            byFingerprint.putIfAbsent(route.fingerprint(), route);
             for (HostPattern host : Set.copyOf(route.match().hosts())) {
                 PathTree.Draft draft = drafts.computeIfAbsent(host, _ -> new PathTree.Draft());
                 for (PathPattern path : route.match().paths()) {
@@ -61,6 +66,10 @@ public final class Router {
     /** In configuration order. */
     public List<Route> routes() {
         return routes;
+    }
+
+    public Optional<Route> withFingerprint(String fingerprint) {
+        return Optional.ofNullable(byFingerprint.get(fingerprint));
     }
 
     /** The first matching route in configuration order, or null. */

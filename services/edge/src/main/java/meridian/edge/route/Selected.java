@@ -1,30 +1,33 @@
 package meridian.edge.route;
 
-import io.netty.handler.codec.CharSequenceValueConverter;
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
-import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalLong;
 import meridian.base.Bytes;
-import meridian.base.Disk.Found;
+import meridian.edge.http.ByteRange;
+import meridian.edge.http.Encoding;
+import meridian.edge.http.HttpDate;
+import meridian.edge.http.Preconditions;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 
 /** The file selected for a request. Applies the preconditions and ranges of RFC 9110. */
-record Selected(Found file, String type, Optional<Encoding> encoding, Destination.Folder config) {
+record Selected(FileTree.File file, String type, Optional<Encoding> encoding, Destination.Folder config) {
     FileReply reply(Request request) {
         HttpHeaders requested = request.headers();
-        Preconditions conditions = new Preconditions(requested, tag(), file.modified());
+        Preconditions conditions = new Preconditions(
+                requested, tag(), OptionalLong.of(file.modified().toEpochMilli()));
         return switch (conditions.verdict()) {
             case FAILED ->
                 new FileReply(
                         Reply.of(HttpResponseStatus.PRECONDITION_FAILED, "The file has changed: retry without If-*."),
                         Optional.empty());
-            case KNOWN -> whole(HttpResponseStatus.NOT_MODIFIED, validators(), 0);
+            case NOT_MODIFIED -> whole(HttpResponseStatus.NOT_MODIFIED, validators(), 0);
             case SEND -> {
                 boolean partly = request.method().equals(HttpMethod.GET) && conditions.allowRange();
                 yield send(
@@ -38,16 +41,19 @@ record Selected(Found file, String type, Optional<Encoding> encoding, Destinatio
         HttpHeaders headers = validators()
                 .set(HttpHeaderNames.CONTENT_TYPE, type)
                 .set(HttpHeaderNames.ACCEPT_RANGES, HttpHeaderValues.BYTES);
-        encoding.ifPresent(it -> headers.set(HttpHeaderNames.CONTENT_ENCODING, it.coding()));
+        // The headers of a precompressed file describe the archive.
+        encoding.ifPresentOrElse(
+                it -> headers.set(HttpHeaderNames.CONTENT_ENCODING, it.coding()),
+                () -> file.headers().forEach(headers::set));
         return switch (range) {
             case ByteRange.Whole _ -> {
                 headers.set(HttpHeaderNames.CONTENT_LENGTH, file.size());
                 yield whole(HttpResponseStatus.OK, headers, request.method().equals(HttpMethod.HEAD) ? 0 : file.size());
             }
-            case ByteRange.Part(long from, long to) -> {
-                headers.set(HttpHeaderNames.CONTENT_LENGTH, to - from)
-                        .set(HttpHeaderNames.CONTENT_RANGE, "bytes " + from + "-" + (to - 1) + "/" + file.size());
-                yield reply(HttpResponseStatus.PARTIAL_CONTENT, headers, from, to - from);
+            case ByteRange.Part part -> {
+                headers.set(HttpHeaderNames.CONTENT_LENGTH, part.to() - part.from())
+                        .set(HttpHeaderNames.CONTENT_RANGE, part.contentRange(file.size()));
+                yield reply(HttpResponseStatus.PARTIAL_CONTENT, headers, part.from(), part.to() - part.from());
             }
             case ByteRange.Outside _ ->
                 new FileReply(
@@ -66,7 +72,8 @@ record Selected(Found file, String type, Optional<Encoding> encoding, Destinatio
     private FileReply reply(HttpResponseStatus status, HttpHeaders headers, long offset, long length) {
         Reply reply = new Reply(status, headers, Bytes.EMPTY);
         return new FileReply(
-                reply, length == 0 ? Optional.empty() : Optional.of(new FileReply.Part(file.real(), offset, length)));
+                reply,
+                length == 0 ? Optional.empty() : Optional.of(new FileReply.Part(file.content(), offset, length)));
     }
 
     /** The validators and caching headers. */
@@ -75,16 +82,15 @@ record Selected(Found file, String type, Optional<Encoding> encoding, Destinatio
                 .set(HttpHeaderNames.ETAG, tag())
                 .set(
                         HttpHeaderNames.LAST_MODIFIED,
-                        CharSequenceValueConverter.INSTANCE.convertTimeMillis(
-                                file.modified().toEpochMilli()))
-                .set(HttpHeaderNames.CACHE_CONTROL, config.cacheControl());
+                        HttpDate.format(file.modified().toEpochMilli()))
+                .set(
+                        HttpHeaderNames.CACHE_CONTROL,
+                        file.headers().getOrDefault("cache-control", config.cacheControl()));
         return config.precompressed() ? headers.set(HttpHeaderNames.VARY, HttpHeaderNames.ACCEPT_ENCODING) : headers;
     }
 
     private String tag() {
-        Instant modified = file.modified();
-        String packed = encoding.map(it -> "-" + it.coding()).orElse("");
-        return "\"" + Long.toHexString(file.size()) + "-" + Long.toHexString(modified.getEpochSecond()) + "-"
-                + Integer.toHexString(modified.getNano()) + packed + "\"";
+        return encoding.map(it -> file.tag().replaceFirst("\"$", "-" + it.coding() + "\""))
+                .orElse(file.tag());
     }
 }

@@ -4,15 +4,17 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.QueryStringDecoder;
-import java.nio.file.InvalidPathException;
-import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import meridian.base.Disk;
-import meridian.base.Disk.Found;
+import meridian.component.ObjectSource;
+import meridian.edge.http.Encoding;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 
-/** Serves the files of one folder. Nothing outside it is ever served, regardless of request paths and links. */
+/** Serves the files of a folder, or the objects of a bucket. */
 final class StaticFiles {
     /** The only public name with a leading dot (RFC 8615). */
     private static final String WELL_KNOWN = ".well-known";
@@ -21,38 +23,49 @@ final class StaticFiles {
             Reply.of(HttpResponseStatus.METHOD_NOT_ALLOWED, "Files are read-only: use GET or HEAD.")
                     .with(HttpHeaderNames.ALLOW, "GET, HEAD"),
             Optional.empty());
-    private static final FileReply NOTHING_THERE =
-            new FileReply(Reply.of(HttpResponseStatus.NOT_FOUND, "File not found."), Optional.empty());
 
     private final Destination.Folder config;
-    private final Disk disk;
+    private final Supplier<Optional<FileTree>> trees;
 
-    StaticFiles(Destination.Folder config, Disk disk) {
+    /** @throws IllegalArgumentException if it needs the object storage, and there is none */
+    StaticFiles(Destination.Folder config, Disk disk, Optional<ObjectSource> storage) {
         this.config = config;
-        this.disk = disk;
+        if (config.bucket().isPresent()) {
+            ObjectSource objects = storage.orElseThrow(() -> new IllegalArgumentException(
+                    "files.bucket needs the cluster's object storage: run the gateway in a node"));
+            trees = () -> Optional.of(new BucketTree(objects, config.bucket().orElseThrow(), config.index()));
+        } else {
+            // Resolved each time, because a deployment often switches a link.
+            trees = () -> config.folder().flatMap(disk::find).map(root -> new FolderTree(disk, root.real()));
+        }
     }
 
-    FileReply find(Request request, String path) {
+    /** @param isForCache whether the response goes to the gateway's cache */
+    FileReply find(Request request, String path, boolean isForCache) {
         if (!request.method().equals(HttpMethod.GET) && !request.method().equals(HttpMethod.HEAD)) {
             return METHOD_REFUSED;
         }
-        // Resolved each time, because a deployment often switches a link.
-        Optional<Path> root = disk.find(config.folder()).map(Found::real);
-        return root.flatMap(it -> reply(request, it, path)).orElse(NOTHING_THERE);
+        Optional<FileTree> tree = trees.get();
+        FileReply found = tree.flatMap(it -> reply(request, it, path))
+                .orElseGet(() ->
+                        new FileReply(Reply.of(HttpResponseStatus.NOT_FOUND, "File not found."), Optional.empty()));
+        if (isForCache) {
+            tree.ifPresent(it -> it.addCacheHeaders(found.reply().headers()));
+        }
+        return found;
     }
 
-    private Optional<FileReply> reply(Request request, Path root, String path) {
-        Optional<Path> name = name(path);
-        Optional<Found> found = name.flatMap(it -> within(root, it));
-        if (found.isPresent() && found.get().isFolder()) {
+    private Optional<FileReply> reply(Request request, FileTree tree, String path) {
+        Optional<String> name = name(path);
+        if (name.filter(tree::isFolder).isPresent()) {
             if (!path.endsWith("/")) {
                 return Optional.of(toFolder(request));
             }
-            name = name.flatMap(folder -> index(root, folder));
-        } else if (found.isEmpty() || path.endsWith("/")) {
-            name = Optional.empty();
+            name = name.flatMap(folder -> index(tree, folder));
+        } else {
+            name = name.filter(it -> !path.endsWith("/") && tree.file(it).isPresent());
         }
-        return name.or(() -> config.fallback().map(Path::of)).flatMap(it -> send(request, root, it));
+        return name.or(config::fallback).flatMap(it -> send(request, tree, it));
     }
 
     /** Without the slash, the page's relative links would resolve against the parent folder. */
@@ -62,20 +75,16 @@ final class StaticFiles {
         return new FileReply(moved, Optional.empty());
     }
 
-    private Optional<Path> index(Path root, Path folder) {
+    private Optional<String> index(FileTree tree, String folder) {
         return config.index().stream()
-                .map(folder::resolve)
-                .filter(it -> within(root, it).filter(file -> !file.isFolder()).isPresent())
+                .map(it -> folder.isEmpty() ? it : folder + "/" + it)
+                .filter(it -> tree.file(it).isPresent())
                 .findFirst();
     }
 
-    private Optional<Found> within(Path root, Path name) {
-        return disk.find(root.resolve(name)).filter(it -> it.real().startsWith(root));
-    }
-
-    /** Resolves a path below the folder; empty if it cannot name a public file. */
-    private static Optional<Path> name(String path) {
-        Path name = Path.of("");
+    /** Decodes a path; empty if it cannot name a public file. */
+    private static Optional<String> name(String path) {
+        List<String> segments = new ArrayList<>();
         int at = 1;
         while (at < path.length()) {
             int end = PathPattern.segmentEnd(path, at);
@@ -83,14 +92,10 @@ final class StaticFiles {
             if (segment.isEmpty()) {
                 return Optional.empty();
             }
-            try {
-                name = name.resolve(segment.get());
-            } catch (InvalidPathException _) {
-                return Optional.empty();
-            }
+            segments.add(segment.get());
             at = end + 1;
         }
-        return Optional.of(name);
+        return Optional.of(String.join("/", segments));
     }
 
     private static Optional<String> segment(String escaped) {
@@ -101,22 +106,17 @@ final class StaticFiles {
         return hidden || several ? Optional.empty() : Optional.of(segment);
     }
 
-    private Optional<FileReply> send(Request request, Path root, Path name) {
-        String type = MediaTypes.of(name.toString());
+    private Optional<FileReply> send(Request request, FileTree tree, String name) {
+        String type = MediaTypes.of(name);
         if (config.precompressed()) {
             for (Encoding encoding : Encoding.values()) {
-                Optional<Found> smaller = encoding.isWantedBy(request.headers())
-                        ? file(root, Path.of(name + encoding.suffix()))
-                        : Optional.empty();
+                Optional<FileTree.File> smaller =
+                        encoding.isWantedBy(request.headers()) ? tree.file(name + encoding.suffix()) : Optional.empty();
                 if (smaller.isPresent()) {
                     return smaller.map(it -> new Selected(it, type, Optional.of(encoding), config).reply(request));
                 }
             }
         }
-        return file(root, name).map(it -> new Selected(it, type, Optional.empty(), config).reply(request));
-    }
-
-    private Optional<Found> file(Path root, Path name) {
-        return within(root, name).filter(it -> !it.isFolder());
+        return tree.file(name).map(it -> new Selected(it, type, Optional.empty(), config).reply(request));
     }
 }

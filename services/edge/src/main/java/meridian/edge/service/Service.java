@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import meridian.base.Address;
 import meridian.base.Randomness;
@@ -62,6 +63,11 @@ public final class Service implements AutoCloseable {
 
     public String name() {
         return name;
+    }
+
+    /** The regions of its endpoints; the empty string stands for an endpoint without one. */
+    public Set<String> regions() {
+        return members.regions();
     }
 
     public ServiceConfig config() {

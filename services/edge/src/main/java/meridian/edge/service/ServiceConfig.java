@@ -60,4 +60,21 @@ public record ServiceConfig(
     public Optional<String> certifiedName() {
         return tls.flatMap(TlsConfig::name).or(() -> discovery.flatMap(Discovery::host));
     }
+
+    public ServiceConfig with(BalanceConfig other) {
+        return new ServiceConfig(
+                endpoints,
+                discovery,
+                protocol,
+                tls,
+                other,
+                hash,
+                health,
+                detector,
+                breaker,
+                retries,
+                timeouts,
+                concurrency,
+                priority);
+    }
 }

@@ -6,7 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
@@ -32,6 +34,7 @@ final class ServiceEndpoints {
     private long compared;
     private boolean panicking;
     private volatile List<ServiceEndpoint> all = List.of();
+    private volatile Set<String> regions = Set.of();
     private volatile ActiveEndpoints activeEndpoints = ActiveEndpoints.EMPTY;
 
     ServiceEndpoints(String service, ServiceConfig config, Ticker ticker, Randomness randomness) {
@@ -49,6 +52,10 @@ final class ServiceEndpoints {
 
     List<ServiceEndpoint> all() {
         return all;
+    }
+
+    Set<String> regions() {
+        return regions;
     }
 
     synchronized boolean isPanicking() {
@@ -78,6 +85,7 @@ final class ServiceEndpoints {
                             .orElseGet(() -> add(place, isJoining)));
         }
         all = List.copyOf(next.values());
+        regions = places.stream().map(EndpointInfo::region).collect(Collectors.toUnmodifiableSet());
         arrange();
     }
 

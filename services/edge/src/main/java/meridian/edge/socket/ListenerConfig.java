@@ -35,4 +35,18 @@ public record ListenerConfig(
                         Kinds.COUNT,
                         "Maximum concurrent connections per address (IPv6: per /64)."));
     }
+
+    public boolean usesAcme() {
+        return tls.filter(ListenerTlsConfig::acme).isPresent();
+    }
+
+    /** @param files of the certificate that the gateway orders */
+    public ListenerConfig withOrdered(KeyFiles files) {
+        return new ListenerConfig(
+                address,
+                tls.map(it -> it.acme() ? it.withOrdered(files) : it),
+                proxies,
+                connectionsMax,
+                connectionsPerClientMax);
+    }
 }

@@ -14,9 +14,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLException;
 import meridian.base.Disk;
@@ -32,7 +30,7 @@ public final class ListenerTls implements AutoCloseable {
     private final ListenerTlsConfig config;
     private final List<String> protocols;
     private final SslProvider provider;
-    private final ReloadedFiles<Certificates> certificates;
+    private final ReloadedFiles<Certificates<SslContext>> certificates;
 
     private ListenerTls(
             ListenerTlsConfig config, List<String> protocols, Disk disk, SslProvider provider, Duration interval) {
@@ -56,7 +54,7 @@ public final class ListenerTls implements AutoCloseable {
         return new ListenerTls(config, protocols, disk, provider, interval);
     }
 
-    private static List<Path> files(ListenerTlsConfig config) {
+    static List<Path> files(ListenerTlsConfig config) {
         List<Path> files = new ArrayList<>();
         for (KeyFiles each : config.certificates()) {
             files.add(each.certificate());
@@ -68,7 +66,7 @@ public final class ListenerTls implements AutoCloseable {
 
     /** The first handler of one connection. After the handshake an {@link SslHandler} is in its place. */
     public ChannelHandler newHandler(Channel channel) {
-        Certificates now = certificates.current();
+        Certificates<SslContext> now = certificates.current();
         if (config.certificates().size() == 1) {
             return patient(now.first().newHandler(channel.alloc()));
         }
@@ -85,18 +83,8 @@ public final class ListenerTls implements AutoCloseable {
         return handler;
     }
 
-    private Certificates build(FileContents contents) throws GeneralSecurityException, SSLException {
-        Map<String, SslContext> byName = new LinkedHashMap<>();
-        List<SslContext> all = new ArrayList<>();
-        for (KeyFiles files : config.certificates()) {
-            CertifiedKey identity = contents.identity(files.certificate(), files.key());
-            SslContext context = context(identity, contents);
-            all.add(context);
-            for (String name : identity.names()) {
-                byName.putIfAbsent(name, context);
-            }
-        }
-        return new Certificates(Map.copyOf(byName), all.getFirst());
+    private Certificates<SslContext> build(FileContents contents) throws GeneralSecurityException, SSLException {
+        return Certificates.of(config, contents, identity -> context(identity, contents));
     }
 
     private SslContext context(CertifiedKey identity, FileContents contents)

@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -11,11 +12,12 @@ import meridian.server.config.Kinds;
 /**
  * Downstream TLS settings.
  *
- * @param certificates at least one; selected by SNI, with the first as the default
+ * @param acme whether the gateway adds the certificate that it orders
+ * @param certificates selected by SNI, with the first as the default
  * @param handshakeMax the handshake timeout
  */
 public record ListenerTlsConfig(
-        List<KeyFiles> certificates, Oldest oldest, Optional<Clients> clients, Duration handshakeMax) {
+        List<KeyFiles> certificates, Oldest oldest, Optional<Clients> clients, Duration handshakeMax, boolean acme) {
 
     /** The minimum TLS version. */
     public enum Oldest {
@@ -44,8 +46,8 @@ public record ListenerTlsConfig(
 
     public ListenerTlsConfig {
         certificates = List.copyOf(certificates);
-        if (certificates.isEmpty()) {
-            throw new IllegalArgumentException("certificates is empty: give at least one with its key");
+        if (certificates.isEmpty() && !acme) {
+            throw new IllegalArgumentException("certificates is empty: give at least one with its key, or set acme");
         }
     }
 
@@ -57,6 +59,16 @@ public record ListenerTlsConfig(
                         "Certificates with their keys, selected by SNI; the first is the default."),
                 fields.value("oldest", Kind.oneOf(Oldest.class), "tls-1-2", "The minimum TLS version."),
                 fields.optionalGroup("clients", Clients::read, "Client certificate verification."),
-                fields.value("handshake-max", Kinds.DURATION, "10s", "Timeout of the TLS handshake."));
+                fields.value("handshake-max", Kinds.DURATION, "10s", "Timeout of the TLS handshake."),
+                fields.value(
+                        "acme",
+                        Kinds.YES_OR_NO,
+                        "false",
+                        "Also serves the certificate of the top-level acme section."));
+    }
+
+    ListenerTlsConfig withOrdered(KeyFiles files) {
+        return new ListenerTlsConfig(
+                Stream.concat(certificates.stream(), Stream.of(files)).toList(), oldest, clients, handshakeMax, false);
     }
 }

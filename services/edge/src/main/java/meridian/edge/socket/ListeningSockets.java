@@ -59,6 +59,15 @@ record ListeningSockets(List<Channel> sockets) implements AutoCloseable {
         }
     }
 
+    /** @throws IllegalArgumentException if the address cannot be bound */
+    static Channel ofOneDatagramSocket(Address address, Bootstrap socket) {
+        try {
+            return bind(socket, wanted(address));
+        } catch (IOException e) {
+            throw taken(address, e);
+        }
+    }
+
     /** With SO_REUSEPORT the port could be shared with another process, which would take part of the traffic. */
     private static void checkThatNobodyHas(InetSocketAddress address) throws IOException {
         new DatagramSocket(address).close();

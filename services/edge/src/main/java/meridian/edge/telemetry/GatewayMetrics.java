@@ -7,6 +7,7 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Tags;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import meridian.base.Address;
 import meridian.edge.balance.Endpoint;
@@ -18,6 +19,7 @@ public final class GatewayMetrics implements RequestObserver {
 
     private final MeterRegistry registry;
     private final Map<String, Route> routes = new ConcurrentHashMap<>();
+    private final Map<String, CacheMetrics> caches = new ConcurrentHashMap<>();
     private final Map<Name, Measured> endpoints = new ConcurrentHashMap<>();
 
     public GatewayMetrics(MeterRegistry registry) {
@@ -61,6 +63,11 @@ public final class GatewayMetrics implements RequestObserver {
     @Override
     public void ended(Entry entry) {
         route(entry.route()).add(entry);
+        if (entry instanceof RequestEntry request && request.cache() != CacheResult.NONE) {
+            CacheMetrics known = caches.get(entry.route());
+            (known == null ? caches.computeIfAbsent(entry.route(), name -> CacheMetrics.of(registry, name)) : known)
+                    .add(request);
+        }
         Endpoint endpoint = entry.endpoint();
         if (endpoint != null) {
             Name name = new Name(entry.service(), endpoint.place().address());
@@ -115,8 +122,16 @@ public final class GatewayMetrics implements RequestObserver {
     public ObjectNode status() {
         ObjectNode status = JsonNodeFactory.instance.objectNode();
         ArrayNode byRoute = status.putArray("routes");
-        routes.forEach(
-                (name, route) -> route.requests.describe(byRoute.addObject().put("route", name)));
+        routes.forEach((name, route) -> {
+            ObjectNode node = byRoute.addObject().put("route", name);
+            route.requests.describe(node);
+            Optional.ofNullable(caches.get(name))
+                    .map(CacheMetrics::counters)
+                    .ifPresent(cache -> node.putObject("cache")
+                            .put("lookups", cache.lookups())
+                            .put("hits", cache.hits())
+                            .put("savedBytes", cache.savedBytes()));
+        });
         ArrayNode byEndpoint = status.putArray("endpoints");
         endpoints.forEach((name, measured) -> measured.requests.describe(byEndpoint
                 .addObject()
@@ -124,5 +139,10 @@ public final class GatewayMetrics implements RequestObserver {
                 .put("endpoint", name.address.toString())
                 .put("inFlight", measured.latest.inFlight())));
         return status;
+    }
+
+    /** Of all routes. */
+    public CacheCounters cacheCounters() {
+        return caches.values().stream().map(CacheMetrics::counters).reduce(CacheCounters.NONE, CacheCounters::plus);
     }
 }

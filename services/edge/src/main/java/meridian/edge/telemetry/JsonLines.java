@@ -8,6 +8,7 @@ import meridian.base.LineLog;
 import meridian.edge.balance.Endpoint;
 import meridian.edge.request.Client;
 import meridian.edge.request.Request;
+import meridian.server.config.Kind;
 
 /** One JSON object per line. Relayed connections omit the request-only fields. */
 final class JsonLines implements LineLog.Format<AccessLog.Taken> {
@@ -33,6 +34,9 @@ final class JsonLines implements LineLog.Format<AccessLog.Taken> {
         text(lines, "route", entry.route());
         text(lines, "requestId", request.headers().get("x-request-id", ""));
         text(lines, "userAgent", request.headers().get(HttpHeaderNames.USER_AGENT, ""));
+        if (entry.cache() != CacheResult.NONE) {
+            text(lines, "cache", Kind.written(entry.cache()));
+        }
         lines.append("\"tries\":").append(entry.tries()).append(',');
         lines.append("\"answeredMillis\":")
                 .append(entry.respondedNanos() / NANOS_PER_MILLI)

@@ -22,5 +22,6 @@ public record RequestEntry(
         long bytesOut,
         long respondedNanos,
         long endedNanos,
-        Result result)
+        Result result,
+        CacheResult cache)
         implements Entry {}

@@ -64,6 +64,5 @@ class EndpointTest {
     void an_invalid_configuration_suggests_a_fix() {
         assertThat(Crowd.read("{}").by()).isEqualTo(Algorithm.ADAPTIVE);
         assertThatThrownBy(() -> Crowd.read("{by: maglev, load-factor: 0.9}")).hasMessageContaining("more than 1");
-        assertThatThrownBy(() -> Crowd.read("{by: nearest}")).hasMessageContaining("requires regions: list them");
     }
 }

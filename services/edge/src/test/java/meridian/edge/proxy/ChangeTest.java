@@ -136,6 +136,7 @@ class ChangeTest {
                         new Metrics(ports.ticker()),
                         Optional.empty(),
                         Optional.empty(),
+                        Optional.empty(),
                         Optional.empty()));
         gateway.apply(Gateways.config("""
                 listeners: {%s}

@@ -35,11 +35,12 @@ final class Routes {
     }
 
     static Router router(List<RouteConfig> configs) {
-        return new Router(configs, new SimulatedDisk(new SeededRandomness(1)), new SeededRandomness(1));
+        return new Router(
+                configs, new SimulatedDisk(new SeededRandomness(1)), Optional.empty(), new SeededRandomness(1));
     }
 
     static Router router(String yaml, Disk disk) {
-        return new Router(read(yaml), disk, new SeededRandomness(1));
+        return new Router(read(yaml), disk, Optional.empty(), new SeededRandomness(1));
     }
 
     /** The only route, which must match the request. */

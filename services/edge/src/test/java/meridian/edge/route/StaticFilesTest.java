@@ -61,7 +61,8 @@ class StaticFilesTest {
         FileReply reply = find(get("/s/digits.txt"));
         HttpHeaders headers = reply.reply().headers();
         assertThat(reply.reply().status().code()).isEqualTo(200);
-        assertThat(reply.part()).hasValue(new FileReply.Part(ROOT.resolve("digits.txt"), 0, 10));
+        assertThat(reply.part())
+                .hasValue(new FileReply.Part(new FolderTree.DiskContent(disk, ROOT.resolve("digits.txt")), 0, 10));
         assertThat(headers.get("content-type")).isEqualTo("text/plain; charset=utf-8");
         assertThat(headers.get("content-length")).isEqualTo("10");
         assertThat(headers.get("accept-ranges")).isEqualTo("bytes");
@@ -258,9 +259,10 @@ class StaticFilesTest {
         Files.createSymbolicLink(release.resolve("outside"), folder.resolve("secret"));
         Files.createSymbolicLink(release.resolve("above"), folder);
         Files.createSymbolicLink(folder.resolve("current"), release);
-        Router router = Routes.router("- files: {folder: " + folder.resolve("current") + "}", Machine.disk());
-        assertThat(find(router, get("/inside")).part().orElseThrow().file())
-                .isEqualTo(release.toRealPath().resolve("page"));
+        Disk real = Machine.disk();
+        Router router = Routes.router("- files: {folder: " + folder.resolve("current") + "}", real);
+        assertThat(find(router, get("/inside")).part().orElseThrow().content())
+                .isEqualTo(new FolderTree.DiskContent(real, release.toRealPath().resolve("page")));
         assertThat(Stream.of("/outside", "/above/secret", "/above/").map(it -> find(router, get(it))))
                 .allSatisfy(it -> assertThat(it.reply().status().code()).isEqualTo(404));
     }
@@ -278,11 +280,11 @@ class StaticFilesTest {
         if (route == null || !(route.action(request) instanceof Action.Files files)) {
             throw new AssertionError("no files for " + request);
         }
-        return files.find();
+        return files.find(request, false);
     }
 
     private String content(FileReply reply) {
         FileReply.Part part = reply.part().orElseThrow();
-        return new String(disk.read(part.file(), part.offset(), (int) part.length()), StandardCharsets.UTF_8);
+        return new String(part.content().read(part.offset(), (int) part.length()), StandardCharsets.UTF_8);
     }
 }

@@ -91,7 +91,7 @@ class ListenerTlsTest {
     void versions_that_are_too_old_are_refused() throws Exception {
         KeyFiles files = papers.files("a", "a.org");
         ListenerTlsConfig newest = new ListenerTlsConfig(
-                List.of(files), ListenerTlsConfig.Oldest.TLS_1_3, Optional.empty(), Duration.ofSeconds(5));
+                List.of(files), ListenerTlsConfig.Oldest.TLS_1_3, Optional.empty(), Duration.ofSeconds(5), false);
         SSLContext old = papers.trusting("TLSv1.2");
         try (Listener any = listen(Papers.tls(files));
                 Listener strict = listen(newest);
@@ -140,7 +140,8 @@ class ListenerTlsTest {
                 List.of(files),
                 ListenerTlsConfig.Oldest.TLS_1_2,
                 Optional.of(new ListenerTlsConfig.Clients(papers.authority(), required)),
-                Duration.ofSeconds(5));
+                Duration.ofSeconds(5),
+                false);
     }
 
     private static SSLSocket connect(Listener listener, SSLContext context) throws IOException {

@@ -24,7 +24,7 @@ public final class Tables {
     }
 
     /** The newest version of each key, which may be a delete marker. */
-    static String objects(String bucket) {
+    public static String objects(String bucket) {
         return "o/" + bucket + "/";
     }
 

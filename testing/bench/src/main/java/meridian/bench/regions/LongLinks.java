@@ -11,14 +11,15 @@ import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import meridian.base.Address;
 import meridian.bench.BenchFailure;
 
 /** Proxies in front of etcd's peer ports that add the latency between their regions. */
-final class LongLinks implements AutoCloseable {
-    static final List<String> REGIONS = List.of("eu", "us", "ap");
-    static final String ROUND_TRIPS = "eu-us=80,us-ap=150,eu-ap=220";
+public final class LongLinks implements AutoCloseable {
+    public static final List<String> REGIONS = List.of("eu", "us", "ap");
+    public static final String ROUND_TRIPS = "eu-us=80,us-ap=150,eu-ap=220";
 
     private static final int[][] ONE_WAY_MILLIS = {{0, 40, 110}, {40, 0, 75}, {110, 75, 0}};
     private static final int BUFFER = 64 << 10;
@@ -78,6 +79,18 @@ final class LongLinks implements AutoCloseable {
             Thread.startVirtualThread(untilClosed(() -> pump(request, caller, called, millis)));
             pump(read(called), called, caller, millis);
         }
+    }
+
+    /** Relays one connection as if the two ends were a round trip apart, which also delays the TCP handshake. */
+    public static void relay(Socket caller, Address target, int roundTripMillis) {
+        Thread.startVirtualThread(untilClosed(() -> {
+            try (caller;
+                    Socket called = new Socket(target.host(), target.port())) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(roundTripMillis));
+                Thread.startVirtualThread(untilClosed(() -> pump(read(caller), caller, called, roundTripMillis / 2)));
+                pump(read(called), called, caller, roundTripMillis / 2);
+            }
+        }));
     }
 
     private static void pump(byte[] first, Socket from, Socket to, int millis) throws IOException {

@@ -10,7 +10,7 @@ import meridian.base.NodeId;
 /**
  * A node's client endpoints.
  *
- * @param ports the first declared port of each component, by component name
+ * @param ports the first declared port of each component, by component name, and {@code metrics}
  * @param certificates the output folder of {@code meridian cert init}, if these ports use TLS
  */
 public record Endpoint(

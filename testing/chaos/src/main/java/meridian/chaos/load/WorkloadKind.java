@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Set;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.load.cache.CacheWorkload;
+import meridian.chaos.load.cdn.CdnWorkload;
 import meridian.chaos.load.files.FilesWorkload;
 import meridian.chaos.load.kafka.KafkaWorkload;
 
@@ -20,7 +21,8 @@ public enum WorkloadKind {
     PAXOS("the clients of kv in a Paxos space (only if named)"),
     FILES("the clients of kv, with objects of S3 as their values (only if named)"),
     LOG("producers of a topic, and a transactional consumer that forwards each message (only if named)"),
-    CACHE("writers and readers of the cache (only if named, and where nodes share a machine)");
+    CACHE("writers and readers of the cache (only if named, and where nodes share a machine)"),
+    CDN("readers and purgers of the gateways' HTTP caches (only if named)");
 
     private final String meaning;
 
@@ -42,6 +44,7 @@ public enum WorkloadKind {
         return switch (this) {
             case KV, TXN, LOCK, WATCH, LEASE, SPACES, LOG -> "{}";
             case PAXOS -> "spaces: {paxos-tombstones: 2s}";
+            case CDN -> "edge: {key: " + CdnWorkload.CONFIG_KEY + "}";
             case FILES -> "files: {upkeep: 3s, garbage-grace: 0s}";
             case CACHE -> "cache: {shards: 3, durable: ['durable/']}";
         };
@@ -59,6 +62,7 @@ public enum WorkloadKind {
             case FILES -> FilesWorkload::new;
             case LOG -> KafkaWorkload::new;
             case CACHE -> CacheWorkload::new;
+            case CDN -> CdnWorkload::new;
         };
     }
 
@@ -73,7 +77,7 @@ public enum WorkloadKind {
     /** The default workloads. Brokers would take most of a small machine. */
     public static List<WorkloadKind> usual() {
         return Arrays.stream(values())
-                .filter(kind -> !Set.of(LOG, CACHE, SPACES, PAXOS, FILES).contains(kind))
+                .filter(kind -> !Set.of(LOG, CACHE, CDN, SPACES, PAXOS, FILES).contains(kind))
                 .toList();
     }
 }

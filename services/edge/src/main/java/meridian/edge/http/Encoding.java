@@ -1,12 +1,15 @@
-package meridian.edge.route;
+package meridian.edge.http;
 
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 
-/** Content codings of precompressed files, best first. */
-enum Encoding {
+/** Content codings, best first. */
+public enum Encoding {
     BR(".br"),
+    ZSTD(".zst"),
     GZIP(".gz");
 
     private final String suffix;
@@ -15,17 +18,26 @@ enum Encoding {
         this.suffix = suffix;
     }
 
-    String suffix() {
+    public String suffix() {
         return suffix;
     }
 
     /** Its name in headers. */
-    String coding() {
+    public String coding() {
         return name().toLowerCase(Locale.ROOT);
     }
 
+    /** The best one that a request accepts. */
+    public static Optional<Encoding> preferredBy(HttpHeaders headers) {
+        return headers.contains(HttpHeaderNames.ACCEPT_ENCODING)
+                ? Stream.of(values())
+                        .filter(encoding -> encoding.isWantedBy(headers))
+                        .findFirst()
+                : Optional.empty();
+    }
+
     /** A star means every coding that is not named (RFC 9110, 12.5.3). */
-    boolean isWantedBy(HttpHeaders headers) {
+    public boolean isWantedBy(HttpHeaders headers) {
         boolean others = false;
         for (String header : headers.getAll(HttpHeaderNames.ACCEPT_ENCODING)) {
             for (String element : header.split(",", -1)) {

@@ -1,11 +1,11 @@
-package meridian.edge.route;
+package meridian.edge.http;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The requested byte range of a file (RFC 9110, 14). A request for several ranges gets the whole file, as allowed. */
-sealed interface ByteRange {
+/** The requested byte range of a response (RFC 9110, 14). A request for several ranges gets the whole body, as allowed. */
+public sealed interface ByteRange {
     ByteRange ALL = new Whole();
 
     Pattern SINGLE = Pattern.compile("(?i:bytes)=\\s*(\\d*)-(\\d*)\\s*");
@@ -17,7 +17,11 @@ sealed interface ByteRange {
     record Whole() implements ByteRange {}
 
     /** @param to exclusive */
-    record Part(long from, long to) implements ByteRange {}
+    record Part(long from, long to) implements ByteRange {
+        public String contentRange(long size) {
+            return "bytes " + from + "-" + (to - 1) + "/" + size;
+        }
+    }
 
     /** An unsatisfiable range. */
     record Outside() implements ByteRange {}

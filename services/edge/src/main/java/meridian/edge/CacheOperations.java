@@ -1,0 +1,164 @@
+package meridian.edge;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.UnaryOperator;
+import meridian.base.NodeId;
+import meridian.cluster.Cluster;
+import meridian.cluster.Rpc;
+import meridian.component.HttpException;
+import meridian.edge.cache.HttpCache;
+import meridian.edge.cache.Purge;
+import meridian.edge.cache.StoredObject;
+import meridian.edge.purge.Purger;
+import meridian.edge.telemetry.CacheCounters;
+import meridian.server.AdminHandler;
+import meridian.server.AdminResponse;
+import meridian.server.Refusal;
+
+/** What operators ask of the cache, in JSON: through a node's client and admin ports, or a gateway's admin listener. */
+public final class CacheOperations {
+    public static final String PURGE = "edge-purge";
+    public static final String CACHED = "edge-cached";
+
+    private static final ObjectMapper JSON = new ObjectMapper();
+    private static final Rpc.Spec<Query, NodeCache> DESCRIBE = Rpc.Spec.of("edge-cache", Query.class, NodeCache.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final int TOP = 20;
+
+    private final Purger purger;
+    private final Function<Query, List<NodeCache>> caches;
+
+    /** @param url to report on; empty for the top objects */
+    private record Query(String url) {}
+
+    /**
+     * The cache of one gateway.
+     *
+     * @param node empty for a standalone gateway
+     * @param state "current", "catching-up", "none" or "unreachable"
+     * @param refusals why the latest responses of the URL were not stored
+     */
+    private record NodeCache(
+            String node,
+            String region,
+            String state,
+            CacheCounters counters,
+            long memoryBytes,
+            long diskBytes,
+            List<StoredObject> objects,
+            List<String> refusals) {
+        static NodeCache empty(String node, String region, String state) {
+            return new NodeCache(node, region, state, CacheCounters.NONE, 0, 0, List.of(), List.of());
+        }
+    }
+
+    private CacheOperations(Purger purger, Function<Query, List<NodeCache>> caches) {
+        this.purger = purger;
+        this.caches = caches;
+    }
+
+    /** For one gateway's admin listener. Purges still reach the whole cluster, if it is in a node. */
+    static CacheOperations of(Gateway gateway) {
+        return new CacheOperations(
+                gateway.cdn().purger(), query -> List.of(describe("", "", Optional.of(gateway), query)));
+    }
+
+    /** For all nodes. Called once for a node. */
+    static CacheOperations of(GatewayNode node) {
+        Cluster cluster = node.context().cluster();
+        Rpc<Query, NodeCache> rpc = cluster.rpc(
+                DESCRIBE,
+                query -> describe(cluster.self().node().name(), cluster.self().region(), node.gateway(), query));
+        return new CacheOperations(node.purges(), query -> {
+            Map<NodeId, NodeCache> responses = rpc.callAll(query, TIMEOUT).join();
+            return cluster.members().stream()
+                    .map(member -> responses.getOrDefault(
+                            member.node(),
+                            NodeCache.empty(member.node().name(), member.site().region(), "unreachable")))
+                    .toList();
+        });
+    }
+
+    private static NodeCache describe(String node, String region, Optional<Gateway> gateway, Query query) {
+        Optional<HttpCache> found = gateway.flatMap(it -> it.cdn().cache());
+        if (found.isEmpty()) {
+            return NodeCache.empty(node, region, "none");
+        }
+        HttpCache cache = found.get();
+        HttpCache.Usage usage = cache.usage();
+        return new NodeCache(
+                node,
+                region,
+                cache.progress().isCurrent() ? "current" : "catching-up",
+                gateway.orElseThrow().control().counted().cacheCounters(),
+                usage.memoryBytes(),
+                usage.diskBytes(),
+                query.url.isEmpty() ? cache.top(TOP) : cache.objectsOf(query.url),
+                query.url.isEmpty() ? List.of() : cache.refusalsOf(query.url));
+    }
+
+    /** @throws IllegalArgumentException if the request is invalid */
+    JsonNode purge(JsonNode request) {
+        Purge purge = Purge.parse(
+                texts(request, "urls"),
+                texts(request, "prefixes"),
+                texts(request, "tags"),
+                request.path("soft").asBoolean());
+        return JSON.valueToTree(purger.purge(purge));
+    }
+
+    private static List<String> texts(JsonNode request, String field) {
+        JsonNode value = request.path(field);
+        if (!value.isMissingNode() && !value.isArray()) {
+            throw new IllegalArgumentException("The field " + field + " must be an array.");
+        }
+        return value.valueStream().map(JsonNode::asText).toList();
+    }
+
+    /**
+     * Each gateway's cache, with what it has of a URL.
+     *
+     * @param url empty for the top objects instead
+     * @throws IllegalArgumentException if it is invalid
+     */
+    JsonNode describe(String url) {
+        if (!url.isEmpty()) {
+            Purge.parse(List.of(url), List.of(), List.of(), false);
+        }
+        return JSON.valueToTree(Map.of("nodes", caches.apply(new Query(url))));
+    }
+
+    /** The handlers of {@code POST /purge} and {@code GET /cache?url=}. */
+    Map<String, AdminHandler> pages(UnaryOperator<AdminHandler> guard) {
+        return Map.of(
+                "POST /purge",
+                        guard.apply(request ->
+                                respond(() -> purge(JSON.readTree(request.body().array())))),
+                "GET /cache",
+                        guard.apply(request ->
+                                respond(() -> describe(request.parameter("url").orElse("")))));
+    }
+
+    private interface Operation {
+        JsonNode run() throws IOException;
+    }
+
+    private static AdminResponse respond(Operation operation) {
+        try {
+            return AdminResponse.json(AdminResponse.OK, operation.run());
+        } catch (IOException _) {
+            return new HttpException(AdminResponse.BAD_REQUEST, "The body is not JSON.").response();
+        } catch (IllegalArgumentException e) {
+            return new HttpException(AdminResponse.BAD_REQUEST, String.valueOf(e.getMessage())).response();
+        } catch (Refusal e) {
+            return new HttpException(AdminResponse.UNAVAILABLE, String.valueOf(e.getMessage())).response();
+        }
+    }
+}

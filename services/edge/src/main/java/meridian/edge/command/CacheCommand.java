@@ -1,0 +1,228 @@
+package meridian.edge.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.IOException;
+import java.net.HttpURLConnection;
+import java.net.URI;
+import java.net.URLEncoder;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import meridian.command.CommandContext;
+import meridian.command.ExitCode;
+import meridian.command.Failure;
+import meridian.command.Json;
+import meridian.command.OutputFormat;
+import meridian.command.Remote;
+import meridian.command.Screen;
+import meridian.component.Formats;
+import meridian.edge.CacheOperations;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The commands for the cache: of all nodes of a cluster, or of a standalone gateway. */
+abstract class CacheCommand implements Callable<Integer> {
+    private static final Duration RESPONSE_MAX = Duration.ofSeconds(30);
+
+    @Option(
+            names = "--admin",
+            paramLabel = "HOST:PORT",
+            description = "The admin listener of a standalone gateway, instead of a cluster.")
+    private @Nullable String admin;
+
+    @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
+    OutputFormat output = OutputFormat.text;
+
+    @Mixin
+    private final Remote remote;
+
+    final Screen screen;
+
+    private CacheCommand(CommandContext context) {
+        this.remote = context.remote();
+        this.screen = context.screen();
+    }
+
+    /** @param direct the request to an admin listener, from its URL */
+    final JsonNode run(String operation, JsonNode request, Function<String, HttpRequest.Builder> direct)
+            throws InterruptedException {
+        if (admin == null) {
+            return remote.with(connection -> connection.run(operation, request));
+        }
+        try (HttpClient client =
+                HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            HttpResponse<String> response = client.send(
+                    direct.apply("http://" + admin).timeout(RESPONSE_MAX).build(),
+                    HttpResponse.BodyHandlers.ofString());
+            JsonNode body = Json.read(response.body());
+            if (response.statusCode() != HttpURLConnection.HTTP_OK) {
+                throw new Failure(body.path("error").asText());
+            }
+            return body;
+        } catch (IOException | IllegalArgumentException e) {
+            throw new Failure(
+                    "No gateway responds at " + admin + ". Does one run, with admin: \"" + admin
+                            + "\" in its configuration?",
+                    e);
+        }
+    }
+
+    private static String name(JsonNode node) {
+        return node.path("node").asText().isEmpty()
+                ? "gateway"
+                : node.path("node").asText() + " (" + node.path("region").asText() + ")";
+    }
+
+    @Command(
+            name = "purge",
+            description = "Removes stored responses from the caches of all regions.",
+            footer = {
+                "",
+                "Returns when every node has applied the purge. Otherwise it names those that have not, and fails.",
+                "A URL matches every scheme, port and variant.",
+                "",
+                "Examples:",
+                "  meridian edge purge https://example.org/products/17",
+                "  meridian edge purge --tag product-17 --soft",
+                "  meridian edge purge --prefix example.org/images/"
+            })
+    static final class Purge extends CacheCommand {
+        @Parameters(paramLabel = "URL", description = "URLs to purge; one that ends with * is a prefix.")
+        private List<String> urls = new ArrayList<>();
+
+        @Option(
+                names = "--prefix",
+                paramLabel = "PREFIX",
+                description = "Purges all URLs that begin with this host and path.")
+        private List<String> prefixes = new ArrayList<>();
+
+        @Option(
+                names = "--tag",
+                paramLabel = "TAG",
+                description = "Purges all responses with this Surrogate-Key or Cache-Tag.")
+        private List<String> tags = new ArrayList<>();
+
+        @Option(names = "--all", description = "Purges everything.")
+        private boolean all;
+
+        @Option(names = "--soft", description = "Only marks the responses stale, so that they are revalidated.")
+        private boolean soft;
+
+        Purge(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        public Integer call() throws InterruptedException {
+            ObjectNode request = Json.object().put("soft", soft);
+            urls.forEach(request.putArray("urls")::add);
+            (all ? List.of("*") : prefixes).forEach(request.putArray("prefixes")::add);
+            tags.forEach(request.putArray("tags")::add);
+            JsonNode result = run(
+                    CacheOperations.PURGE,
+                    request,
+                    url -> HttpRequest.newBuilder(URI.create(url + "/purge"))
+                            .POST(HttpRequest.BodyPublishers.ofString(request.toString())));
+            List<String> missing = result.path("nodes")
+                    .valueStream()
+                    .filter(node -> !node.path("applied").asBoolean())
+                    .map(CacheCommand::name)
+                    .toList();
+            if (output == OutputFormat.json) {
+                screen.json(result);
+            } else {
+                int nodes = result.path("nodes").size() - missing.size();
+                screen.print("Purged " + Formats.count(result.path("objects").asLong(), "response")
+                        + (result.path("nodes").isEmpty() ? "." : " on " + Formats.count(nodes, "node") + "."));
+            }
+            if (!missing.isEmpty()) {
+                throw new Failure("Not confirmed by " + Formats.list(missing)
+                        + ". The purge is committed: a node applies it when it is back,"
+                        + " and until then serves stored responses for cache.offline-max at most.");
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "cached",
+            description = "Shows whether a URL is stored in each cache, and if not, why.",
+            footer = {"", "Examples:", "  meridian edge cached https://example.org/products/17"})
+    static final class Cached extends CacheCommand {
+        @Parameters(index = "0", paramLabel = "URL", description = "The URL.")
+        private String url = "";
+
+        Cached(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        public Integer call() throws InterruptedException {
+            JsonNode result = run(
+                    CacheOperations.CACHED,
+                    Json.object().put("url", url),
+                    base -> HttpRequest.newBuilder(
+                            URI.create(base + "/cache?url=" + URLEncoder.encode(url, StandardCharsets.UTF_8))));
+            if (output == OutputFormat.json) {
+                screen.json(result);
+                return ExitCode.OK;
+            }
+            List<List<String>> rows = new ArrayList<>();
+            rows.add(List.of("CACHE", "STATE", "STATUS", "AGE", "TTL", "SIZE", "HITS", "DETAILS"));
+            for (JsonNode node : result.path("nodes")) {
+                node.path("objects").forEach(object -> rows.add(row(node, object)));
+                if (node.path("objects").isEmpty()) {
+                    rows.add(List.of(name(node), "not stored", "-", "-", "-", "-", "-", reason(node)));
+                }
+            }
+            screen.table(rows);
+            return ExitCode.OK;
+        }
+
+        private static List<String> row(JsonNode node, JsonNode object) {
+            long ttl = object.path("ttlSeconds").asLong();
+            String tiers = object.path("inMemory").asBoolean()
+                    ? (object.path("onDisk").asBoolean() ? "memory and disk" : "memory")
+                    : "disk";
+            return List.of(
+                    name(node),
+                    node.path("state").asText().equals("current") ? (ttl < 0 ? "stale" : "fresh") : "bypassed",
+                    object.path("status").asText(),
+                    object.path("ageSeconds").asLong() + " s",
+                    ttl + " s",
+                    Formats.bytes(object.path("bytes").asLong()),
+                    object.path("hits").asText(),
+                    object.path("url").asText() + " in " + tiers + list("; varies on ", object.path("vary"))
+                            + list("; tags ", object.path("tags")));
+        }
+
+        private static String reason(JsonNode node) {
+            return switch (node.path("state").asText()) {
+                case "none" -> "no route has a cache";
+                case "unreachable" -> "the node does not respond";
+                case "catching-up" -> "the cache is bypassed until it has caught up with the purges";
+                default ->
+                    node.path("refusals").isEmpty()
+                            ? "not requested on a route with a cache, or evicted or purged"
+                            : list("the last response was not storable: ", node.path("refusals"));
+            };
+        }
+
+        private static String list(String label, JsonNode values) {
+            return values.isEmpty()
+                    ? ""
+                    : label + values.valueStream().map(JsonNode::asText).collect(Collectors.joining(", "));
+        }
+    }
+}
