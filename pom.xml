@@ -15,7 +15,7 @@
     </license>
   </licenses>
 
-  <!-- The rooms, from the lowest floor up. A module may depend on lower floors only. -->
+  <!-- The modules, from the lowest layer up. A module may depend only on lower layers. -->
   <modules>
     <module>protocol</module>
     <module>client</module>
@@ -58,7 +58,7 @@
   <properties>
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- Modules that others build with say false, and `./meridian package` makes Maven artifacts of them. -->
+    <!-- Published modules set this to false, and `./meridian package` creates their Maven artifacts. -->
     <internal>true</internal>
     <sbom.skip>true</sbom.skip>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
@@ -395,7 +395,7 @@
         <artifactId>acme4j-client</artifactId>
         <version>${acme4j.version}</version>
       </dependency>
-      <!-- What jackson-dataformat-yaml reads with; by itself it also tells in which line something stands. -->
+      <!-- The parser of jackson-dataformat-yaml; used directly, it also reports line numbers. -->
       <dependency>
         <groupId>org.yaml</groupId>
         <artifactId>snakeyaml</artifactId>
@@ -475,7 +475,7 @@
           </exclusion>
         </exclusions>
       </dependency>
-      <!-- Its tools and their options stay away, and its way to log. -->
+      <!-- Excludes its command-line tools and its logging backend. -->
       <dependency>
         <groupId>org.apache.kafka</groupId>
         <artifactId>kafka_2.13</artifactId>

@@ -13,7 +13,7 @@
 
   <properties>
     <internal>false</internal>
-    <!-- Whoever uses the client need not be as far as we are. The tests start servers, which are. -->
+    <!-- Applications may use an older Java than the server. The tests start servers, and need the newer one. -->
     <maven.compiler.release>21</maven.compiler.release>
     <maven.compiler.testRelease>25</maven.compiler.testRelease>
   </properties>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>meridian-protocol</artifactId>
   <name>protocol</name>
-  <description>The messages of what no existing protocol offers</description>
+  <description>Meridian's own gRPC services</description>
 
   <properties>
     <internal>false</internal>

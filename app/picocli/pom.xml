@@ -42,7 +42,7 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Others wrote it, and it is not held to the house's rules. -->
+      <!-- Third-party code, exempt from this project's checks. -->
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>

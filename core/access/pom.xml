@@ -9,7 +9,7 @@
   </parent>
   <artifactId>meridian-access</artifactId>
   <name>core/access</name>
-  <description>Who may do what: users, roles, tokens, permissions on named resources, audit</description>
+  <description>Access control: users, roles, tokens, permissions on named resources, audit</description>
 
   <dependencies>
     <dependency>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>meridian-command</artifactId>
   <name>core/command</name>
-  <description>What commands are made of: screen, options, connections to a cluster</description>
+  <description>Shared code of commands: output, options, connections to a cluster</description>
 
   <dependencies>
     <dependency>

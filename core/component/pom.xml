@@ -9,7 +9,7 @@
   </parent>
   <artifactId>meridian-component</artifactId>
   <name>core/component</name>
-  <description>What one capability adds to a node, and what the node lends it</description>
+  <description>The component interface, and the services that a node provides to components</description>
 
   <dependencies>
     <dependency>

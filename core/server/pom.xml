@@ -9,7 +9,7 @@
   </parent>
   <artifactId>meridian-server</artifactId>
   <name>core/server</name>
-  <description>What servers need once: event loops, TLS that is reloaded, limits, pages for operators, metrics, configuration</description>
+  <description>Shared server code: event loops, TLS reloading, limits, admin endpoints, metrics, configuration</description>
 
   <dependencies>
     <dependency>

@@ -1,5 +1,5 @@
-# As prometheus.yaml, for nodes that other machines can reach: they want to see a certificate. Make one for Prometheus where
-# those of the nodes were made:
+# As prometheus.yaml, for nodes that require a client certificate. Create one for Prometheus in the folder that has
+# the cluster's certificate authority:
 #   ./meridian cert client prometheus --data FOLDER
 global:
   scrape_interval: 15s

@@ -1,4 +1,4 @@
-# Scrapes the three nodes that `./meridian up` starts, and tells of trouble by meridian.rules.yaml:
+# Scrapes the three nodes that `./meridian up` starts, and evaluates the alerts in meridian.rules.yaml:
 #   prometheus --config.file=ops/prometheus/prometheus.yaml
 # For nodes that talk TLS see prometheus-tls.yaml.
 global:

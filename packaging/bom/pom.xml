@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Without the project's parent, or whoever imports this would get the versions of all our libraries. -->
+<!-- No parent, or importing this BOM would also pin the versions of all our dependencies. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <groupId>io.meridian</groupId>
@@ -7,7 +7,7 @@
   <version>1.0.0-rc1</version>
   <packaging>pom</packaging>
   <name>packaging/bom</name>
-  <description>The versions of what others build with</description>
+  <description>The versions of the published artifacts</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>

@@ -9,7 +9,7 @@
   </parent>
   <artifactId>meridian-edge</artifactId>
   <name>services/edge</name>
-  <description>A gateway that balances by what it measures</description>
+  <description>An HTTP gateway with adaptive load balancing</description>
 
   <dependencies>
     <dependency>

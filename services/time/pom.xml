@@ -9,7 +9,7 @@
   </parent>
   <artifactId>meridian-time</artifactId>
   <name>services/time</name>
-  <description>What time it is, and how wrong that may be: NTP client and server, PTP</description>
+  <description>Time with error bounds: NTP client and server, PTP</description>
 
   <dependencies>
     <dependency>

@@ -98,7 +98,7 @@
 
   <build>
     <plugins>
-      <!-- The launcher runs this room from target/lib: its own jar and everything it needs. -->
+      <!-- The launcher runs this module from target/lib: its own jar and everything it needs. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

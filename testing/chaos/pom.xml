@@ -12,7 +12,7 @@
   <description>Real processes, real faults</description>
 
   <properties>
-    <!-- What they do to a machine they do to all in their namespaces: side by side are processes, each in its own. -->
+    <!-- Faults affect a whole namespace, so tests run in parallel only as processes, each in its own. -->
     <test.parallel>false</test.parallel>
   </properties>
 
@@ -21,7 +21,7 @@
       <groupId>io.meridian</groupId>
       <artifactId>meridian-base</artifactId>
     </dependency>
-    <!-- What is tormented: the processes run from this module's class path. -->
+    <!-- The system under test: its processes run from this module's class path. -->
     <dependency>
       <groupId>io.meridian</groupId>
       <artifactId>meridian-main</artifactId>
@@ -66,7 +66,7 @@
           </environmentVariables>
         </configuration>
       </plugin>
-      <!-- The launcher runs this room from target/lib: its own jar and everything it needs. -->
+      <!-- The launcher runs this module from target/lib: its own jar and everything it needs. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

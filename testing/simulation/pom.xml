@@ -9,7 +9,7 @@
   </parent>
   <artifactId>meridian-simulation</artifactId>
   <name>testing/simulation</name>
-  <description>The rooms' simulated scenarios, for as many seeds as wanted</description>
+  <description>Runs the modules' simulated scenarios for many seeds</description>
 
   <dependencies>
     <dependency>
@@ -32,7 +32,7 @@
       <groupId>io.meridian</groupId>
       <artifactId>meridian-spaces</artifactId>
     </dependency>
-    <!-- The scenarios are tests of their rooms and stay beside them. -->
+    <!-- The scenarios are in the test sources of their modules. -->
     <dependency>
       <groupId>io.meridian</groupId>
       <artifactId>meridian-store</artifactId>
@@ -60,7 +60,7 @@
       <groupId>io.meridian</groupId>
       <artifactId>meridian-picocli</artifactId>
     </dependency>
-    <!-- What nodes log about faults that are meant to be says nothing. -->
+    <!-- Discards the nodes' logs about injected faults. -->
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-nop</artifactId>
@@ -71,7 +71,7 @@
 
   <build>
     <plugins>
-      <!-- The launcher runs this room from target/lib: its own jar and everything it needs. -->
+      <!-- The launcher runs this module from target/lib: its own jar and everything it needs. -->
       <plugin>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>

@@ -4,7 +4,7 @@
 # RocksDB asks a shell at each start which C library this is.
 [ -n "${ROCKSDB_MUSL_LIBC-}" ] || ls /lib/ld-musl-* >/dev/null 2>&1 || export ROCKSDB_MUSL_LIBC=false
 
-# A node in the foreground and a gateway are this very process, so that whoever starts them can stop them by a signal.
+# A foreground node or a gateway replaces this process, so that it receives its parent's signals.
 settings=tool options=
 case " $* " in
   " edge run "*) settings=edge ;;

@@ -17,7 +17,7 @@ public final class Observation implements AutoCloseable {
     private static final Comparator<KeyValue> ORDER =
             Comparator.comparingLong(KeyValue::createRevision).thenComparingLong(KeyValue::modRevision);
 
-    private static final KeyValue NOBODY = new KeyValue(Bytes.empty(), Bytes.empty(), 0, 0, 0, 0);
+    private static final KeyValue NO_LEADER = new KeyValue(Bytes.empty(), Bytes.empty(), 0, 0, 0, 0);
 
     private final Resumption<LeaderRequest, LeaderResponse> stream;
 
@@ -28,7 +28,7 @@ public final class Observation implements AutoCloseable {
 
     /** Another node may start with the last state that the previous one sent, or an older one. */
     void report(Consumer<KeyValue> listener) {
-        AtomicReference<KeyValue> reported = new AtomicReference<>(NOBODY);
+        AtomicReference<KeyValue> reported = new AtomicReference<>(NO_LEADER);
         Tasks.notifyEach(
                 () -> stream.next(Deadline.none()),
                 response -> {

@@ -18,8 +18,8 @@ import meridian.protocol.SetPermitsRequest;
 import meridian.protocol.SetPermitsResponse;
 
 /**
- * So many permits for the whole cluster; first come, first served, however few somebody behind wants. Nobody gets one
- * before somebody has said how many there are.
+ * A fair, cluster-wide semaphore: waiters are served in arrival order, even if a later one needs fewer permits. No permit
+ * is available until their number has been set.
  *
  * <pre>{@code
  * SharedSemaphore uploads = client.semaphore("uploads");
@@ -29,7 +29,7 @@ import meridian.protocol.SetPermitsResponse;
  * }
  * }</pre>
  *
- * <p>Each hold has a session of its own. What was got by somebody who dies comes back when that session ends.
+ * <p>Each hold has its own session. The permits of a crashed client are released when that session expires.
  */
 public final class SharedSemaphore {
     /** The number of a session's only attempt, which makes it safe to retry. */

@@ -21,7 +21,7 @@ public final class Calls {
     private final Executor executor;
     private final LeaderFinder finder;
     private final Login login;
-    private final Login nobody;
+    private final Login anonymous;
     private final AtomicInteger underWay = new AtomicInteger();
     private final CountDownLatch closing = new CountDownLatch(1);
 
@@ -30,7 +30,7 @@ public final class Calls {
         this.endpoints = endpoints;
         this.executor = executor;
         this.login = new Login(credentials, this::authenticate);
-        this.nobody = new Login(new Credentials.None(), this::authenticate);
+        this.anonymous = new Login(new Credentials.None(), this::authenticate);
         this.finder = new LeaderFinder(endpoints, settings, login);
     }
 
@@ -96,7 +96,7 @@ public final class Calls {
                         AuthGrpc.getAuthenticateMethod(), message, Idempotency.READ, AuthenticateResponse::getToken)
                 .unlimited();
         Deadline deadline = Deadline.in(settings.timeLimit());
-        return begin(new PendingCall<>(this, nobody, request, deadline), request)
+        return begin(new PendingCall<>(this, anonymous, request, deadline), request)
                 .exceptionally(failure -> {
                     if (String.valueOf(failure.getMessage()).contains(NO_ACCESS_CONTROL)) {
                         return Login.NO_TOKEN;
@@ -107,8 +107,8 @@ public final class Calls {
 
     /** A read times out quickly on an unresponsive node; a wait or a non-repeatable write gets the whole deadline. */
     Deadline attemptDeadline(Request<?, ?, ?> request, Deadline deadline) {
-        boolean patient = request.waits() || request.effect() == Idempotency.WRITE;
-        return patient ? deadline : deadline.earlier(Deadline.in(settings.attemptLimit()));
+        boolean usesFullDeadline = request.waits() || request.effect() == Idempotency.WRITE;
+        return usesFullDeadline ? deadline : deadline.earlier(Deadline.in(settings.attemptLimit()));
     }
 
     Duration pause(int failures) {

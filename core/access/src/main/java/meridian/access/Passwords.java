@@ -28,7 +28,7 @@ public final class Passwords implements AutoCloseable {
     private static final Base64.Encoder ENCODER = Base64.getEncoder().withoutPadding();
 
     /** A dummy hash to compare against for unknown users, so that the timing is the same. */
-    private static final String NOBODYS = text(COST, new byte[SALT_BYTES], new byte[HASH_BYTES]);
+    private static final String DUMMY_HASH = text(COST, new byte[SALT_BYTES], new byte[HASH_BYTES]);
 
     private final Randomness randomness;
     private final FairExecutor threads;
@@ -62,7 +62,7 @@ public final class Passwords implements AutoCloseable {
 
     /** Slow. Nothing matches an empty hash. */
     public static boolean matches(String password, String hash) {
-        return matchesNow(password, hash.isEmpty() ? NOBODYS : hash) && !hash.isEmpty();
+        return matchesNow(password, hash.isEmpty() ? DUMMY_HASH : hash) && !hash.isEmpty();
     }
 
     private static boolean matchesNow(String password, String hash) {

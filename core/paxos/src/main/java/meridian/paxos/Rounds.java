@@ -34,7 +34,7 @@ final class Rounds {
             Configuration configuration,
             Request request,
             Predicate<Round> enough,
-            boolean patient,
+            boolean waitsForAll,
             Consumer<Round> then) {
         Wait wait = new Wait(new Round(configuration), then);
         long begin = world.nanos();
@@ -48,7 +48,7 @@ final class Rounds {
                 round.add(acceptor, response);
                 if (enough.test(round) || round.isOver()) {
                     wait.end();
-                } else if (!patient && round.hasQuorum()) {
+                } else if (!waitsForAll && round.hasQuorum()) {
                     world.after(longestRoundTrip(), wait::end);
                 }
             });

@@ -80,7 +80,7 @@ record HttpResponder(ChannelHandlerContext context, Semaphore streams) {
     private void write(Bytes part) throws InterruptedException {
         ChannelFuture written = context.writeAndFlush(new DefaultHttpContent(Unpooled.wrappedBuffer(part.array())));
         if (!written.await(READER_SECONDS_MAX, TimeUnit.SECONDS) || !written.isSuccess()) {
-            throw new InterruptedException("nobody reads");
+            throw new InterruptedException("the client is not reading");
         }
     }
 

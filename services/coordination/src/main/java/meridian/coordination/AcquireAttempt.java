@@ -27,7 +27,7 @@ abstract class AcquireAttempt<T> implements Waiter {
     private final WaitQueues queues;
     private final Keys keys;
     private final AcquireMode mode;
-    private final boolean patient;
+    private final boolean mayWait;
     private final long lease;
     private final Limit attempts;
     private int attempt;
@@ -40,14 +40,14 @@ abstract class AcquireAttempt<T> implements Waiter {
         this.queues = resource.queues();
         this.keys = keys;
         this.mode = request.mode();
-        this.patient = request.isPatient();
+        this.mayWait = request.mayWait();
         this.lease = request.lease();
         this.attempts = resource.attempts();
         this.ticket = new Ticket(0, request.key());
     }
 
     /** The requested mode, the session and its key, and whether the attempt may wait. */
-    record AcquireRequest(AcquireMode mode, long lease, Bytes key, boolean isPatient) {}
+    record AcquireRequest(AcquireMode mode, long lease, Bytes key, boolean mayWait) {}
 
     abstract void begin();
 
@@ -88,8 +88,8 @@ abstract class AcquireAttempt<T> implements Waiter {
     }
 
     @Override
-    public final boolean isPatient() {
-        return patient;
+    public final boolean mayWait() {
+        return mayWait;
     }
 
     @Override

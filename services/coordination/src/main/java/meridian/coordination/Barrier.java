@@ -36,10 +36,10 @@ public final class Barrier {
         return arrive(lease, parties, false);
     }
 
-    private Claim<BarrierResult> arrive(long lease, int parties, boolean isPatient) {
+    private Claim<BarrierResult> arrive(long lease, int parties, boolean mayWait) {
         if (parties < 1) {
             throw new IllegalArgumentException("a barrier with " + parties + " parties is invalid: give at least 1");
         }
-        return resource.arrive(keys, lease, parties, isPatient);
+        return resource.arrive(keys, lease, parties, mayWait);
     }
 }

@@ -28,7 +28,7 @@ final class KeyAcquireAttempt extends Acquiring {
 
     /** At the end of a long queue an entry has no effect until others release, so it is batched with their writes. */
     private Urgency urgency() {
-        return isPatient() && queues().isLong(keys()) ? Urgency.WITH_OTHERS : Urgency.AT_ONCE;
+        return mayWait() && queues().isLong(keys()) ? Urgency.WITH_OTHERS : Urgency.AT_ONCE;
     }
 
     private void entered(Reply<TransactionResult> outcome) {

@@ -71,14 +71,14 @@ final class QueuedResource {
     }
 
     /** With the session's only key here. */
-    static AcquireRequest request(Keys keys, long lease, AcquireMode mode, boolean isPatient) {
-        return new AcquireRequest(mode, lease, keys.of(lease), isPatient);
+    static AcquireRequest request(Keys keys, long lease, AcquireMode mode, boolean mayWait) {
+        return new AcquireRequest(mode, lease, keys.of(lease), mayWait);
     }
 
     /** @param attempt distinguishes the attempts of a session; 0 for one that is not retried */
-    AcquireRequest request(Keys keys, long lease, AcquireMode.Permits mode, long attempt, boolean isPatient) {
+    AcquireRequest request(Keys keys, long lease, AcquireMode.Permits mode, long attempt, boolean mayWait) {
         long number = attempt == 0 ? randomness.nextLong() : attempt;
-        return new AcquireRequest(mode, lease, keys.of(lease, number), isPatient);
+        return new AcquireRequest(mode, lease, keys.of(lease, number), mayWait);
     }
 
     /** Waits as long as the lease lives. */
@@ -141,10 +141,10 @@ final class QueuedResource {
     }
 
     /** Arrives at a barrier. */
-    Claim<BarrierResult> arrive(Keys keys, long lease, int parties, boolean isPatient) {
+    Claim<BarrierResult> arrive(Keys keys, long lease, int parties, boolean mayWait) {
         Claim<BarrierResult> claim = Claim.queued();
         if (admit(claim)) {
-            new BarrierAttempt(claim, this, keys, request(keys, lease, new AcquireMode.Party(parties), isPatient))
+            new BarrierAttempt(claim, this, keys, request(keys, lease, new AcquireMode.Party(parties), mayWait))
                     .begin();
         }
         return claim;

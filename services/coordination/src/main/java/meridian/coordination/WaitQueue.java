@@ -63,7 +63,7 @@ final class WaitQueue {
     private final NavigableMap<Ticket, List<Waiter>> waiters = new TreeMap<>();
 
     // Called in arrival order, so that a simulated run is deterministic.
-    private final Set<Waiter> impatient = new LinkedHashSet<>();
+    private final Set<Waiter> nonBlocking = new LinkedHashSet<>();
     private final Set<LeaderObserver> observers = new LinkedHashSet<>();
 
     private QueueSnapshot snapshot;
@@ -101,8 +101,8 @@ final class WaitQueue {
         report(() -> {
             waiters.computeIfAbsent(waiter.ticket(), _ -> new ArrayList<>(1)).add(waiter);
             unseen.add(waiter.ticket());
-            if (!waiter.isPatient()) {
-                impatient.add(waiter);
+            if (!waiter.mayWait()) {
+                nonBlocking.add(waiter);
             }
         });
     }
@@ -271,7 +271,7 @@ final class WaitQueue {
             List.copyOf(seen).forEach(this::refuseWhoCannotHave);
         }
         callThoseInTurn();
-        List.copyOf(impatient).stream().filter(this::hasToWait).forEach(this::remove);
+        List.copyOf(nonBlocking).stream().filter(this::hasToWait).forEach(this::remove);
     }
 
     private void refuseWhoCannotHave(Ticket ticket) {
@@ -408,7 +408,7 @@ final class WaitQueue {
         if (here == null || !here.remove(waiter)) {
             return false;
         }
-        impatient.remove(waiter);
+        nonBlocking.remove(waiter);
         if (here.isEmpty()) {
             take(waiter.ticket());
         }
@@ -422,7 +422,7 @@ final class WaitQueue {
         if (taken == null) {
             return List.of();
         }
-        taken.forEach(impatient::remove);
+        taken.forEach(nonBlocking::remove);
         return taken;
     }
 }

@@ -24,7 +24,7 @@ interface Waiter {
     record Position(long revision, boolean isNew) {}
 
     /** False: it leaves unless it is its turn when its place is first seen. */
-    boolean isPatient();
+    boolean mayWait();
 
     /**
      * It is its turn, and its key and lease were seen to exist after that.

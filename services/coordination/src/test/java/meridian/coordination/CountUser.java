@@ -90,7 +90,7 @@ final class CountUser extends SimulatedUser {
     /** A wait that timed out has observed nothing. */
     private static Reply<Integer> seen(Reply<Boolean> outcome) {
         if (outcome instanceof Reply.Done<Boolean>(Boolean open, Reply.Header _) && !open) {
-            return Reply.notApplied(Outcome.Refusal.INVALID, "its patience ended");
+            return Reply.notApplied(Outcome.Refusal.INVALID, "it timed out");
         }
         return outcome.map(_ -> 0);
     }

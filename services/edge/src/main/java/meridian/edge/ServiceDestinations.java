@@ -25,7 +25,7 @@ record ServiceDestinations(
     private static final int UNANSWERED = 0;
     private static final int REACHED = 200;
     private static final int UNREACHABLE = 502;
-    private static final int NOBODY_THERE = 503;
+    private static final int SERVICE_UNAVAILABLE = 503;
 
     @Override
     public Optional<Visit> choose(Client client, List<Endpoint> tried) {
@@ -33,7 +33,7 @@ record ServiceDestinations(
         if (service.choose(origin, tried) instanceof Attempt attempt) {
             return Optional.of(new Stay(client, attempt, ticker.nanos()));
         }
-        report(client, null, NOBODY_THERE, Passed.NOTHING, 0, Result.COMPLETE);
+        report(client, null, SERVICE_UNAVAILABLE, Passed.NOTHING, 0, Result.COMPLETE);
         return Optional.empty();
     }
 

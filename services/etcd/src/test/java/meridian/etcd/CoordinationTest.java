@@ -411,7 +411,7 @@ class CoordinationTest {
                         "demand is missing",
                         client -> client.acquire(acquire("job", 7).build())),
                 invalid(
-                        "negative patience",
+                        "negative timeout",
                         "patience_millis is -1",
                         client -> client.acquire(within(exclusive("job", 7), -1))),
                 invalid("no permits", "permits.count is 0", client -> client.acquire(permits("pool", 7, 0))),

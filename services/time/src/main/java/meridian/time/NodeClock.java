@@ -33,16 +33,16 @@ final class NodeClock {
             return machine.unixNanos();
         }
         long time = discipline.at(ticker.nanos());
-        return courses.validate(stamp) ? time : lookPatiently().time();
+        return courses.validate(stamp) ? time : sampleUnderLock().time();
     }
 
     Sample poll() {
         long stamp = courses.tryOptimisticRead();
         Sample sample = new Sample(knowledge, ticker.nanos(), machine.unixNanos());
-        return courses.validate(stamp) ? sample : lookPatiently();
+        return courses.validate(stamp) ? sample : sampleUnderLock();
     }
 
-    private Sample lookPatiently() {
+    private Sample sampleUnderLock() {
         long stamp = courses.readLock();
         try {
             return new Sample(knowledge, ticker.nanos(), machine.unixNanos());

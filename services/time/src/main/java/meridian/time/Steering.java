@@ -42,7 +42,7 @@ public interface Steering {
                 Kernel.Discipline now = kernel.discipline();
                 boolean same = now.equals(last);
                 last = now;
-                return same && now.isNobodys();
+                return same && now.isUnmanaged();
             } catch (IOException e) {
                 log.debug("Failed to read the kernel's clock discipline", e);
                 return false;

@@ -24,7 +24,7 @@ final class LocalShard {
     private final ReplicationReceiver follower;
     private final ForwardingProxy relay;
     private final Optional<RegionSync> sync;
-    private ShardMap.Shard now = ShardMap.Shard.NOBODYS;
+    private ShardMap.Shard now = ShardMap.Shard.UNASSIGNED;
     private Optional<NodeId> primary = Optional.empty();
     private long positionAtTakeover;
 

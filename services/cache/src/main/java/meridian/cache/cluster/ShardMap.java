@@ -31,7 +31,7 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
      * @param replicas the assigned replicas
      */
     record Shard(String owner, long term, String successor, List<String> replicas) {
-        static final Shard NOBODYS = new Shard("", 0, "", List.of());
+        static final Shard UNASSIGNED = new Shard("", 0, "", List.of());
 
         private Shard ownedBy(String node, long newTerm) {
             return new Shard(node, newTerm, "", without(replicas, node));
@@ -74,7 +74,7 @@ record ShardMap(long version, NavigableMap<String, String> places, List<Shard> s
         return new ShardMap(
                 0,
                 new TreeMap<>(),
-                Stream.generate(() -> Shard.NOBODYS).limit(shards).toList());
+                Stream.generate(() -> Shard.UNASSIGNED).limit(shards).toList());
     }
 
     private static List<String> without(List<String> nodes, String node) {

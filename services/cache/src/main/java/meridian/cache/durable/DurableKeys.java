@@ -40,7 +40,7 @@ public final class DurableKeys implements ExternalKeys {
     private static final int ATTEMPTS_MAX = 20;
     private static final long WAITING_BYTES_MAX = 32 << 20;
     private static final int REQUEST_OVERHEAD = 2048;
-    private static final CompletableFuture<?> NOBODY = CompletableFuture.completedFuture(true);
+    private static final CompletableFuture<?> COMPLETED = CompletableFuture.completedFuture(true);
 
     private final List<byte[]> prefixes;
     private final Rows rows;
@@ -53,7 +53,7 @@ public final class DurableKeys implements ExternalKeys {
     private final Map<Bytes, CompletableFuture<?>> last = new HashMap<>();
 
     private long waitingBytes;
-    private CompletableFuture<?> sweep = NOBODY;
+    private CompletableFuture<?> sweep = COMPLETED;
 
     /** @param prefixes of durable keys, or of their hash tags */
     public DurableKeys(
@@ -193,8 +193,9 @@ public final class DurableKeys implements ExternalKeys {
                 names.forEach(name -> last.remove(name, response));
                 goOn.accept(reply);
             });
-            CompletableFuture<?>[] earlier =
-                    names.stream().map(name -> last.getOrDefault(name, NOBODY)).toArray(CompletableFuture<?>[]::new);
+            CompletableFuture<?>[] earlier = names.stream()
+                    .map(name -> last.getOrDefault(name, COMPLETED))
+                    .toArray(CompletableFuture<?>[]::new);
             names.forEach(name -> last.put(name, response));
             CompletableFuture.allOf(earlier).thenRunAsync(this::attempt, loop);
         }

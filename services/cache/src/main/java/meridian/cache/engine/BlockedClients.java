@@ -63,16 +63,16 @@ final class BlockedClients {
         private final Command command;
         private final byte[][] args;
         private final List<Watched> keys;
-        private final Consumer<Reply> inVain;
+        private final Consumer<Reply> onTimeout;
         private final List<Runnable> atEnd = new ArrayList<>();
 
-        /** @param inVain writes the timeout reply */
-        Waiter(Client client, Command command, byte[][] args, List<Watched> keys, Consumer<Reply> inVain) {
+        /** @param onTimeout writes the timeout reply */
+        Waiter(Client client, Command command, byte[][] args, List<Watched> keys, Consumer<Reply> onTimeout) {
             this.client = client;
             this.command = command;
             this.args = args;
             this.keys = keys;
-            this.inVain = inVain;
+            this.onTimeout = onTimeout;
         }
 
         Client client() {
@@ -106,7 +106,7 @@ final class BlockedClients {
         }
 
         void abort(Reply reply) {
-            inVain.accept(reply);
+            onTimeout.accept(reply);
         }
     }
 

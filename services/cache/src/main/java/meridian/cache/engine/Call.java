@@ -376,14 +376,14 @@ public final class Call {
      * Blocks the command, and retries it when one of the keys changes.
      *
      * @param seconds the timeout; 0 for none
-     * @param inVain writes the timeout reply
+     * @param onTimeout writes the timeout reply
      */
-    public void await(List<byte[]> keys, double seconds, Consumer<Reply> inVain) {
+    public void await(List<byte[]> keys, double seconds, Consumer<Reply> onTimeout) {
         if (frame == Frame.AGAIN) {
             return;
         }
         if (frame != Frame.OWN) {
-            inVain.accept(reply);
+            onTimeout.accept(reply);
             return;
         }
         Client.requireFew(keys.size());
@@ -394,7 +394,7 @@ public final class Call {
                 keys.stream()
                         .map(key -> new BlockedClients.Watched(db().number(), key))
                         .toList(),
-                inVain);
+                onTimeout);
         cache.waiting().add(waiter);
         limitWaiting((long) Math.ceil(seconds * MILLIS), () -> cache.abort(waiter));
     }

@@ -21,7 +21,7 @@ final class Cors implements Check {
 
     private final CorsConfig config;
     private final boolean override;
-    private final boolean anybody;
+    private final boolean anyOrigin;
     private final List<Origin> origins;
     private final String methods;
     private final String headers;
@@ -33,7 +33,7 @@ final class Cors implements Check {
     Cors(CorsConfig config, boolean override) {
         this.config = config;
         this.override = override;
-        this.anybody = config.origins().contains(CorsConfig.ANY);
+        this.anyOrigin = config.origins().contains(CorsConfig.ANY);
         this.origins = config.origins().stream().map(Origin::parse).toList();
         this.methods = String.join(
                 ", ",
@@ -73,7 +73,7 @@ final class Cors implements Check {
     }
 
     private boolean allows(String origin) {
-        if (anybody) {
+        if (anyOrigin) {
             return true;
         }
         for (int i = 0; i < origins.size(); i++) {
@@ -125,17 +125,17 @@ final class Cors implements Check {
             if (!expose.isEmpty()) {
                 response.set(HttpHeaderNames.ACCESS_CONTROL_EXPOSE_HEADERS, expose);
             }
-        } else if (!anybody) {
+        } else if (!anyOrigin) {
             vary(response);
         }
     }
 
     private void allow(String origin, HttpHeaders response) {
-        response.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, anybody ? CorsConfig.ANY : origin);
+        response.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_ORIGIN, anyOrigin ? CorsConfig.ANY : origin);
         if (config.credentials()) {
             response.set(HttpHeaderNames.ACCESS_CONTROL_ALLOW_CREDENTIALS, "true");
         }
-        if (!anybody) {
+        if (!anyOrigin) {
             vary(response);
         }
     }

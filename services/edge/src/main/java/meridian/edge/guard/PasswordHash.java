@@ -61,7 +61,7 @@ public final class PasswordHash {
     }
 
     /** A dummy hash with the same cost, matching no password. */
-    PasswordHash ofNobody() {
+    PasswordHash dummy() {
         return new PasswordHash(digest, rounds, salt, new byte[hash.length]);
     }
 

@@ -9,11 +9,11 @@ import java.util.Optional;
 /** A users file: one {@code NAME:HASH} line per user; empty lines and lines that begin with # are ignored. */
 final class Users {
     private final Map<String, PasswordHash> hashes;
-    private final Optional<PasswordHash> nobodys;
+    private final Optional<PasswordHash> dummyHash;
 
     private Users(Map<String, PasswordHash> hashes) {
         this.hashes = hashes;
-        this.nobodys = hashes.values().stream().findFirst().map(PasswordHash::ofNobody);
+        this.dummyHash = hashes.values().stream().findFirst().map(PasswordHash::dummy);
     }
 
     static Users parse(byte[] file) {
@@ -49,7 +49,7 @@ final class Users {
         if (hash != null) {
             return hash.matches(password);
         }
-        nobodys.ifPresent(nobody -> nobody.matches(password));
+        dummyHash.ifPresent(dummy -> dummy.matches(password));
         return false;
     }
 }

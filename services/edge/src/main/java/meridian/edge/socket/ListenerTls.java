@@ -68,17 +68,17 @@ public final class ListenerTls implements AutoCloseable {
     public ChannelHandler newHandler(Channel channel) {
         Certificates<SslContext> now = certificates.current();
         if (config.certificates().size() == 1) {
-            return patient(now.first().newHandler(channel.alloc()));
+            return withHandshakeTimeout(now.first().newHandler(channel.alloc()));
         }
         return new SniHandler(now, HELLO_BYTES_MAX, config.handshakeMax().toMillis()) {
             @Override
             protected SslHandler newSslHandler(SslContext context, ByteBufAllocator allocator) {
-                return patient(context.newHandler(allocator));
+                return withHandshakeTimeout(context.newHandler(allocator));
             }
         };
     }
 
-    private SslHandler patient(SslHandler handler) {
+    private SslHandler withHandshakeTimeout(SslHandler handler) {
         handler.setHandshakeTimeout(config.handshakeMax().toMillis(), TimeUnit.MILLISECONDS);
         return handler;
     }

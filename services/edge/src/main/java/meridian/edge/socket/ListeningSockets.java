@@ -47,7 +47,7 @@ record ListeningSockets(List<Channel> sockets) implements AutoCloseable {
                 return new ListeningSockets(
                         List.of(bind(sockets.apply(loops.all().getFirst()), wanted(address))));
             }
-            checkThatNobodyHas(wanted(address));
+            requireUnbound(wanted(address));
             for (EventLoop loop : loops.all()) {
                 Bootstrap socket = sockets.apply(loop).option(UnixChannelOption.SO_REUSEPORT, true);
                 bound.add(bind(socket, bound.isEmpty() ? wanted(address) : address(bound)));
@@ -69,7 +69,7 @@ record ListeningSockets(List<Channel> sockets) implements AutoCloseable {
     }
 
     /** With SO_REUSEPORT the port could be shared with another process, which would take part of the traffic. */
-    private static void checkThatNobodyHas(InetSocketAddress address) throws IOException {
+    private static void requireUnbound(InetSocketAddress address) throws IOException {
         new DatagramSocket(address).close();
     }
 

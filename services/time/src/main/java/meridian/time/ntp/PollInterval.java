@@ -20,7 +20,7 @@ public final class PollInterval {
     private Duration poll;
     private int good;
     private int burstLeft = BURST - 1;
-    private int inVain;
+    private int failedPolls;
     private boolean over;
 
     public PollInterval(TimeConfig.Polling polling) {
@@ -34,12 +34,12 @@ public final class PollInterval {
             case Reply.Response response -> responded();
             case Reply.Kiss kiss when kiss.slower() -> slow();
             case Reply.Kiss kiss when kiss.never() -> over = true;
-            default -> inVain++;
+            default -> failedPolls++;
         }
     }
 
     private void responded() {
-        inVain = 0;
+        failedPolls = 0;
         burstLeft = Math.max(0, burstLeft - 1);
         good++;
         if (good >= GOOD_UNTIL_SLOWER && poll.compareTo(most) < 0) {
@@ -58,7 +58,7 @@ public final class PollInterval {
     /** Restarts after synchronisation was lost. A server's rate limit still applies. */
     public void expedite() {
         burstLeft = BURST - 1;
-        inVain = 0;
+        failedPolls = 0;
         good = 0;
         poll = poll.compareTo(most) > 0 ? poll : least;
     }
@@ -72,7 +72,9 @@ public final class PollInterval {
     }
 
     public Duration pause() {
-        return burstLeft > 0 ? shorter(BURST_PAUSE.multipliedBy(1L << Math.min(inVain, DOUBLED_MOST)), poll) : poll;
+        return burstLeft > 0
+                ? shorter(BURST_PAUSE.multipliedBy(1L << Math.min(failedPolls, DOUBLED_MOST)), poll)
+                : poll;
     }
 
     /** The regular polling interval. */

@@ -19,11 +19,11 @@ final class AesSiv {
     /** Two bits of the IV are cleared in the counter, so that it does not carry there. */
     private static final int[] CLEARED_AT = {8, 12};
 
-    private final byte[] proving;
+    private final byte[] macKey;
     private final byte[] hiding;
 
     AesSiv(byte[] key) {
-        proving = Arrays.copyOf(key, KEY_BYTES / 2);
+        macKey = Arrays.copyOf(key, KEY_BYTES / 2);
         hiding = Arrays.copyOfRange(key, KEY_BYTES / 2, KEY_BYTES);
     }
 
@@ -46,16 +46,16 @@ final class AesSiv {
     }
 
     private byte[] proof(byte[] secret, List<byte[]> open) {
-        byte[] sum = AesCmac.mac(proving, ZERO);
+        byte[] sum = AesCmac.mac(macKey, ZERO);
         for (byte[] part : open) {
-            sum = mix(AesCmac.doubled(sum), AesCmac.mac(proving, part), 0);
+            sum = mix(AesCmac.doubled(sum), AesCmac.mac(macKey, part), 0);
         }
         if (secret.length >= PROOF_BYTES) {
-            return AesCmac.mac(proving, mix(secret.clone(), sum, secret.length - PROOF_BYTES));
+            return AesCmac.mac(macKey, mix(secret.clone(), sum, secret.length - PROOF_BYTES));
         }
         byte[] padded = Arrays.copyOf(secret, PROOF_BYTES);
         padded[secret.length] = (byte) 0x80;
-        return AesCmac.mac(proving, mix(padded, AesCmac.doubled(sum), 0));
+        return AesCmac.mac(macKey, mix(padded, AesCmac.doubled(sum), 0));
     }
 
     private static byte[] mix(byte[] into, byte[] block, int at) {

@@ -21,7 +21,7 @@ final class Subscriber {
         this.reported = reported;
     }
 
-    static Subscriber everybody(ClockQuality quality, long now) {
+    static Subscriber multicast(ClockQuality quality, long now) {
         Subscriber subscriber = new Subscriber(PtpTransport.ALL, false, quality);
         subscriber.announcements.flow(PtpSettings.LOG_ANNOUNCE_INTERVAL, Long.MAX_VALUE, now);
         subscriber.times.flow(PtpSettings.LOG_SYNC_INTERVAL, Long.MAX_VALUE, now);

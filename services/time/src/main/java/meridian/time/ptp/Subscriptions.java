@@ -19,7 +19,7 @@ final class Subscriptions {
     private static final long NANOS_PER_SECOND = Duration.ofSeconds(1).toNanos();
     private static final long RETRY = 2 * NANOS_PER_SECOND;
     private static final int SEQUENCES = 0x10000;
-    private static final PortIdentity ANYBODY = new PortIdentity(-1, 0xffff);
+    private static final PortIdentity WILDCARD = new PortIdentity(-1, 0xffff);
 
     private static final Map<Integer, Integer> OF_ALL = Map.of(Header.ANNOUNCE, PtpSettings.LOG_ANNOUNCE_INTERVAL);
     private static final Map<Integer, Integer> OF_THE_FOLLOWED = Map.of(
@@ -93,7 +93,7 @@ final class Subscriptions {
     private void send(InetAddress to, Master master, List<Signaling.Clause> clauses) {
         sequence = (sequence + 1) % SEQUENCES;
         Header header = Header.request(Header.SIGNALING, domain, us, sequence).toOne();
-        PortIdentity target = master.clock == null ? ANYBODY : master.clock;
+        PortIdentity target = master.clock == null ? WILDCARD : master.clock;
         wire.send(new Signaling(header, target, clauses).bytes(), to);
     }
 

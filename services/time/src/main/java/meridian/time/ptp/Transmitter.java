@@ -28,7 +28,7 @@ final class Transmitter {
     private final PortIdentity us;
     private final OwnTime own;
     private final PtpTransport wire;
-    private final Subscriber everybody;
+    private final Subscriber multicast;
     private final Map<InetAddress, Subscriber> others = new HashMap<>();
     private ClockQuality quality;
 
@@ -41,12 +41,12 @@ final class Transmitter {
         this.own = own;
         this.wire = wire;
         this.quality = quality;
-        this.everybody = Subscriber.everybody(quality, now);
+        this.multicast = Subscriber.multicast(quality, now);
         this.timesFrom = now + PtpSettings.ANNOUNCEMENTS_AWAITED.toNanos();
     }
 
     private Stream<Subscriber> all() {
-        return Stream.concat(Stream.of(everybody), others.values().stream());
+        return Stream.concat(Stream.of(multicast), others.values().stream());
     }
 
     void live(long now, Announce local) {

@@ -183,11 +183,11 @@ public final class Kernel {
     }
 
     /**
-     * @param isNobodys whether no program claims to synchronise the clock
+     * @param isUnmanaged whether no program claims to synchronise the clock
      * @param frequency the frequency adjustment
      * @param tick the coarse adjustment
      */
-    public record Discipline(boolean isNobodys, long frequency, long tick) {}
+    public record Discipline(boolean isUnmanaged, long frequency, long tick) {}
 
     void close(int descriptor) throws IOException {
         call("close", errno -> (int) close.invokeExact(errno, descriptor));

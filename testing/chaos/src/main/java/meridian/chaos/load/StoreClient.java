@@ -211,7 +211,7 @@ public final class StoreClient implements KeyValueClient {
 
     /** The revision of the store at a moment between call and return. */
     public long revision() {
-        return patient()
+        return withLongTimeout()
                 .range(RangeRequest.newBuilder().setKey(ANY_KEY).build())
                 .getHeader()
                 .getRevision();
@@ -231,16 +231,17 @@ public final class StoreClient implements KeyValueClient {
                 .setRangeEnd(EtcdMessages.end(prefix))
                 .setKeysOnly(true)
                 .build();
-        return patient().range(request).getKvsList().stream()
+        return withLongTimeout().range(request).getKvsList().stream()
                 .map(kv -> Bytes.wrap(kv.getKey().toByteArray()))
                 .toList();
     }
 
     public void compact(long revision) {
-        patient().compact(CompactionRequest.newBuilder().setRevision(revision).build());
+        withLongTimeout()
+                .compact(CompactionRequest.newBuilder().setRevision(revision).build());
     }
 
-    private KVBlockingStub patient() {
+    private KVBlockingStub withLongTimeout() {
         return within(KVGrpc.newBlockingStub(channel), LONG);
     }
 

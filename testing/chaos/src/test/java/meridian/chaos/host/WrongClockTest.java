@@ -35,12 +35,12 @@ class WrongClockTest {
     }
 
     /** A program's clock offset in milliseconds, its monotonic clock, and its number of waits. */
-    private record Look(long wrong, long interval, long waits) {
-        static Look at(Programs.Running program) {
+    private record Sample(long wrong, long interval, long waits) {
+        static Sample at(Programs.Running program) {
             program.report("");
             String[] reported = program.receive().split(" ", 3);
             long wrong = Long.parseLong(reported[0]) - Machine.clock().unixMillis();
-            return new Look(wrong, Long.parseLong(reported[1]), Long.parseLong(reported[2]));
+            return new Sample(wrong, Long.parseLong(reported[1]), Long.parseLong(reported[2]));
         }
     }
 
@@ -51,7 +51,7 @@ class WrongClockTest {
     }
 
     private static boolean isWrong(Programs.Running program, Duration by) {
-        return Math.abs(Look.at(program).wrong() - by.toMillis()) < BLUR_MILLIS;
+        return Math.abs(Sample.at(program).wrong() - by.toMillis()) < BLUR_MILLIS;
     }
 
     @Test
@@ -60,12 +60,12 @@ class WrongClockTest {
         try (Programs.Running program = start(clock)) {
             assertThat(isWrong(program, Duration.ZERO)).isTrue();
             long begin = TICKER.nanos();
-            Look before = Look.at(program);
+            Sample before = Sample.at(program);
             clock.jump(HOUR);
             Await.until("it is an hour later", Programs.TIMEOUT, () -> isWrong(program, HOUR));
             clock.jump(HOUR.multipliedBy(-3));
             Await.until("it is two hours earlier", Programs.TIMEOUT, () -> isWrong(program, HOUR.multipliedBy(-2)));
-            Look after = Look.at(program);
+            Sample after = Sample.at(program);
             assertThat(after.interval() - before.interval())
                     .isBetween(0L, TICKER.since(begin).toMillis() + 1);
             clock.correct();
@@ -91,20 +91,20 @@ class WrongClockTest {
         WrongClock clock = WrongClock.create(temporary.resolve("clock"), TICKER);
         clock.jump(HOUR);
         try (Programs.Running program = start(clock)) {
-            long first = Look.at(program).wrong();
+            long first = Sample.at(program).wrong();
             clock.drift(3);
             Await.until(
                     "it has drifted away by ten seconds",
                     Programs.TIMEOUT,
-                    () -> Look.at(program).wrong() > first + 10_000);
-            Look begin = Look.at(program);
+                    () -> Sample.at(program).wrong() > first + 10_000);
+            Sample begin = Sample.at(program);
             assertThat(begin.wrong())
                     .isBetween(clock.wrong().toMillis() - 5_000, clock.wrong().toMillis() + 1_000);
             Await.until(
                     "much time has passed",
                     Programs.TIMEOUT,
-                    () -> Look.at(program).interval() > begin.interval() + 5_000);
-            Look end = Look.at(program);
+                    () -> Sample.at(program).interval() > begin.interval() + 5_000);
+            Sample end = Sample.at(program);
             assertThat(end.wrong() - begin.wrong())
                     .isCloseTo(2 * (end.interval() - begin.interval()), Percentage.withPercentage(30));
             clock.correct();
@@ -128,8 +128,9 @@ class WrongClockTest {
 
     /** Of three seconds, after one of which a change of the clock is seen. */
     private static void awaitWaits(Programs.Running program) {
-        long enough = Look.at(program).waits() + 30;
-        Await.until("it waited again", Programs.TIMEOUT, () -> Look.at(program).waits() > enough);
+        long enough = Sample.at(program).waits() + 30;
+        Await.until(
+                "it waited again", Programs.TIMEOUT, () -> Sample.at(program).waits() > enough);
     }
 
     @Test

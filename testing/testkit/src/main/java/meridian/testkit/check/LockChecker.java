@@ -14,14 +14,14 @@ import meridian.base.Bytes;
  * holder's writes were applied.
  */
 public final class LockChecker {
-    private static final long NOBODY = 0;
+    private static final long NO_HOLDER = 0;
 
     private final List<Held> holds;
     private final List<Write> writes;
     private final List<Event> events;
 
     /** The head of the queue, by starting revision. */
-    private final NavigableMap<Long, Long> holders = new TreeMap<>(Map.of(0L, NOBODY));
+    private final NavigableMap<Long, Long> holders = new TreeMap<>(Map.of(0L, NO_HOLDER));
 
     private final Set<Bytes> written = new HashSet<>();
 
@@ -83,7 +83,7 @@ public final class LockChecker {
                 }
                 case Event.Written(long _, Bytes value, long _) -> written.add(value);
             }
-            holders.put(event.revision(), line.isEmpty() ? NOBODY : line.firstKey());
+            holders.put(event.revision(), line.isEmpty() ? NO_HOLDER : line.firstKey());
         }
     }
 
@@ -120,7 +120,7 @@ public final class LockChecker {
 
     /** Only the current holder wrote the guarded key. */
     public void requireHoldersWrite() {
-        long greatest = NOBODY;
+        long greatest = NO_HOLDER;
         for (Event event : events) {
             if (event instanceof Event.Written(long fence, Bytes _, long revision)) {
                 long holder = holderAt(revision);
