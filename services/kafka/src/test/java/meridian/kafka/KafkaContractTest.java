@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.IntStream;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
@@ -67,6 +68,24 @@ class KafkaContractTest extends ComponentContract {
                 () -> cluster().node(0).cluster().nodes(ClusterMember::draining).size());
         await(Set.of(), () -> cluster().node(0).cluster().nodes(ClusterMember::draining));
         assertThat(new ClusterCommands(cluster()).done("topic list")).containsPattern("contract +1 +3");
+    }
+
+    /** A write waits for all in-sync replicas. Ten in a row are timed, because one may be slow for another reason. */
+    @Test
+    void a_simulated_round_trip_delays_replication() {
+        Duration roundTrip = Duration.ofMillis(200);
+        cluster().delay(2, roundTrip);
+        try (Client client = connect(cluster().port(0, "kafka"), Optional.empty())) {
+            await(true, () -> IntStream.range(0, 10).allMatch(_ -> writeNanos(client) >= roundTrip.toNanos()));
+        } finally {
+            cluster().heal(2);
+        }
+    }
+
+    private static long writeNanos(Client client) {
+        long start = System.nanoTime();
+        client.write("timed", "value");
+        return System.nanoTime() - start;
     }
 
     /** Kafka's indexes are large sparse files. */

@@ -8,6 +8,7 @@ import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -188,6 +189,11 @@ public final class TestCluster implements AutoCloseable {
     public void cut(int node) {
         shape(node, LinkShape.severed());
         awaitLeaderAmong(other -> other != node);
+    }
+
+    /** Simulates a round-trip time between the node and all others, until {@link #heal}. */
+    public void delay(int node, Duration roundTrip) {
+        shape(node, LinkShape.delayed(roundTrip.dividedBy(2), Duration.ZERO));
     }
 
     public void heal(int node) {
