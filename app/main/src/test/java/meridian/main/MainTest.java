@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import meridian.base.Disk;
 import meridian.base.Machine;
+import meridian.base.NodeId;
 import meridian.cli.local.ClusterPlan;
 import meridian.cli.local.LocalCluster;
 import meridian.cli.local.NodeFile;
 import meridian.command.ExitCode;
+import meridian.node.DataFolder;
 import meridian.terminal.Terminal;
 import meridian.testkit.FreePorts;
 import org.junit.jupiter.api.Tag;
@@ -204,6 +206,19 @@ class MainTest {
                         "exited with code 0",
                         "disk",
                         home.resolve("data/n1/node.log").toString());
+    }
+
+    @Test
+    void up_fails_if_a_running_node_does_not_respond() {
+        NodeFile.Place place = new NodeFile.Place("n1", "eu", FreePorts.take(ClusterPlan.PORT_STEP));
+        LocalCluster.create(home.resolve("data"), "", List.of(place), Components.ALL, disk);
+
+        // A node counts as running while its data folder is locked.
+        try (DataFolder _ =
+                DataFolder.open(home.resolve("data/n1"), "test", new NodeId("n1"), disk, Machine.randomness())) {
+            assertThat(execute("up")).isEqualTo(ExitCode.FAILED);
+            assertThat(terminal.err()).contains("n1: does not respond");
+        }
     }
 
     @Test
