@@ -21,6 +21,7 @@ public record CacheRequest(CacheKey key, Audience audience) {
     private static final OwnHeaders OVERRIDES = new OwnHeaders(List.of(
             "x-forwarded-host",
             "x-forwarded-proto",
+            "x-forwarded-protocol",
             "x-forwarded-scheme",
             "x-forwarded-port",
             "x-forwarded-prefix",
@@ -34,7 +35,8 @@ public record CacheRequest(CacheKey key, Audience audience) {
             "x-rewrite-url",
             "x-http-method",
             "x-http-method-override",
-            "x-method-override"));
+            "x-method-override",
+            "script-name"));
 
     /**
      * @param request as received, but with {@link KeyConfig#filter} applied

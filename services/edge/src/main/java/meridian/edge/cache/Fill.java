@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import meridian.edge.http.HttpDate;
+import meridian.edge.request.OwnHeaders;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,6 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class Fill {
     private static final Pattern CONTENT_RANGE = Pattern.compile("bytes (\\d{1,18})-\\d{1,18}/(\\d{1,18})");
     private static final String SURROGATE_CAPABILITY = "surrogate-capability";
+    private static final OwnHeaders ACCEPT_ENCODING = new OwnHeaders(List.of(HttpHeaderNames.ACCEPT_ENCODING));
     private static final String TOO_LARGE = "too-large";
     private static final int SERVER_ERROR = 500;
 
@@ -111,7 +113,8 @@ public final class Fill {
                 .remove(HttpHeaderNames.EXPECT)
                 .set(SURROGATE_CAPABILITY, CacheControl.DEVICE + "=\"Surrogate/1.0\"");
         if (spec.policy.compress() && !spec.keepsEncoding) {
-            headers.remove(HttpHeaderNames.ACCEPT_ENCODING);
+            // It is not in the key, so the origin must not get it with an underscore either.
+            ACCEPT_ENCODING.removeFrom(headers);
         }
         CachedResponse previous = spec.previous;
         if (previous != null && spec.key.slice() > 0) {

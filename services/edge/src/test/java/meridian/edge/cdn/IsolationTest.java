@@ -45,6 +45,8 @@ class IsolationTest extends WithCachingGateway {
             /a                   | X-Forwarded-Scheme: http
             /a                   | X-Forwarded-Port: 1
             /a                   | X-Forwarded-Prefix: /evil
+            /a                   | X-Forwarded-Protocol: ssl
+            /a                   | SCRIPT_NAME: /evil
             /a                   | X-Host: evil
             /a                   | Authorization: Bearer mine
             /a                   | If-Match: "x"
@@ -104,6 +106,19 @@ class IsolationTest extends WithCachingGateway {
         origin.respondWith(FRESH);
         client.get("/", "X_Country: evil");
         assertThat(client.get("/").text()).isEqualTo("v2");
+    }
+
+    @Test
+    void accept_encoding_with_an_underscore_does_not_get_an_encoded_response_stored() {
+        start();
+        origin.script((request, out) -> out.send(
+                200,
+                "text",
+                FRESH,
+                "Vary: Accept-Encoding",
+                request.has("accept_encoding") ? "Content-Encoding: br" : "X: y"));
+        client.get("/", "Accept_Encoding: br");
+        assertThat(client.get("/").headers()).doesNotContainKey("content-encoding");
     }
 
     @Test
