@@ -42,6 +42,8 @@ final class CacheHandler implements RequestHandler {
             Set.of(HttpMethod.GET, HttpMethod.HEAD, HttpMethod.OPTIONS, HttpMethod.TRACE);
     /** The errors of RFC 5861, 4. */
     private static final Set<Integer> ERRORS = Set.of(500, 502, 503, 504);
+    /** The client errors that show that an object was deleted or truncated. */
+    private static final Set<Integer> MISSING = Set.of(404, 410, 416);
     /** Fills and disk reads end by themselves, so only a route's timeout is to end the wait. */
     static final Duration WAIT_MAX = Duration.ofHours(1);
     /** After waiting for this many fills of other variants, a request goes to the origin itself. */
@@ -329,11 +331,16 @@ final class CacheHandler implements RequestHandler {
                 fetchSlice(whole, key, since, false, then);
                 return;
             }
-            if (!ERRORS.contains(result.status())) {
+            if (indicatesChange(result.status())) {
                 invalidate(exchange, action, key.url());
             }
             then.accept(null);
         });
+    }
+
+    /** Any client can cause other errors, for example with oversized headers, and must not purge an object that way. */
+    private static boolean indicatesChange(int status) {
+        return status < HttpResponseStatus.BAD_REQUEST.code() || MISSING.contains(status);
     }
 
     /**

@@ -89,6 +89,27 @@ class RepresentationTest extends WithCachingGateway {
         assertThat(client.get("/").body()).isEqualTo(next);
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {400, 403, 429, 431})
+    void a_client_whose_request_for_a_slice_is_rejected_does_not_invalidate_the_object(int status) {
+        start("true", SMALL_SLICES);
+        serveVideo(VIDEO, "\"a\"");
+        client.get("/", "Range: bytes=0-" + (SLICE - 1));
+        origin.script((_, out) -> out.send(status, "rejected"));
+        assertThat(client.get("/", "Range: bytes=-1").status()).isEqualTo(status);
+        assertThat(client.get("/", "Range: bytes=0-9").isHit()).isTrue();
+    }
+
+    @Test
+    void a_missing_slice_of_a_deleted_object_invalidates_it() {
+        start("true", SMALL_SLICES);
+        serveVideo(VIDEO, "\"a\"");
+        client.get("/", "Range: bytes=0-" + (SLICE - 1));
+        origin.script((_, out) -> out.send(404, "deleted"));
+        client.get("/", "Range: bytes=-1");
+        assertThat(client.get("/", "Range: bytes=0-9").status()).isEqualTo(404);
+    }
+
     @Test
     void an_origin_that_ignores_a_range_still_supplies_the_slice() {
         start("true", SMALL_SLICES);
