@@ -44,6 +44,8 @@ final class CacheHandler implements RequestHandler {
     private static final Set<Integer> ERRORS = Set.of(500, 502, 503, 504);
     /** The client errors that show that an object was deleted or truncated. */
     private static final Set<Integer> MISSING = Set.of(404, 410, 416);
+    /** The responses to an invalid signature. */
+    private static final Set<Integer> DENIED = Set.of(401, 403);
     /** Fills and disk reads end by themselves, so only a route's timeout is to end the wait. */
     static final Duration WAIT_MAX = Duration.ofHours(1);
     /** After waiting for this many fills of other variants, a request goes to the origin itself. */
@@ -217,6 +219,14 @@ final class CacheHandler implements RequestHandler {
                 && !Preconditions.isValidation(request.headers());
     }
 
+    /** A fill changes the method and removes headers, which a signature such as that of S3 covers. */
+    private boolean fillMayBreakSignature() {
+        HttpHeaders headers = originHeaders();
+        return !isPlainGet()
+                || (headers.contains(HttpHeaderNames.ACCEPT_ENCODING)
+                        && headers.get(HttpHeaderNames.AUTHORIZATION, "").contains("accept-encoding"));
+    }
+
     private Fill.Spec spec(CacheKey key, @Nullable CachedResponse previous, boolean keepsEncoding) {
         // Objects of buckets are on this node's disk already, and their changes are only watched while it runs.
         boolean isPersistent = exchange.match().route().config().bucket().isEmpty();
@@ -270,6 +280,9 @@ final class CacheHandler implements RequestHandler {
                 && request.headers().contains(HttpHeaderNames.RANGE)
                 && result.status() == HttpResponseStatus.OK.code()) {
             // The origin can send just the range.
+            body.close();
+            bypass(CacheStatus.bypass("bypass", result.refusal()));
+        } else if (!result.isShared() && DENIED.contains(result.status()) && fillMayBreakSignature()) {
             body.close();
             bypass(CacheStatus.bypass("bypass", result.refusal()));
         } else {

@@ -128,6 +128,18 @@ class FreshnessTest extends WithCachingGateway {
         assertThat(origin.count()).isEqualTo(1);
     }
 
+    /** As with S3, whose signatures cover the method and these headers. */
+    @ParameterizedTest
+    @CsvSource({"HEAD,x,y", "GET,range,bytes=0-", "GET,if-none-match,*", "GET,accept-encoding,identity"})
+    void a_signed_request_is_repeated_unchanged_if_the_origin_denies_it(String method, String name, String value) {
+        start();
+        origin.script(
+                (request, out) -> out.send(request.line().startsWith(method) && request.has(name) ? 200 : 403, ""));
+        assertThat(client.send(method, "/", "", name + ": " + value, "Authorization: AWS4 SignedHeaders=" + name)
+                        .status())
+                .isEqualTo(200);
+    }
+
     @Test
     void a_client_cannot_force_a_request_to_the_origin() {
         start();
