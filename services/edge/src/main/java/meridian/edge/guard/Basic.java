@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import meridian.edge.quota.Quota;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import org.jspecify.annotations.Nullable;

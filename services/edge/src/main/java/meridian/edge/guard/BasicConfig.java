@@ -3,6 +3,7 @@ package meridian.edge.guard;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import meridian.edge.quota.Rate;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 

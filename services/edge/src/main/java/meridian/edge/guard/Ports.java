@@ -5,6 +5,8 @@ import meridian.base.Clock;
 import meridian.base.Disk;
 import meridian.base.Randomness;
 import meridian.base.Ticker;
+import meridian.edge.quota.LocalQuotas;
+import meridian.edge.quota.Quotas;
 
 /** The external dependencies of guards. */
 public record Ports(

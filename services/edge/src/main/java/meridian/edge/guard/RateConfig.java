@@ -1,6 +1,7 @@
 package meridian.edge.guard;
 
 import java.util.Optional;
+import meridian.edge.quota.Rate;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;

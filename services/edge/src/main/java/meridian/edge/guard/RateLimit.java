@@ -3,6 +3,8 @@ package meridian.edge.guard;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.time.Duration;
+import meridian.edge.quota.Quota;
+import meridian.edge.quota.Rate;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import meridian.server.config.Kind;

@@ -5,6 +5,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Bytes;
+import meridian.edge.quota.LocalQuotas;
 import meridian.edge.request.Reply;
 import meridian.edge.request.Request;
 import meridian.server.config.ConfigFile;

@@ -1,4 +1,4 @@
-package meridian.edge.guard;
+package meridian.edge.quota;
 
 /**
  * Rate limiter using the generic cell rate algorithm (ITU-T I.371): it stores only each client's theoretical arrival

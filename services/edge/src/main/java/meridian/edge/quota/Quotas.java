@@ -1,4 +1,4 @@
-package meridian.edge.guard;
+package meridian.edge.quota;
 
 /** Factory of rate limit state: local, or shared with other nodes. */
 @FunctionalInterface

@@ -1,4 +1,4 @@
-package meridian.edge.guard;
+package meridian.edge.quota;
 
 import java.time.Duration;
 import java.util.regex.Matcher;
@@ -11,7 +11,7 @@ import meridian.server.config.Kind;
  * @param burst how many requests may arrive at once after a pause
  */
 public record Rate(int count, Duration per, int burst) {
-    static final Kind<Rate> KIND = Kind.of("a rate such as 100/s, 10/m or 5/h", "100/s", Rate::parse);
+    public static final Kind<Rate> KIND = Kind.of("a rate such as 100/s, 10/m or 5/h", "100/s", Rate::parse);
 
     private static final Pattern FORM = Pattern.compile("(\\d{1,9})\\s*/\\s*([smh])");
 
@@ -40,7 +40,7 @@ public record Rate(int count, Duration per, int burst) {
         };
     }
 
-    Rate withBurst(int other) {
+    public Rate withBurst(int other) {
         return new Rate(count, per, other);
     }
 

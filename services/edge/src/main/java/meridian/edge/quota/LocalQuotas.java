@@ -1,14 +1,14 @@
-package meridian.edge.guard;
+package meridian.edge.quota;
 
 import meridian.base.Randomness;
 import meridian.base.Ticker;
 
 /** Rate limits local to this machine. */
-final class LocalQuotas implements Quotas {
+public final class LocalQuotas implements Quotas {
     private final Ticker ticker;
     private final Randomness randomness;
 
-    LocalQuotas(Ticker ticker, Randomness randomness) {
+    public LocalQuotas(Ticker ticker, Randomness randomness) {
         this.ticker = ticker;
         this.randomness = randomness;
     }

@@ -1,4 +1,4 @@
-package meridian.edge.guard;
+package meridian.edge.quota;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package meridian.edge.guard;
+package meridian.edge.quota;
 
 /** Per-client state of one rate limit. Shared by all event loops; never blocks. */
 public interface Quota {

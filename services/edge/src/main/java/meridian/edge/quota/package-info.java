@@ -1,0 +1,5 @@
+/** The per-client state of rate limits, independent of HTTP. */
+@NullMarked
+package meridian.edge.quota;
+
+import org.jspecify.annotations.NullMarked;
