@@ -11,12 +11,12 @@ import meridian.base.Machine;
 import meridian.testkit.Folders;
 
 /** A point-in-time copy of a running machine's files, without a flush, as a crash would leave them. */
-final class CrashCopy {
+public final class CrashCopy {
     private static final int TRIES = 100;
 
     private CrashCopy() {}
 
-    static void take(Path from, Path to) {
+    public static void take(Path from, Path to) {
         for (int i = 0; i < TRIES; i++) {
             if (tryToTake(from, to)) {
                 return;

@@ -41,7 +41,7 @@ public final class StoreGroup implements AutoCloseable {
         simulation = new Simulation(seed);
         group = new SimulatedGroup(simulation, new Folders(folder, versions), size);
         machines.forEach((node, machine) -> {
-            ReplicatedStore store = new ReplicatedStore(
+            ReplicatedStore store = TestStores.start(
                     machine,
                     group.replicator(node).orElseThrow(),
                     config,
@@ -50,7 +50,6 @@ public final class StoreGroup implements AutoCloseable {
                     simulation.ticker(),
                     simulation.fork(),
                     new SimulatedThreads(simulation));
-            store.start();
             stores.put(node, store);
         });
         simulation.runUntil(() -> group.leader().isPresent(), TIMEOUT);

@@ -12,7 +12,7 @@ import meridian.base.Machine;
 import meridian.coordination.CoordinationScenarios;
 import meridian.paxos.PaxosScenarios;
 import meridian.spaces.SpacesScenarios;
-import meridian.store.StoreScenarios;
+import meridian.store.simulation.StoreScenarios;
 import meridian.testkit.Canary;
 import meridian.testkit.RunLog;
 import meridian.testkit.Scenario;

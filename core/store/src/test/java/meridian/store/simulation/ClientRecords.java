@@ -1,10 +1,12 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import meridian.store.RangeQuery;
+import meridian.store.Transaction;
 import meridian.testkit.History;
 import meridian.testkit.KeyValueModel;
 

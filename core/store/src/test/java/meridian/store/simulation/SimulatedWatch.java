@@ -1,4 +1,4 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -6,6 +6,11 @@ import java.util.List;
 import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
+import meridian.store.KeyValue;
+import meridian.store.StoreError;
+import meridian.store.WatchEvent;
+import meridian.store.WatchQuery;
+import meridian.store.Watcher;
 import meridian.testkit.SeededRandomness;
 import meridian.testkit.check.WatchChecker;
 import org.jspecify.annotations.Nullable;

@@ -1,10 +1,11 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import meridian.base.NodeId;
+import meridian.store.Store;
 import meridian.testkit.SeededRandomness;
 import org.jspecify.annotations.Nullable;
 

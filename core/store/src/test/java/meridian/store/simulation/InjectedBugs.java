@@ -1,4 +1,4 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.time.Duration;
 import java.util.function.UnaryOperator;

@@ -1,4 +1,4 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,6 +10,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import meridian.base.NodeId;
 import meridian.raft.Position;
+import meridian.store.KeyValue;
+import meridian.store.Reply;
+import meridian.store.Store;
+import meridian.store.WatchEvent;
 import meridian.store.state.AppliedListener;
 import meridian.store.state.StoreMachine;
 import meridian.store.state.View;

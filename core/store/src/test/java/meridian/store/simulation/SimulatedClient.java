@@ -1,11 +1,16 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.time.Duration;
 import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
-import meridian.store.ClientRecords.Ask;
-import meridian.store.ClientRecords.Given;
+import meridian.store.RangeQuery;
+import meridian.store.Reply;
+import meridian.store.Result;
+import meridian.store.Store;
+import meridian.store.Transaction;
+import meridian.store.simulation.ClientRecords.Ask;
+import meridian.store.simulation.ClientRecords.Given;
 import meridian.store.state.DedupOverlay;
 import meridian.testkit.History;
 import meridian.testkit.KeyValueModel;

@@ -1,4 +1,4 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -6,6 +6,14 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import meridian.base.Bytes;
+import meridian.store.Comparison;
+import meridian.store.KeyValue;
+import meridian.store.Operation;
+import meridian.store.RangeQuery;
+import meridian.store.Result;
+import meridian.store.Store;
+import meridian.store.Transaction;
+import meridian.store.WatchEvent;
 import meridian.testkit.Model;
 
 /** Reference model of the store, as simple as possible: a sorted map and no optimizations. */

@@ -1,4 +1,4 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -9,6 +9,12 @@ import java.util.stream.IntStream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
+import meridian.store.MachineFixture;
+import meridian.store.Operation;
+import meridian.store.RangeQuery;
+import meridian.store.Reply;
+import meridian.store.Store;
+import meridian.store.Transaction;
 import meridian.testkit.History;
 import meridian.testkit.ListAppend;
 import meridian.testkit.ListAppend.Step;

@@ -1,10 +1,17 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.store.Comparison;
+import meridian.store.KeyValue;
+import meridian.store.Operation;
+import meridian.store.RangeQuery;
+import meridian.store.Result;
+import meridian.store.Store;
+import meridian.store.Transaction;
 import meridian.testkit.KeyValueModel;
 import meridian.testkit.SeededRandomness;
 

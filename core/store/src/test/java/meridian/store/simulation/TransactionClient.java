@@ -1,4 +1,4 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,6 +12,14 @@ import java.util.function.Consumer;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
+import meridian.store.Comparison;
+import meridian.store.KeyValue;
+import meridian.store.Operation;
+import meridian.store.RangeQuery;
+import meridian.store.Reply;
+import meridian.store.Result;
+import meridian.store.Store;
+import meridian.store.Transaction;
 import meridian.testkit.History;
 import meridian.testkit.ListAppend.Step;
 import org.jspecify.annotations.Nullable;

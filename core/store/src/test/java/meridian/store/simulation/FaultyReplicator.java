@@ -1,4 +1,4 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;

@@ -1,4 +1,4 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.nio.file.Path;
 import java.util.List;

@@ -1,4 +1,4 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.time.Duration;
 import java.util.List;
@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import meridian.base.NodeId;
+import meridian.store.Reply;
 
 /**
  * Liveness checks: recovery in bounded time once faults stop, first of a majority while the rest stays broken, then of

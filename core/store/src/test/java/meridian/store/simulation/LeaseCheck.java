@@ -1,7 +1,7 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.time.Duration;
-import meridian.store.ClientRecords.Renewal;
+import meridian.store.simulation.ClientRecords.Renewal;
 
 /** Checks that no lease expires before its promised TTL, and none is renewed after its expiry. */
 final class LeaseCheck {

@@ -1,4 +1,4 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -10,6 +10,11 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import meridian.access.AccessConfig;
 import meridian.base.NodeId;
+import meridian.store.ReplicatedStore;
+import meridian.store.SimulatedThreads;
+import meridian.store.Store;
+import meridian.store.StoreConfig;
+import meridian.store.TestStores;
 import meridian.store.state.StoreMachine;
 import meridian.testkit.Faults;
 import meridian.testkit.SeededRandomness;
@@ -102,7 +107,7 @@ final class StoreWorld implements AutoCloseable {
         SimulatedThreads threads = new SimulatedThreads(
                 simulation, action -> group.whenAwake(node, action), () -> peace ? 0 : READS_REJECTED);
         StoreMachine machine = (StoreMachine) replicator.machine();
-        ReplicatedStore store = new ReplicatedStore(
+        ReplicatedStore store = TestStores.start(
                 machine,
                 flaws.replicator().apply(replicator),
                 config,
@@ -111,7 +116,6 @@ final class StoreWorld implements AutoCloseable {
                 flaws.ownClock() ? flaws.byOwnClock(group.clock(node)) : simulation.ticker(),
                 simulation.fork(),
                 threads);
-        store.start();
         running.put(node, new Node(store, threads, machine));
     }
 

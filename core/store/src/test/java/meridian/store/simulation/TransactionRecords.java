@@ -1,4 +1,4 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.util.List;
 import java.util.Map;
@@ -8,6 +8,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.store.Result;
 import meridian.testkit.Bank;
 import meridian.testkit.History;
 import meridian.testkit.ListAppend;

@@ -1,5 +1,11 @@
-package meridian.store;
+package meridian.store.simulation;
 
+import meridian.store.WatchEvent;
+import meridian.store.Operation;
+import meridian.store.Result;
+import meridian.store.Transaction;
+import meridian.store.Store;
+import meridian.store.RangeQuery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -10,9 +16,9 @@ import java.util.Optional;
 import java.util.TreeMap;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
-import meridian.store.ClientRecords.Ask;
-import meridian.store.ClientRecords.Given;
-import meridian.store.ModelStore.Step;
+import meridian.store.simulation.ClientRecords.Ask;
+import meridian.store.simulation.ClientRecords.Given;
+import meridian.store.simulation.ModelStore.Step;
 import meridian.testkit.History;
 import meridian.testkit.History.Completion;
 import meridian.testkit.WitnessReplay;

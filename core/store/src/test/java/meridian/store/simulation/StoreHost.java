@@ -1,4 +1,4 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.nio.file.Path;
 import java.util.Map;
@@ -8,6 +8,7 @@ import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.base.NodeId;
 import meridian.raft.StateMachine;
+import meridian.store.CrashCopy;
 import meridian.store.rocks.StorageConfig;
 import meridian.store.state.StoreMachine;
 import meridian.testkit.Host;

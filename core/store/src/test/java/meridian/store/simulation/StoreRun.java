@@ -1,4 +1,4 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -10,8 +10,16 @@ import java.util.stream.IntStream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
-import meridian.store.ClientRecords.Ask;
-import meridian.store.ClientRecords.Given;
+import meridian.store.MachineFixture;
+import meridian.store.Operation;
+import meridian.store.RangeQuery;
+import meridian.store.Reply;
+import meridian.store.Result;
+import meridian.store.Store;
+import meridian.store.Transaction;
+import meridian.store.WatchQuery;
+import meridian.store.simulation.ClientRecords.Ask;
+import meridian.store.simulation.ClientRecords.Given;
 import meridian.store.state.View;
 import meridian.testkit.History;
 import meridian.testkit.KeyValueModel;

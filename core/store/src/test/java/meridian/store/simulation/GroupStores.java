@@ -1,4 +1,4 @@
-package meridian.store;
+package meridian.store.simulation;
 
 import java.nio.file.Path;
 import java.util.List;
@@ -8,6 +8,11 @@ import java.util.TreeMap;
 import meridian.access.AccessConfig;
 import meridian.base.NodeId;
 import meridian.raft.Member;
+import meridian.store.GroupControl;
+import meridian.store.ReplicatedStore;
+import meridian.store.SimulatedThreads;
+import meridian.store.StoreConfig;
+import meridian.store.TestStores;
 import meridian.store.state.StoreMachine;
 import meridian.testkit.SimulatedGroup;
 import meridian.testkit.SimulatedReplicator;
@@ -40,7 +45,7 @@ public final class GroupStores implements AutoCloseable {
         if (!running.containsKey(node)) {
             SimulatedReplicator replicator = group.start(node);
             SimulatedThreads threads = new SimulatedThreads(simulation);
-            ReplicatedStore store = new ReplicatedStore(
+            ReplicatedStore store = TestStores.start(
                     (StoreMachine) replicator.machine(),
                     replicator,
                     StoreConfig.DEFAULT,
@@ -50,7 +55,6 @@ public final class GroupStores implements AutoCloseable {
                     simulation.fork(),
                     threads);
             running.put(node, new Life(store, threads, replicator));
-            store.start();
         }
     }
 
