@@ -35,7 +35,7 @@ public final class StoreScenarios {
                         "replicas differ",
                         "acknowledged and not there",
                         "which was never written",
-                        "which nobody committed"),
+                        "which was never committed"),
                 canary(
                         store(
                                 "store-snapshot-without-the-last-batch",

@@ -97,7 +97,7 @@ class IsolatedHostsTest {
             IsolatedHost host = hosts.add("n1", temporary.resolve("n1"));
             assertThatThrownBy(host::cpu)
                     .isInstanceOf(ChaosFailure.class)
-                    .hasMessageContaining("n1 was made without CPU_LIMITS, which nobody had asked for");
+                    .hasMessageContaining("n1 was created without CPU_LIMITS, which was not requested");
             assertThatThrownBy(host::clock).hasMessageContaining("CLOCKS");
             assertThat(Files.isDirectory(host.disk().folder())).isTrue();
         }
