@@ -7,7 +7,7 @@ rule_files:
 evaluation_interval: 1m
 
 tests:
-  - name: a cluster that is well tells nobody
+  - name: a healthy cluster fires no alert
     interval: 1m
     input_series:
       - {series: 'up{job="meridian", cluster="c", instance="n1"}', values: '1x300'}
@@ -78,7 +78,7 @@ tests:
         eval_time: 33m
         exp_samples: [{labels: '{alertname="MeridianNodeDown"}', value: 1}]
 
-  - name: nobody leads
+  - name: no leader
     interval: 1m
     input_series:
       - {series: 'meridian_raft_leader_known{cluster="c", instance="n1"}', values: '1x30 0x30'}
@@ -306,7 +306,7 @@ tests:
         eval_time: 50m
         exp_samples: [{labels: '{alertname="MeridianPausesLong"}', value: 1}]
 
-  - name: a node is open to everybody
+  - name: a node allows unauthenticated access
     interval: 1m
     input_series:
       - {series: 'meridian_open_ports{cluster="c", instance="n1"}', values: '0x30 2x90'}

@@ -111,7 +111,7 @@ function Gateway() {
             empty={<p class="empty">No requests yet.</p>}
           />
         </Section>
-        {session.value !== "nobody" && session.value?.root && <Caches />}
+        {session.value !== "unauthenticated" && session.value?.root && <Caches />}
       </div>
     </>
   );

@@ -112,7 +112,7 @@ function Rail() {
 
 async function leave(): Promise<void> {
   await send("DELETE", "session");
-  session.value = "nobody";
+  session.value = "unauthenticated";
 }
 
 /** The cluster's time and its error bound. */

@@ -33,7 +33,7 @@ function Console() {
     );
   }, []);
   if (session.value === undefined) return null;
-  return session.value === "nobody" ? <Login /> : <Inside />;
+  return session.value === "unauthenticated" ? <Login /> : <Inside />;
 }
 
 render(<Console />, document.body);

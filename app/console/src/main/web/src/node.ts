@@ -14,8 +14,8 @@ export class RequestError extends Error {
   }
 }
 
-/** The current user: "nobody" if a login is required, undefined while unknown. */
-export const session = signal<Session | "nobody" | undefined>(undefined);
+/** The current user: "unauthenticated" if a login is required, undefined while unknown. */
+export const session = signal<Session | "unauthenticated" | undefined>(undefined);
 
 async function answer<T>(path: string, request: RequestInit): Promise<T> {
   const timeout = AbortSignal.timeout(TIMEOUT);
@@ -29,7 +29,7 @@ async function answer<T>(path: string, request: RequestInit): Promise<T> {
   }
   const json = response.headers.get("Content-Type")?.includes("json") ? await response.json() : undefined;
   if (response.ok) return json as T;
-  if (response.status === 401) session.value = "nobody";
+  if (response.status === 401) session.value = "unauthenticated";
   throw new RequestError(response.status, json?.error ?? unsaid(response.status));
 }
 

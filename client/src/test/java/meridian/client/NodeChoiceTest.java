@@ -61,7 +61,7 @@ class NodeChoiceTest {
                 return i + 1;
             }
         }
-        throw new AssertionError("nobody was asked");
+        throw new AssertionError("no node got the request");
     }
 
     private List<Integer> requested() {

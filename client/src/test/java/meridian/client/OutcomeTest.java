@@ -91,11 +91,11 @@ class OutcomeTest {
 
     @Test
     void a_write_that_was_never_sent_is_retried_elsewhere() throws IOException {
-        String nobody;
+        String unreachable;
         try (ScriptedNode gone = new ScriptedNode()) {
-            nobody = gone.address();
+            unreachable = gone.address();
         }
-        try (Meridian both = builder(nobody + "," + node.address()).connect()) {
+        try (Meridian both = builder(unreachable + "," + node.address()).connect()) {
             for (int i = 1; i <= 10; i++) {
                 both.kv().put("k", "v");
                 assertThat(node.requested()).isEqualTo(i);

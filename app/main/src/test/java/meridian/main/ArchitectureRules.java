@@ -168,8 +168,8 @@ final class ArchitectureRules {
                             "node")),
             Map.entry("client", List.of("protocol")));
 
-    static final ArchRule FLOORS_POINT_DOWN =
-            classes().that(resideInAPackage("meridian..")).should(useOnlyLowerRooms());
+    static final ArchRule DEPENDENCIES_POINT_DOWN =
+            classes().that(resideInAPackage("meridian..")).should(useOnlyLowerLayers());
 
     static final ArchRule ONLY_RAFT_KNOWS_RATIS = onlyIn("meridian.raft", "org.apache.ratis..");
 
@@ -177,15 +177,15 @@ final class ArchitectureRules {
 
     static final ArchRule ONLY_LOG_KNOWS_KAFKA = onlyIn("meridian.kafka", "org.apache.kafka..");
 
-    static final ArchRule ONLY_ONE_ROOM_KNOWS_OPENTELEMETRY = onlyIn("meridian.server.trace", "io.opentelemetry..");
+    static final ArchRule ONLY_ONE_MODULE_KNOWS_OPENTELEMETRY = onlyIn("meridian.server.trace", "io.opentelemetry..");
 
     static final ArchRule ONLY_CACHE_KNOWS_LUA = onlyIn("meridian.cache", "org.luaj..");
 
     /** Passwords are hashed in one place. */
-    static final ArchRule ONLY_ONE_ROOM_HASHES_PASSWORDS = onlyIn("meridian.access", "org.bouncycastle.crypto..");
+    static final ArchRule ONLY_ONE_MODULE_HASHES_PASSWORDS = onlyIn("meridian.access", "org.bouncycastle.crypto..");
 
     /** The CLI and the Java client are ordinary clients: they may use stubs, but no server classes. */
-    static final ArchRule ONLY_FACES_KNOW_THEIR_PROTOCOL = noClasses()
+    static final ArchRule ONLY_SERVICES_KNOW_THEIR_PROTOCOL = noClasses()
             .that(resideInAPackage("meridian..")
                     .and(not(resideInAnyPackage(
                             "meridian.etcd..", "meridian.cli..", "meridian.client..", "meridian..command.."))))
@@ -202,7 +202,7 @@ final class ArchitectureRules {
 
     static final ArchRule ONLY_THE_NODE_CHOOSES_LOGGING = onlyIn("meridian.node", "ch.qos.logback..");
 
-    static final ArchRule ONLY_ONE_ROOM_CHOOSES_METRICS =
+    static final ArchRule ONLY_ONE_MODULE_CHOOSES_METRICS =
             onlyIn("meridian.server", "io.micrometer.prometheusmetrics..");
 
     /** A bug in a native call crashes the process. Off-heap memory is not covered by this rule. */
@@ -290,7 +290,7 @@ final class ArchitectureRules {
      * Wait for a condition with a timeout instead of sleeping. Exempt: an initial member polling peers that may not
      * have started yet, and the time client, which must rate-limit its polls.
      */
-    static final ArchRule NOBODY_SLEEPS = noClasses()
+    static final ArchRule NO_SLEEP = noClasses()
             .that(resideInAPackage("meridian..")
                     .and(not(named("meridian.raft.ClusterBootstrap", "meridian.time.ntp.NtpQuery"))))
             .should()
@@ -319,9 +319,9 @@ final class ArchitectureRules {
 
     private ArchitectureRules() {}
 
-    private static ArchRule onlyIn(String capacity, String... libraries) {
+    private static ArchRule onlyIn(String packageName, String... libraries) {
         return noClasses()
-                .that(resideInAPackage("meridian..").and(not(resideInAPackage(capacity + ".."))))
+                .that(resideInAPackage("meridian..").and(not(resideInAPackage(packageName + ".."))))
                 .should()
                 .dependOnClassesThat(resideInAnyPackage(libraries));
     }
@@ -336,21 +336,21 @@ final class ArchitectureRules {
         return type.getEnclosingClass().map(ArchitectureRules::outermost).orElse(type);
     }
 
-    private static String capacity(JavaClass type) {
+    private static String moduleOf(JavaClass type) {
         return Stream.of(type.getPackageName().split("\\.")).skip(1).findFirst().orElse("");
     }
 
-    private static ArchCondition<JavaClass> useOnlyLowerRooms() {
-        return new ArchCondition<>("use only rooms on lower floors") {
+    private static ArchCondition<JavaClass> useOnlyLowerLayers() {
+        return new ArchCondition<>("use only modules of lower layers") {
             @Override
             public void check(JavaClass type, ConditionEvents events) {
-                List<String> allowed = MAY_USE.getOrDefault(capacity(type), List.of());
+                List<String> allowed = MAY_USE.getOrDefault(moduleOf(type), List.of());
                 type.getDirectDependenciesFromSelf().stream()
                         .filter(dependency ->
                                 dependency.getTargetClass().getPackageName().startsWith("meridian."))
                         .filter(dependency ->
-                                !capacity(dependency.getTargetClass()).equals(capacity(type)))
-                        .filter(dependency -> !allowed.contains(capacity(dependency.getTargetClass())))
+                                !moduleOf(dependency.getTargetClass()).equals(moduleOf(type)))
+                        .filter(dependency -> !allowed.contains(moduleOf(dependency.getTargetClass())))
                         .forEach(dependency ->
                                 events.add(SimpleConditionEvent.violated(type, dependency.getDescription())));
             }

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** All modules follow the architecture rules, and each rule detects a violation. */
 class ArchitectureRulesTest {
-    private static final JavaClasses ROOMS = new ClassFileImporter()
+    private static final JavaClasses CLASSES = new ClassFileImporter()
             .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
             // Generated code is exempt.
             .withImportOption(location -> !location.contains("/meridian/protocol/"))
@@ -28,93 +28,91 @@ class ArchitectureRulesTest {
             .withImportOption(location -> !location.contains("/meridian/terminal/"))
             .importPackages("meridian");
 
-    static Stream<Arguments> laws() {
+    static Stream<Arguments> rules() {
         return Stream.of(
-                law("floors point down", ArchitectureRules.FLOORS_POINT_DOWN, ReachesUp.class),
-                law("only raft knows Ratis", ArchitectureRules.ONLY_RAFT_KNOWS_RATIS, RuleViolations.KnowsRatis.class),
-                law(
+                rule("dependencies point down", ArchitectureRules.DEPENDENCIES_POINT_DOWN, ReachesUp.class),
+                rule("only raft knows Ratis", ArchitectureRules.ONLY_RAFT_KNOWS_RATIS, RuleViolations.KnowsRatis.class),
+                rule(
                         "only the store knows RocksDB",
                         ArchitectureRules.ONLY_STORE_KNOWS_ROCKSDB,
                         RuleViolations.KnowsRocks.class),
-                law(
-                        "only one room hashes passwords",
-                        ArchitectureRules.ONLY_ONE_ROOM_HASHES_PASSWORDS,
+                rule(
+                        "only one module hashes passwords",
+                        ArchitectureRules.ONLY_ONE_MODULE_HASHES_PASSWORDS,
                         RuleViolations.HashesPasswords.class),
-                law(
+                rule(
                         "only the log knows Kafka",
                         ArchitectureRules.ONLY_LOG_KNOWS_KAFKA,
                         RuleViolations.KnowsEngines.class),
-                law(
+                rule(
                         "only the cache knows Lua",
                         ArchitectureRules.ONLY_CACHE_KNOWS_LUA,
                         RuleViolations.KnowsEngines.class),
-                law(
-                        "only one room knows OpenTelemetry",
-                        ArchitectureRules.ONLY_ONE_ROOM_KNOWS_OPENTELEMETRY,
+                rule(
+                        "only one module knows OpenTelemetry",
+                        ArchitectureRules.ONLY_ONE_MODULE_KNOWS_OPENTELEMETRY,
                         RuleViolations.KnowsEngines.class),
-                law(
-                        "only faces know their protocol",
-                        ArchitectureRules.ONLY_FACES_KNOW_THEIR_PROTOCOL,
+                rule(
+                        "only services know their protocol",
+                        ArchitectureRules.ONLY_SERVICES_KNOW_THEIR_PROTOCOL,
                         ReachesUp.class),
-                law("clients are no servers", ArchitectureRules.CLIENTS_ARE_NO_SERVERS, Serves.class),
-                law(
+                rule("clients are no servers", ArchitectureRules.CLIENTS_ARE_NO_SERVERS, Serves.class),
+                rule(
                         "only the node chooses logging",
                         ArchitectureRules.ONLY_THE_NODE_CHOOSES_LOGGING,
                         RuleViolations.ChoosesLogging.class),
-                law(
-                        "only one room chooses metrics",
-                        ArchitectureRules.ONLY_ONE_ROOM_CHOOSES_METRICS,
+                rule(
+                        "only one module chooses metrics",
+                        ArchitectureRules.ONLY_ONE_MODULE_CHOOSES_METRICS,
                         RuleViolations.ChoosesMetrics.class),
-                law(
+                rule(
                         "only time calls the kernel",
                         ArchitectureRules.ONLY_TIME_CALLS_THE_KERNEL,
                         RuleViolations.CallsTheKernel.class),
-                law(
+                rule(
                         "only one class reads the clock",
                         ArchitectureRules.ONLY_ONE_CLASS_READS_THE_CLOCK,
                         RuleViolations.ReadsTheClock.class),
-                law(
+                rule(
                         "only one class asks for randomness",
                         ArchitectureRules.ONLY_ONE_CLASS_ASKS_FOR_RANDOMNESS,
                         RuleViolations.ThrowsDice.class),
-                law(
+                rule(
                         "the disk is reached through its port",
                         ArchitectureRules.THE_DISK_IS_REACHED_THROUGH_ITS_PORT,
                         RuleViolations.WritesFiles.class),
-                law("state machines compute", ArchitectureRules.STATE_MACHINES_COMPUTE, Applier.class),
-                law("nobody sleeps", ArchitectureRules.NOBODY_SLEEPS, RuleViolations.Sleeps.class),
-                law("no static state", ArchitectureRules.NO_STATIC_STATE, RuleViolations.Remembers.class),
-                law("no reflection", ArchitectureRules.NO_REFLECTION, RuleViolations.Reflects.class),
-                law("null is marked everywhere", ArchitectureRules.NULL_IS_MARKED_EVERYWHERE, ReachesUp.class));
+                rule("state machines compute", ArchitectureRules.STATE_MACHINES_COMPUTE, Applier.class),
+                rule("no sleep", ArchitectureRules.NO_SLEEP, RuleViolations.Sleeps.class),
+                rule("no static state", ArchitectureRules.NO_STATIC_STATE, RuleViolations.Remembers.class),
+                rule("no reflection", ArchitectureRules.NO_REFLECTION, RuleViolations.Reflects.class),
+                rule("null is marked everywhere", ArchitectureRules.NULL_IS_MARKED_EVERYWHERE, ReachesUp.class));
     }
 
-    private static Arguments law(String name, ArchRule law, Class<?> breaker) {
-        return Arguments.of(Named.of(name, law), breaker);
+    private static Arguments rule(String name, ArchRule rule, Class<?> violator) {
+        return Arguments.of(Named.of(name, rule), violator);
     }
 
     @Test
     void all_modules_are_checked() {
-        assertThat(ROOMS.contain(meridian.base.Machine.class)).isTrue();
-        for (String capacity :
+        assertThat(CLASSES.contain(meridian.base.Machine.class)).isTrue();
+        for (String module :
                 new String[] {"base", "time", "net", "raft", "store", "coordination", "etcd", "node", "cli", "client"
                 }) {
-            assertThat(ROOMS.containPackage("meridian." + capacity))
-                    .as(capacity)
-                    .isTrue();
+            assertThat(CLASSES.containPackage("meridian." + module)).as(module).isTrue();
         }
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("laws")
-    void every_module_follows_the_rule(ArchRule law, Class<?> breaker) {
-        law.check(ROOMS);
+    @MethodSource("rules")
+    void every_module_follows_the_rule(ArchRule rule, Class<?> violator) {
+        rule.check(CLASSES);
     }
 
     @ParameterizedTest(name = "{0}")
-    @MethodSource("laws")
-    void the_rule_detects_a_violation(ArchRule law, Class<?> breaker) {
-        JavaClasses guilty = new ClassFileImporter().importClasses(breaker);
+    @MethodSource("rules")
+    void the_rule_detects_a_violation(ArchRule rule, Class<?> violator) {
+        JavaClasses violating = new ClassFileImporter().importClasses(violator);
 
-        assertThat(law.evaluate(guilty).hasViolation()).isTrue();
+        assertThat(rule.evaluate(violating).hasViolation()).isTrue();
     }
 }

@@ -77,10 +77,10 @@ final class Connector {
         refuseHeld("it is connected already");
     }
 
-    /** @param nobodyThere whether the connection was refused */
-    void dialFailed(String reason, boolean nobodyThere) {
+    /** @param refused whether the connection was refused */
+    void dialFailed(String reason, boolean refused) {
         dial = null;
-        connectionRefused = nobodyThere;
+        connectionRefused = refused;
         InboundHandshake offer = held;
         if (offer != null && offer.isOpen() && !isCut()) {
             held = null;

@@ -48,7 +48,7 @@ class BrokenLinkTest {
         b.close();
         await("the loss is noticed", () -> !link(a, b).connected());
         CompletableFuture<byte[]> waiting = a.call(b.self(), URGENT, bytes(2), LONG);
-        await("nobody is found there", () -> link(a, b).connectionRefused());
+        await("the connection is refused", () -> link(a, b).connectionRefused());
         NettyTransport again = nodes.start("b", port, Nodes.quick());
         again.serve(URGENT, echo());
         assertThat(reply(waiting)).isEqualTo(bytes(2));
@@ -167,7 +167,7 @@ class BrokenLinkTest {
                 for (int i = 0; i < 100; i++) {
                     calls.add(a.call(C, BULK, new byte[1 << 20], LONG));
                 }
-                await("somebody is refused", () -> calls.stream().anyMatch(CompletableFuture::isDone));
+                await("a call is rejected", () -> calls.stream().anyMatch(CompletableFuture::isDone));
             }
             List<TransportException> failures =
                     calls.stream().map(Nodes::failure).toList();

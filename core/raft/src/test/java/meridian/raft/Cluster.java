@@ -37,7 +37,7 @@ final class Cluster implements AutoCloseable {
             Duration.ofMillis(2));
 
     /** Timeouts so long that they trigger no election during a test. */
-    private static final RaftConfig.Timeouts PATIENT = new RaftConfig.Timeouts(
+    private static final RaftConfig.Timeouts LONG_TIMEOUTS = new RaftConfig.Timeouts(
             Duration.ofMinutes(10),
             Duration.ofMinutes(20),
             TIMEOUTS.request(),
@@ -72,7 +72,7 @@ final class Cluster implements AutoCloseable {
     private final Path folder;
     private final RaftConfig.Limits limits;
     private final List<Member> founders = new ArrayList<>();
-    private boolean nobodyCallsElections;
+    private boolean electionTimeoutsDisabled;
     private RaftConfig.Timeouts timeouts = TIMEOUTS;
     private final Map<NodeId, Long> incarnations = new TreeMap<>();
     final Map<NodeId, Node> nodes = new TreeMap<>();
@@ -147,7 +147,13 @@ final class Cluster implements AutoCloseable {
         Path data = folder(name);
         Ledger ledger = new Ledger(data.resolve("ledger"), unstarted);
         RaftConfig config = new RaftConfig(
-                data.resolve("raft"), "test", member, founders, nobodyCallsElections ? PATIENT : timeouts, limits, 8);
+                data.resolve("raft"),
+                "test",
+                member,
+                founders,
+                electionTimeoutsDisabled ? LONG_TIMEOUTS : timeouts,
+                limits,
+                8);
         try {
             RatisReplicator replicator = RatisReplicator.open(
                     config,
@@ -195,8 +201,8 @@ final class Cluster implements AutoCloseable {
     }
 
     /** No timeout gives this cluster a leader. */
-    void nobodyCallsElections() {
-        nobodyCallsElections = true;
+    void disableElectionTimeouts() {
+        electionTimeoutsDisabled = true;
     }
 
     Path folder(String name) {
@@ -219,7 +225,7 @@ final class Cluster implements AutoCloseable {
     }
 
     Node leader() {
-        await("somebody leads", () -> findLeader().isPresent());
+        await("a leader is elected", () -> findLeader().isPresent());
         return findLeader().orElseThrow();
     }
 

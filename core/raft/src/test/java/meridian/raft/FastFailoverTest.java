@@ -20,7 +20,7 @@ class FastFailoverTest {
     @Test
     void a_starting_group_has_a_leader_as_soon_as_a_majority_is_up() {
         try (Cluster cluster = new Cluster(folder, 3)) {
-            cluster.nobodyCallsElections();
+            cluster.disableElectionTimeouts();
             cluster.startAll();
             cluster.write(cluster.leader(), "founded");
             List.copyOf(cluster.nodes.values()).forEach(cluster::stop);
@@ -33,7 +33,7 @@ class FastFailoverTest {
     @Test
     void a_leader_whose_process_has_exited_is_replaced_without_a_timeout() {
         try (Cluster cluster = new Cluster(folder, 5)) {
-            cluster.nobodyCallsElections();
+            cluster.disableElectionTimeouts();
             cluster.startAll();
             Cluster.Node first = cluster.leader();
             cluster.write(first, "before");
@@ -49,7 +49,7 @@ class FastFailoverTest {
     @Test
     void a_returning_node_does_not_disrupt_the_leader() {
         try (Cluster cluster = new Cluster(folder, 3)) {
-            cluster.nobodyCallsElections();
+            cluster.disableElectionTimeouts();
             cluster.startAll();
             Cluster.Node leader = cluster.leader();
             long term = leader.replicator.status().term();

@@ -68,9 +68,7 @@ class TlsFilesTest {
             assertThat(files.current()).as("with another certificate's key").isSameAs(first);
             write("node.crt", renewed.getCertificatePathPEM());
             files.poll();
-            assertThat(files.current())
-                    .as("while somebody may still be writing")
-                    .isSameAs(first);
+            assertThat(files.current()).as("while the file may be incomplete").isSameAs(first);
             files.poll();
             assertThat(files.current()).as("with both").isNotSameAs(first);
         }

@@ -56,10 +56,10 @@ class AccountsTest {
         replicator = SimulatedGroup.immediate(machine, Machine.clock());
         store = ReplicatedStore.open(
                 machine, replicator, StoreConfig.DEFAULT, AccessConfig.DEFAULT, clock, ticker, Machine.randomness());
-        Accounts nobody = store.as(Caller.ANONYMOUS).accounts();
-        done(nobody.addUser("root", "secret"));
-        done(nobody.change(new AccessChange.GrantRole("root", "root")));
-        done(nobody.addUser("anna", "annas"));
+        Accounts anonymous = store.as(Caller.ANONYMOUS).accounts();
+        done(anonymous.addUser("root", "secret"));
+        done(anonymous.change(new AccessChange.GrantRole("root", "root")));
+        done(anonymous.addUser("anna", "annas"));
     }
 
     @AfterEach
@@ -227,9 +227,9 @@ class AccountsTest {
     @Test
     void every_store_operation_is_refused_without_permission() throws Exception {
         done(store.accounts().enable());
-        Store nobody = store.as(Caller.ANONYMOUS);
+        Store anonymous = store.as(Caller.ANONYMOUS);
         Store anna = store.as(login("anna", "annas"));
-        requireNothingAllowed(nobody, AccessProblem.LOGIN_REQUIRED);
+        requireNothingAllowed(anonymous, AccessProblem.LOGIN_REQUIRED);
         requireNothingAllowed(anna, AccessProblem.PERMISSION_DENIED);
         assertThat(machine.access().users()).containsOnlyKeys("anna", "root");
         assertThat(value(get(store.read(ALL))).count()).isZero();
@@ -266,14 +266,14 @@ class AccountsTest {
     @Test
     void leases_and_the_status_are_open_to_all_authenticated_users() throws Exception {
         done(store.accounts().enable());
-        Store nobody = store.as(Caller.ANONYMOUS);
-        assertThat(problem(nobody.grantLease(7, Duration.ofSeconds(60)))).isEqualTo(AccessProblem.LOGIN_REQUIRED);
-        assertThat(problem(nobody.revokeLease(7))).isEqualTo(AccessProblem.LOGIN_REQUIRED);
-        assertThat(problem(nobody.keepAlive(7))).isEqualTo(AccessProblem.LOGIN_REQUIRED);
-        assertThat(problem(nobody.leaseStatus(7, false))).isEqualTo(AccessProblem.LOGIN_REQUIRED);
-        assertThat(problem(nobody.leases())).isEqualTo(AccessProblem.LOGIN_REQUIRED);
-        assertThat(problem(nobody.alarm(new Store.AlarmChange.ListAll()))).isEqualTo(AccessProblem.LOGIN_REQUIRED);
-        assertThatThrownBy(nobody::status).isInstanceOf(NotPermitted.class);
+        Store anonymous = store.as(Caller.ANONYMOUS);
+        assertThat(problem(anonymous.grantLease(7, Duration.ofSeconds(60)))).isEqualTo(AccessProblem.LOGIN_REQUIRED);
+        assertThat(problem(anonymous.revokeLease(7))).isEqualTo(AccessProblem.LOGIN_REQUIRED);
+        assertThat(problem(anonymous.keepAlive(7))).isEqualTo(AccessProblem.LOGIN_REQUIRED);
+        assertThat(problem(anonymous.leaseStatus(7, false))).isEqualTo(AccessProblem.LOGIN_REQUIRED);
+        assertThat(problem(anonymous.leases())).isEqualTo(AccessProblem.LOGIN_REQUIRED);
+        assertThat(problem(anonymous.alarm(new Store.AlarmChange.ListAll()))).isEqualTo(AccessProblem.LOGIN_REQUIRED);
+        assertThatThrownBy(anonymous::status).isInstanceOf(NotPermitted.class);
         Store anna = store.as(login("anna", "annas"));
         done(anna.grantLease(7, Duration.ofSeconds(60)));
         assertThat(value(get(anna.keepAlive(7))).id()).isEqualTo(7);

@@ -86,12 +86,12 @@ class ReaderTest {
 
     @Test
     void a_failed_barrier_gives_no_staleness_bound() {
-        var failure = new CompletionException(new IllegalStateException("nobody leads"));
+        var failure = new CompletionException(new IllegalStateException("no leader"));
         replicator.barrier(CompletableFuture.failedFuture(failure));
         assertThat(reader.read(Caller.NODE, KEY, LAG))
-                .isCompletedWithValue(Reply.notApplied(Refusal.NO_LEADER, "nobody leads"));
+                .isCompletedWithValue(Reply.notApplied(Refusal.NO_LEADER, "no leader"));
         assertThat(reader.read(Caller.NODE, KEY, LAG))
-                .isCompletedWithValue(Reply.notApplied(Refusal.NO_LEADER, "nobody leads"));
+                .isCompletedWithValue(Reply.notApplied(Refusal.NO_LEADER, "no leader"));
         assertThat(replicator.barriers()).isEqualTo(2);
     }
 

@@ -84,7 +84,7 @@ final class ScriptedReplicator implements Replicator {
 
     @Override
     public CompletableFuture<Bytes> callLeader(Bytes question) {
-        return CompletableFuture.failedFuture(new Unavailable("nobody is asked in this test"));
+        return CompletableFuture.failedFuture(new Unavailable("this test makes no calls"));
     }
 
     @Override

@@ -83,12 +83,12 @@ final class LockRun implements Scenario.Run {
         List<NodeId> core = world.stores().healCore();
         int inTrouble = holds.size();
         if (!simulation().runUntil(() -> holds.size() > inTrouble, PEACE_MAX)) {
-            throw new AssertionError("nobody got the lock within " + PEACE_MAX + " of peace for " + core);
+            throw new AssertionError("no client got the lock within " + PEACE_MAX + " of peace for " + core);
         }
         world.stores().healAll();
         int before = holds.size();
         if (!simulation().runUntil(() -> hasEveryoneHeldSince(before), PEACE_MAX)) {
-            throw new AssertionError("not everybody got the lock within " + PEACE_MAX + " of peace: "
+            throw new AssertionError("not all clients got the lock within " + PEACE_MAX + " of peace: "
                     + holds.subList(before, holds.size()));
         }
     }

@@ -71,7 +71,7 @@ class QueueProgressTest {
             @Override
             public CompletableFuture<Reply<Result.Read>> read(RangeQuery query, Duration lag) {
                 return isOneKey(query, bytes("job/")) && failures.getAndIncrement() < 3
-                        ? CompletableFuture.failedFuture(new Replicator.Unavailable("nobody leads"))
+                        ? CompletableFuture.failedFuture(new Replicator.Unavailable("no leader"))
                         : super.read(query, lag);
             }
         })) {

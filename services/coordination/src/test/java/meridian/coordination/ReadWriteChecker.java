@@ -31,12 +31,12 @@ final class ReadWriteChecker {
 
     /** Throws on a violation. */
     void require() {
-        requireNobodyBesideWhoHasItAlone();
+        requireExclusiveHoldsDoNotOverlap();
         notified.forEach(this::requireHadIt);
         notified.forEach(this::requireItsTurn);
     }
 
-    private void requireNobodyBesideWhoHasItAlone() {
+    private void requireExclusiveHoldsDoNotOverlap() {
         for (Reported alone : notified.stream().filter(it -> !it.shared()).toList()) {
             for (Reported other : notified) {
                 boolean isSame = alone.key().equals(other.key()) && alone.fence() == other.fence();

@@ -448,7 +448,7 @@ class CoordinationTest {
                         "etcdserver: requested lease not found",
                         client -> client.awaitBarrier(barrier)),
                 new Mistake(
-                        "permits of which nobody has said how many there are",
+                        "a semaphore whose number of permits is not set",
                         Code.FAILED_PRECONDITION,
                         "meridian: the number of permits is not set",
                         client -> client.acquire(permits("pool", 7, 1))));

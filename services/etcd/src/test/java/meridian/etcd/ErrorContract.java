@@ -451,7 +451,7 @@ public record ErrorContract(String mistake, Request request, Code code, String t
                                         .setName(bytes("empty chair"))
                                         .build())),
                 on(
-                        "a proclamation by nobody",
+                        "a proclamation without a leader key",
                         Code.UNKNOWN,
                         noLeaderNamed,
                         client -> client.election().proclaim(ProclaimRequest.getDefaultInstance())),
@@ -472,7 +472,7 @@ public record ErrorContract(String mistake, Request request, Code code, String t
                                         .setLeader(outsider)
                                         .build())),
                 on(
-                        "a resignation by nobody",
+                        "a resignation without a leader key",
                         Code.UNKNOWN,
                         noLeaderNamed,
                         client -> client.election().resign(ResignRequest.getDefaultInstance())));

@@ -112,7 +112,7 @@ class OutcomeTest {
 
     @Test
     void a_read_without_a_leader_gets_a_response() {
-        store.answerReads(CompletableFuture.completedFuture(Reply.notApplied(Refusal.NO_LEADER, "nobody leads")));
+        store.answerReads(CompletableFuture.completedFuture(Reply.notApplied(Refusal.NO_LEADER, "no leader")));
         StatusRuntimeException error = failure(() -> client.kv().range(get("k")));
         assertThat(error.getStatus().getCode()).isEqualTo(Code.UNAVAILABLE);
         assertThat(error.getStatus().getDescription()).isEqualTo("etcdserver: no leader");

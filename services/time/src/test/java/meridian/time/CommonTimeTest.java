@@ -20,7 +20,7 @@ class CommonTimeTest {
     void a_single_node_has_no_agreement() {
         assertThat(common.agreed(own(0, 0))).isEmpty();
         common.met(Set.of(N2, N3));
-        assertThat(common.agreed(own(0, 0))).as("nobody was heard").isEmpty();
+        assertThat(common.agreed(own(0, 0))).as("no peer has responded").isEmpty();
     }
 
     @Test

@@ -86,7 +86,7 @@ public final class ScriptedServer implements AutoCloseable {
     }
 
     /** A loopback port without a listener. */
-    public static Address nobody() throws IOException {
+    public static Address unusedAddress() throws IOException {
         try (DatagramSocket free = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
             return new Address("127.0.0.1", free.getLocalPort());
         }

@@ -112,7 +112,7 @@ class TimekeeperTest {
 
     @Test
     void a_node_serves_its_time() throws Exception {
-        Address port = ScriptedServer.nobody();
+        Address port = ScriptedServer.unusedAddress();
         try (ScriptedServer root = ScriptedServer.telling(0);
                 Timekeeper first = open(config(List.of(root.address()), Optional.of(port)))) {
             await(first, TimekeeperTest::isSynchronised);
@@ -128,7 +128,7 @@ class TimekeeperTest {
 
     @Test
     void nodes_use_interleaved_mode() throws Exception {
-        Address port = ScriptedServer.nobody();
+        Address port = ScriptedServer.unusedAddress();
         try (ScriptedServer root = ScriptedServer.telling(0);
                 Timekeeper first = open(config(List.of(root.address()), Optional.of(port)));
                 TimeSockets sockets = new TimeSockets(Kernel.load(), Machine.clock(), Machine.ticker())) {
@@ -152,7 +152,7 @@ class TimekeeperTest {
     @Test
     void a_server_can_be_authenticated() throws Exception {
         SharedKeys keys = SharedKeys.parse("7 AES256 HEX:" + "0f".repeat(32));
-        Address port = ScriptedServer.nobody();
+        Address port = ScriptedServer.unusedAddress();
         try (ScriptedServer root = ScriptedServer.telling(0);
                 Timekeeper first = open(config(List.of(root.address()), Optional.of(port)), keys);
                 Timekeeper trusting = open(requesting(port, Optional.of(7)), keys);

@@ -188,7 +188,7 @@ class BenchmarkRunTest {
 
         @Override
         public double run(RunningSystem running, Address leader) {
-            events.add(running.endpoints().contains(leader) ? "drill at the leader" : "drill at nobody");
+            events.add(running.endpoints().contains(leader) ? "drill at the leader" : "drill at an unknown node");
             return 1.5;
         }
     }

@@ -24,7 +24,7 @@ public final class FakeLocks implements LockLibrary, AutoCloseable {
     public final AtomicInteger disconnected = new AtomicInteger();
     public final AtomicInteger refusals = new AtomicInteger();
     public final Set<String> names = ConcurrentHashMap.newKeySet();
-    volatile boolean everybodyHolds;
+    volatile boolean grantsToAll;
 
     private final Map<String, Queue<CompletableFuture<Hold>>> lines = new HashMap<>();
     private final ExecutorService responses = Executors.newSingleThreadExecutor();
@@ -53,7 +53,7 @@ public final class FakeLocks implements LockLibrary, AutoCloseable {
         }
         Queue<CompletableFuture<Hold>> line = lines.computeIfAbsent(name, _ -> new ArrayDeque<>());
         line.add(reported);
-        if (everybodyHolds || line.size() == 1) {
+        if (grantsToAll || line.size() == 1) {
             report(name, reported);
         }
         return reported;
@@ -67,7 +67,7 @@ public final class FakeLocks implements LockLibrary, AutoCloseable {
         releases.incrementAndGet();
         Queue<CompletableFuture<Hold>> line = lines.getOrDefault(name, new ArrayDeque<>());
         line.poll();
-        if (!everybodyHolds && !line.isEmpty()) {
+        if (!grantsToAll && !line.isEmpty()) {
             report(name, line.element());
         }
         return CompletableFuture.runAsync(() -> {}, responses);

@@ -123,7 +123,7 @@ final class AppendOrders {
         for (long value : read.whole) {
             Integer writer = writers.get(new Element(read.key, value));
             if (writer == null) {
-                add(Anomaly.PHANTOM, read.number, "nobody appended " + value + " to " + read.key);
+                add(Anomaly.PHANTOM, read.number, "no transaction appended " + value + " to " + read.key);
             } else if (operations.get(writer).ending() instanceof Completion.Never<?>) {
                 add(Anomaly.G1A, read.number, value + " never happened: " + operations.get(writer));
             }

@@ -1,11 +1,5 @@
 package meridian.store.simulation;
 
-import meridian.store.WatchEvent;
-import meridian.store.Operation;
-import meridian.store.Result;
-import meridian.store.Transaction;
-import meridian.store.Store;
-import meridian.store.RangeQuery;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -16,6 +10,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
+import meridian.store.Operation;
+import meridian.store.RangeQuery;
+import meridian.store.Result;
+import meridian.store.Store;
+import meridian.store.Transaction;
+import meridian.store.WatchEvent;
 import meridian.store.simulation.ClientRecords.Ask;
 import meridian.store.simulation.ClientRecords.Given;
 import meridian.store.simulation.ModelStore.Step;
@@ -96,7 +96,7 @@ final class StoreCheck {
                 .map(it -> Optional.ofNullable(byValue.get(it.keyValue().value())))
                 .findFirst()
                 .orElseGet(() -> unknownDelete(changes))
-                .orElseThrow(() -> new AssertionError("nobody who may have asked for " + changes));
+                .orElseThrow(() -> new AssertionError("no request explains " + changes));
     }
 
     private Optional<History.Operation<Ask, Given>> unknownDelete(List<WatchEvent> changes) {

@@ -61,7 +61,7 @@ final class CacheHandler implements RequestHandler {
     private final Request request;
 
     private int waits;
-    private Supplier<Upstream> upstream = () -> Upstream.NOBODY;
+    private Supplier<Upstream> upstream = () -> Upstream.NONE;
 
     CacheHandler(Exchange exchange, Action action, Request request, CacheRequest lookup) {
         this.exchange = exchange;

@@ -441,7 +441,7 @@ final class Exchange {
     }
 
     Upstream upstream() {
-        return handling == null ? Upstream.NOBODY : handling.requested();
+        return handling == null ? Upstream.NONE : handling.requested();
     }
 
     void over(Result result) {

@@ -23,11 +23,11 @@ interface RequestHandler {
     default void leave() {}
 
     default Upstream requested() {
-        return Upstream.NOBODY;
+        return Upstream.NONE;
     }
 
     /** The upstream of a request, for the access log. */
     record Upstream(String service, @Nullable Endpoint endpoint, int tries) {
-        static final Upstream NOBODY = new Upstream("", null, 0);
+        static final Upstream NONE = new Upstream("", null, 0);
     }
 }

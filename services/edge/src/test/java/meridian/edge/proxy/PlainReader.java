@@ -38,7 +38,7 @@ final class PlainReader {
         boolean isChunked = values(message, "transfer-encoding").equals(List.of("chunked"));
         message.append(LINE_END);
         if (isChunked && !lengths.isEmpty()) {
-            throw new IOException("Nobody knows how long this is: " + message);
+            throw new IOException("The message length is unknown: " + message);
         }
         boolean hasBody = withBody && !message.toString().startsWith("HTTP/1.1 304 ");
         if (hasBody && isChunked) {

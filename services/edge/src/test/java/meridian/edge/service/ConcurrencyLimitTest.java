@@ -54,7 +54,7 @@ class ConcurrencyLimitTest {
         int low = limit.current();
         assertThat(low).isLessThan(100);
         run(Duration.ofSeconds(30), 1);
-        assertThat(limit.current()).as("nobody needs more").isLessThanOrEqualTo(low);
+        assertThat(limit.current()).as("the load needs no higher limit").isLessThanOrEqualTo(low);
         run(Duration.ofSeconds(30), CAPACITY);
         assertThat(limit.current()).isGreaterThanOrEqualTo(CAPACITY);
     }

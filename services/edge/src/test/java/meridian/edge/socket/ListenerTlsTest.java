@@ -184,7 +184,7 @@ class ListenerTlsTest {
             X509Certificate certificate = (X509Certificate) client.getSession().getPeerCertificates()[0];
             return certificate.getSubjectAlternativeNames().toString();
         } catch (Exception e) {
-            throw new AssertionError("nobody notices that files change", e);
+            throw new AssertionError("the changed files were not reloaded", e);
         }
     }
 

@@ -72,9 +72,9 @@ class UdpRelayTest {
         client.send(new DatagramPacket(bytes, bytes.length, relay.address()));
     }
 
-    private static String receive(DatagramSocket client, int patienceMillis) throws IOException {
+    private static String receive(DatagramSocket client, int timeoutMillis) throws IOException {
         DatagramPacket packet = new DatagramPacket(new byte[DATAGRAM_MAX * 2], DATAGRAM_MAX * 2);
-        client.setSoTimeout(patienceMillis);
+        client.setSoTimeout(timeoutMillis);
         client.receive(packet);
         return new String(packet.getData(), 0, packet.getLength(), StandardCharsets.US_ASCII);
     }
@@ -148,9 +148,9 @@ class UdpRelayTest {
 
     @Test
     void an_endpoint_without_a_listener_is_abandoned() throws IOException {
-        DatagramSocket nobody = socket();
-        int port = nobody.getLocalPort();
-        nobody.close();
+        DatagramSocket closed = socket();
+        int port = closed.getLocalPort();
+        closed.close();
         Places places = new Places(TcpOrigin.endpoint(port));
         try (UdpRelay relay = relay(1, Duration.ofSeconds(30), places);
                 DatagramSocket client = socket()) {

@@ -110,8 +110,9 @@ class NtpClientTest {
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void a_closed_port_is_reported_at_once(boolean withKernel) throws Exception {
-        Address nobody = ScriptedServer.nobody();
-        Reply reply = client(withKernel, TIMEOUT).request(new InetSocketAddress(nobody.host(), nobody.port()));
+        Address unreachable = ScriptedServer.unusedAddress();
+        Reply reply =
+                client(withKernel, TIMEOUT).request(new InetSocketAddress(unreachable.host(), unreachable.port()));
         assertThat(reply).isEqualTo(new Reply.Unreachable("the port is unreachable"));
     }
 

@@ -44,8 +44,8 @@ class NtpQueryTest {
 
     @Test
     void an_unreachable_server_is_queried_once() throws Exception {
-        Address nobody = ScriptedServer.nobody();
-        NtpQuery.Report report = query.request(List.of(nobody), 3);
+        Address unreachable = ScriptedServer.unusedAddress();
+        NtpQuery.Report report = query.request(List.of(unreachable), 3);
         assertThat(report.results().getFirst().responses()).isZero();
         assertThat(report.results().getFirst().failure()).isNotEmpty();
         assertThat(report.results().getFirst().offset()).isEmpty();

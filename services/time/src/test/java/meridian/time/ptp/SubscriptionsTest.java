@@ -95,7 +95,7 @@ class SubscriptionsTest {
     private final class Recorder implements PtpTransport {
         @Override
         public Stamp sendStamped(byte[] packet, InetAddress to) {
-            throw new AssertionError("nobody needs to know when that left");
+            throw new AssertionError("no transmit timestamp is needed");
         }
 
         @Override

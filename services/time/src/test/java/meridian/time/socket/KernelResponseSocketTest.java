@@ -25,7 +25,7 @@ class KernelResponseSocketTest {
     void late_timestamps_are_drained_before_it_waits() throws Exception {
         Optional<Kernel> kernel = Kernel.load();
         assumeThat(kernel).as("the kernel stamps packets").isPresent();
-        Address port = ScriptedServer.nobody();
+        Address port = ScriptedServer.unusedAddress();
         InetSocketAddress listen = new InetSocketAddress(port.host(), port.port());
         int descriptor = KernelMessage.stampingSocketOnRequest(kernel.get(), Kernel.AF_INET);
         try (Arena arena = Arena.ofConfined();

@@ -24,11 +24,11 @@ final class Timepieces {
     }
 
     private static void waitAgainAndAgain() {
-        Object nobody = new Object();
+        Object monitor = new Object();
         try {
             while (true) {
-                synchronized (nobody) {
-                    nobody.wait(100);
+                synchronized (monitor) {
+                    monitor.wait(100);
                 }
                 WAITS.incrementAndGet();
             }
