@@ -110,9 +110,9 @@ class NodeConfigTest {
                   ping-interval-min: 1s
                   progress-interval: 2s
                   leader-check-interval: 3s
-                  leader-patience: 4s
+                  no-leader-timeout: 4s
                   snapshot-stall-max: 5s
-                  closing-patience: 6s
+                  shutdown-timeout: 6s
                   http-waiting-max: 17
                   http-idle-max: 7s
                 metrics: {listen: "127.0.0.1:9000"}
@@ -123,7 +123,7 @@ class NodeConfigTest {
                   sources-min: 2
                   poll-min: 2s
                   poll-max: 16s
-                  patience: 300ms
+                  timeout: 300ms
                   ptp-interface: eth1
                   ptp-domain: 24
                   ptp-accuracy: 250us
@@ -573,6 +573,28 @@ class NodeConfigTest {
                 .singleElement()
                 .asString()
                 .contains("line 2", "node");
+    }
+
+    @Test
+    void renamed_keys_are_accepted_under_their_released_names() {
+        assertThat(componentConfigs("{time: {patience: 300ms}, client: {leader-patience: 4s, closing-patience: 6s}}"))
+                .isEqualTo(componentConfigs(
+                        "{time: {timeout: 300ms}, client: {no-leader-timeout: 4s, shutdown-timeout: 6s}}"))
+                .isNotEqualTo(componentConfigs(""));
+    }
+
+    private static List<Object> componentConfigs(String yaml) {
+        return NodeConfig.read(yaml, FOLDER, Components.ALL).components().stream()
+                .<Object>map(each -> each.config())
+                .toList();
+    }
+
+    @Test
+    void a_key_cannot_be_set_under_both_of_its_names() {
+        assertThat(problems("time: {patience: 1s, timeout: 2s}"))
+                .singleElement()
+                .asString()
+                .contains("time.patience: is the former name of time.timeout, which is also set");
     }
 
     @Test

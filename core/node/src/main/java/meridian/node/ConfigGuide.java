@@ -99,11 +99,17 @@ public final class ConfigGuide {
                 settings.add(new NodeReport.Setting(
                         key,
                         Optional.ofNullable(written.get(key))
+                                .or(() -> formerKey(path, group, entry.getKey()).map(written::get))
                                 .map(found -> new NodeReport.Given(found.text(), found.line())),
                         content.path("default").asText(),
                         content.path("description").asText()));
             }
         });
+    }
+
+    private static Optional<String> formerKey(String path, JsonNode group, String name) {
+        return Optional.ofNullable(group.path(Description.FORMER_NAMES).get(name))
+                .map(former -> path + "." + former.asText());
     }
 
     private static void describe(String path, JsonNode group, StringBuilder page) {
@@ -122,6 +128,9 @@ public final class ConfigGuide {
                     .append(expected(content))
                     .append(". Default: ")
                     .append(fallback(content))
+                    .append(formerKey(path, group, entry.getKey())
+                            .map(former -> ". Alias: `" + former + "`")
+                            .orElse(""))
                     .append(".\n");
         });
     }

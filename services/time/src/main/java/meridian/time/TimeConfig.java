@@ -103,7 +103,11 @@ public record TimeConfig(
                                 Kinds.PERIOD,
                                 "256s",
                                 "The maximum polling interval, used once a server has been stable for a while."),
-                        fields.value("patience", Kinds.PERIOD, "1s", "Timeout for a server's response.")),
+                        fields.value(
+                                fields.renamed("patience", "timeout"),
+                                Kinds.PERIOD,
+                                "1s",
+                                "Timeout for a server's response.")),
                 readPtp(fields),
                 fields.value(
                         "bound-max",
@@ -270,7 +274,7 @@ public record TimeConfig(
                             + " s: lower the first or raise the second");
             checks.unless(
                     timeout.toMillis() > 0 && timeout.compareTo(min) <= 0,
-                    "time.patience: " + timeout.toMillis() + " ms is not between 1 ms and time.poll-min of "
+                    "time.timeout: " + timeout.toMillis() + " ms is not between 1 ms and time.poll-min of "
                             + min.toMillis() + " ms");
             checks.done();
         }

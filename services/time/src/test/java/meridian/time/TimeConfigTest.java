@@ -55,7 +55,7 @@ class TimeConfigTest {
     void polling_settings_are_validated() {
         assertThatThrownBy(() -> new TimeConfig.Polling(Duration.ofMillis(999), SECOND, SECOND))
                 .hasMessageContaining("time.poll-min: 999 ms")
-                .hasMessageContaining("time.patience: 1000 ms");
+                .hasMessageContaining("time.timeout: 1000 ms");
         assertThatThrownBy(() -> new TimeConfig.Polling(SECOND, Duration.ofHours(37), SECOND))
                 .hasMessageContaining("time.poll-max: 133200 s");
         assertThatThrownBy(() -> new TimeConfig.Polling(Duration.ofSeconds(2), SECOND, SECOND))

@@ -173,6 +173,14 @@ public final class ConfigFile implements Fields {
     }
 
     @Override
+    public String renamed(String former, String current) {
+        if (given.containsKey(current) && given.remove(former) != null) {
+            reportError(former, "is the former name of " + within(current) + ", which is also set; remove one of them");
+        }
+        return given.containsKey(former) ? former : current;
+    }
+
+    @Override
     public void retired(String name) {
         given.remove(name);
     }
