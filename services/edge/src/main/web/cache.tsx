@@ -27,7 +27,7 @@ const REGIONS: Column<RegionCache>[] = [
     cell: ({ lookups, hits }) => (lookups === 0 ? "–" : `${((100 * hits) / lookups).toFixed(1)} %`),
   },
   { title: "Lookups", class: "n", cell: ({ lookups }) => count(lookups) },
-  { title: "Saved", class: "n", cell: ({ savedBytes }) => bytes(savedBytes) },
+  { title: "Bandwidth saved", class: "n", cell: ({ savedBytes }) => bytes(savedBytes) },
   { title: "Memory", class: "n mid", cell: ({ memoryBytes }) => bytes(memoryBytes) },
   { title: "Disk", class: "n mid", cell: ({ diskBytes }) => bytes(diskBytes) },
 ];

@@ -136,7 +136,7 @@ function Silence() {
   const other = known.nodes.find((node) => node.state === "up" && node.console && node.id !== known.seenFrom);
   const elsewhere = other && (
     <a class="btn" href={other.console}>
-      Ask {other.id}
+      Switch to {other.id}
     </a>
   );
   return (

@@ -41,7 +41,7 @@ export function Overview() {
 /** A node's state, with text only if it is unhealthy. */
 function NodeState({ node }: { node: Node }) {
   if (node.state === "up")
-    return <span>{node.role === "leader" ? "leads" : node.role === "learner" ? "learns" : ""}</span>;
+    return <span>{node.role === "leader" ? "leader" : node.role === "learner" ? "learner" : ""}</span>;
   const since = node.since ? ` since ${when(node.since, now.value)}` : "";
   return node.state === "down" ? (
     <span class="is-bad">down{since}</span>
@@ -121,7 +121,7 @@ function Lately({ whole }: { whole: Cluster }) {
       about={history.value?.series.some((series) => series.usualNow) && "shaded: usual at this hour"}
       end={
         <Choice
-          name="Time shown"
+          name="Time range"
           options={(Object.keys(SPANS) as Span[]).map((each) => [each, each] as const)}
           chosen={span}
           choose={setChosen}

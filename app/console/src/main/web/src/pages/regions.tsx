@@ -215,7 +215,7 @@ function Details({ node, whole }: { node: Node; whole: Cluster }) {
       <div>
         {node.console && isUp(node) && (
           <p>
-            <a href={node.console}>Its own console</a>
+            <a href={node.console}>Open this node's console</a>
           </p>
         )}
         {!isUp(node) && (

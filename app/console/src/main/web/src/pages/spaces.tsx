@@ -29,7 +29,7 @@ export interface Space {
   keepsPromise: boolean;
 }
 
-const NO_LEADER = { raft: "none", paxos: "needs none" };
+const NO_LEADER = { raft: "none", paxos: "leaderless" };
 
 const COLUMNS: Column<Space>[] = [
   {

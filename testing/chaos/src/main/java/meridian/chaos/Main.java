@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
         footer = {
             "",
             "Faults come one at a time, drawn by weight; a seed decides which and when. Node and client",
-            "timing is not controlled, so a seed replays a run only as far as processes allow. Faults that this machine lacks",
+            "timing is not controlled, so a seed replays a run only as far as processes allow. Faults that this machine cannot inject",
             "are skipped and listed in the first lines; if the variable CI is set, that is a failure.",
             "",
             "Examples:",

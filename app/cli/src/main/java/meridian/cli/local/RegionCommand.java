@@ -76,7 +76,7 @@ public abstract class RegionCommand implements Callable<Integer> {
     /** {@code region cut}. */
     @Command(
             name = "cut",
-            description = "Cuts the links between a region of this machine and the others.",
+            description = "Simulates a network partition between a region of the local cluster and the others.",
             footer = {"", "Examples:", "  meridian region cut us"})
     public static final class Cut extends RegionCommand {
         public Cut(Installation installation, Screen screen, Disk disk) {
@@ -110,7 +110,7 @@ public abstract class RegionCommand implements Callable<Integer> {
     /** {@code region stop}. */
     @Command(
             name = "stop",
-            description = "Kills the nodes of a region of this machine.",
+            description = "Kills the nodes of one region of the local cluster.",
             footer = {"", "Examples:", "  meridian region stop us"})
     public static final class Stop extends RegionCommand {
         public Stop(Installation installation, Screen screen, Disk disk) {

@@ -69,7 +69,7 @@ export function Editor({ name, latest, close, saved }: EditorProps) {
         await send("PUT", "key", { ...name, value: draft, text: true, ifModRevision: base.modRevision });
         close();
         saved();
-        return `${shown} is written`;
+        return `${shown} was written`;
       },
     });
   }
@@ -116,7 +116,7 @@ export function NewKey({ folder }: { folder: string }) {
       run: async () => {
         await send("PUT", "key", { key, value, text: true, ifModRevision: NEVER_WRITTEN });
         go("keys", { key });
-        return `${key} is written`;
+        return `${key} was written`;
       },
     });
   }

@@ -33,13 +33,13 @@ export function Entry({ name, prefix }: { name: KeyName; prefix: string }) {
   function remove(latest: KeyValue): void {
     request({
       title: `Delete ${shown}?`,
-      children: `It is deleted only if it is still version ${latest.version}. Until the history is compacted, it can be read as it was.`,
+      children: `It is deleted only if it is still version ${latest.version}. Until the history is compacted, its earlier revisions can still be read.`,
       command: onlyIf(name, latest.modRevision, `del ${name.key}`) ?? `meridian kv del ${shell(shown)}`,
       act: "Delete",
       run: async () => {
         await send("DELETE", "key", { ...name, ifModRevision: latest.modRevision });
         go("keys", { prefix });
-        return `${shown} is deleted`;
+        return `${shown} was deleted`;
       },
     });
   }
@@ -58,9 +58,9 @@ export function Entry({ name, prefix }: { name: KeyName; prefix: string }) {
   return (
     <Section title={title} end={actions}>
       <a class="back" href={link("keys", { prefix })}>
-        All of {prefix || "the keys"}
+        Back to {prefix || "all keys"}
       </a>
-      {requested.error?.status === 404 ? <Empty title="It was deleted meanwhile" /> : <ErrorNotice requested={requested} />}
+      {requested.error?.status === 404 ? <Empty title="The key has been deleted" /> : <ErrorNotice requested={requested} />}
       {editing ? (
         <Editor name={name} latest={value} close={() => setEditing(false)} saved={requested.again} />
       ) : (
@@ -148,7 +148,7 @@ function Versions({ name, value }: { name: KeyName; value: KeyValue }) {
             </li>
           ))}
         </ol>
-        {history.value && !history.value.complete && <p class="note">Older versions are not kept, or not shown.</p>}
+        {history.value && !history.value.complete && <p class="note">Older versions are compacted or omitted.</p>}
         <Facts
           facts={[
             ["Revision", <code>{shown.modRevision}</code>],

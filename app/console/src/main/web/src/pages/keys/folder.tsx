@@ -124,8 +124,8 @@ export function Folder({ prefix, chosen, beside }: FolderProps) {
         empty={empty}
       />
       <Pager pages={pages} here={list ? rowsOf(list).length : ROWS} />
-      {list?.count !== undefined && <p class="note">{several(list.count, "key")} here and below</p>}
-      {list?.isPartial && <p class="note">Only what your roles allow.</p>}
+      {list?.count !== undefined && <p class="note">{several(list.count, "key")} with this prefix</p>}
+      {list?.isPartial && <p class="note">Only keys that you have permission to read are shown.</p>}
     </Section>
   );
 }

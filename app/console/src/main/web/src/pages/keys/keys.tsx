@@ -34,7 +34,7 @@ export function Keys() {
         ) : (
           <section class="sec mid">
             <header />
-            <Empty title="No key is open">Choose one on the left, or press / and type a prefix.</Empty>
+            <Empty title="No key selected">Choose one on the left, or press / and type a prefix.</Empty>
           </section>
         )}
         <Changes key={`changes ${prefix}`} prefix={prefix} />

@@ -137,7 +137,8 @@ public abstract class SpaceCommand implements Callable<Integer> {
         @Option(
                 names = "--survive",
                 paramLabel = "LOSS",
-                description = "region, zone or none (default: region where there are three, else zone).")
+                description =
+                        "The failure to survive: region, zone or none (default: region where there are three, else zone).")
         private @Nullable String survive;
 
         @Option(names = "--port", paramLabel = "PORT", description = "A dedicated port, for plain etcd clients.")

@@ -36,7 +36,7 @@ public abstract class BackupCommand implements Callable<Integer> {
     @Option(
             names = "--credentials",
             paramLabel = "FILE",
-            description = "Sets AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (default: the environment).")
+            description = "A file that sets AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY (default: the environment).")
     private @Nullable Path credentials;
 
     @Option(names = "--cacert", paramLabel = "FILE", description = "PEM file with the trusted CA certificates.")
@@ -92,7 +92,7 @@ public abstract class BackupCommand implements Callable<Integer> {
 
     @Command(
             name = "list",
-            description = "Lists the backups that have passed their test, oldest first.",
+            description = "Lists the backups that have passed their test restore, oldest first.",
             footer = {"", "Examples:", "  meridian backup list /var/backups/meridian"})
     static final class ListBackups extends BackupCommand {
         ListBackups(Screen screen, Disk disk) {

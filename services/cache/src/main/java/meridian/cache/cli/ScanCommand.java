@@ -134,7 +134,7 @@ abstract class ScanCommand extends CacheCommand {
 
     @Command(
             name = "top",
-            description = "Shows the keys that take most memory.",
+            description = "Shows the keys that use the most memory.",
             footer = {"", "Examples:", "  meridian cache top --count 20"})
     static final class Top extends Most {
         Top(CacheOptions options, Screen screen) {

@@ -31,7 +31,7 @@ import picocli.CommandLine.Spec;
             "gets its fencing token in MERIDIAN_FENCE and its key in MERIDIAN_PERMIT_KEY. When the permits are",
             "lost, the command is killed, and the exit code is 75.",
             "",
-            "Without a command it shows how many permits there are and how many are free: less than 0 when more are held",
+            "Without a command it shows how many permits there are and how many are free: negative if more are held",
             "than there are now.",
             "",
             "Examples:",

@@ -12,7 +12,7 @@ final class TimeToLive {
             names = "--ttl",
             paramLabel = "SECONDS",
             description =
-                    "Session TTL: without a renewal for this long, the cluster hands over to the next waiter (default: ${DEFAULT-VALUE}).",
+                    "Session TTL: without a renewal for this long, the session expires and the next waiter takes over (default: ${DEFAULT-VALUE}).",
             defaultValue = "10")
     private int seconds;
 

@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
         description = "Shows live traffic of a local gateway, by route and by endpoint.",
         footer = {
             "",
-            "All metrics cover the time since the last poll. The gateway needs an admin listener, such as",
+            "All metrics cover the last polling interval. The gateway needs an admin listener, such as",
             "admin: \"127.0.0.1:9901\" in its configuration.",
             "",
             "Examples:",
@@ -50,7 +50,7 @@ final class EdgeTopCommand implements Callable<Integer> {
     @Option(
             names = {"--count", "--looks"},
             paramLabel = "N",
-            description = "Exit after this many tables (default: never).")
+            description = "Exit after this many polls (default: never).")
     private long polls = Long.MAX_VALUE;
 
     @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")

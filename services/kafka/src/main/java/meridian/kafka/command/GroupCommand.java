@@ -31,7 +31,7 @@ abstract class GroupCommand extends AdminCommand {
 
     @Command(
             name = "list",
-            description = "Lists the groups that you may see.",
+            description = "Lists the consumer groups that you have access to.",
             footer = {"", "Examples:", "  meridian kafka group list"})
     static final class ListGroups extends GroupCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")

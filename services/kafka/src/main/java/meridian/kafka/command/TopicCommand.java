@@ -75,7 +75,10 @@ abstract class TopicCommand extends AdminCommand {
         @Option(names = "--no-fsync", description = "Acknowledge messages before they are on disk.")
         private boolean unsafe;
 
-        @Option(names = "--home", paramLabel = "REGION", description = "The region of its leaders (default: any).")
+        @Option(
+                names = "--home",
+                paramLabel = "REGION",
+                description = "The region of its partition leaders (default: any).")
         private String home = "";
 
         @Option(names = "--set", paramLabel = "KEY=VALUE", description = "A topic setting, by its Kafka name.")
@@ -107,7 +110,7 @@ abstract class TopicCommand extends AdminCommand {
 
     @Command(
             name = "list",
-            description = "Lists the topics that you may see.",
+            description = "Lists the topics that you have access to.",
             footer = {"", "Examples:", "  meridian kafka topic list"})
     static final class ListTopics extends TopicCommand {
         @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")

@@ -40,7 +40,7 @@ public final class RegionsCommand implements Callable<Integer> {
 
     @Option(
             names = "--one-region",
-            description = "Measures the throughput of a Paxos space next to a Raft space, without distances.")
+            description = "Measures the throughput of a Paxos space next to a Raft space, without simulated latency.")
     private boolean oneRegion;
 
     @Spec

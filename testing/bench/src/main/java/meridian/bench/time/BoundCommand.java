@@ -37,7 +37,7 @@ public final class BoundCommand implements Callable<Integer> {
     @Option(
             names = "--settle-seconds",
             defaultValue = "60",
-            description = "how long both follow before that (default: ${DEFAULT-VALUE})")
+            description = "how long both synchronise before the measurement (default: ${DEFAULT-VALUE})")
     private int settleSeconds;
 
     @Spec
