@@ -2,16 +2,22 @@ package meridian.main;
 
 import static meridian.testcluster.Await.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.net.DatagramSocket;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import meridian.server.Refusal;
 import meridian.terminal.ClusterCommands;
 import meridian.testcluster.TestCluster;
 import meridian.testkit.FreePorts;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 /** A component that does not work shows in the exit codes of {@code up}, {@code status} and {@code doctor}, and in the metrics. */
 @Tag("node")
@@ -39,6 +45,50 @@ class FailureReportTest {
             await(0, () -> commands.exitCode("up"));
             assertThat(commands.done("status")).containsPattern("files +idle +n1");
         }
+    }
+
+    @Test
+    void a_taken_ntp_port_prevents_the_start() throws IOException {
+        try (DatagramSocket taken = new DatagramSocket(0, InetAddress.getLoopbackAddress())) {
+            String address = "127.0.0.1:" + taken.getLocalPort();
+            assertThatThrownBy(() -> start("time: {servers: '127.0.0.1:1', listen: '" + address + "'}")
+                            .close())
+                    .cause()
+                    .isInstanceOf(Refusal.class)
+                    .hasMessageContaining(address)
+                    .hasMessageContaining("in use");
+        }
+    }
+
+    @Test
+    void a_taken_port_in_the_gateway_file_prevents_the_start(@TempDir Path folder) throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Path file = Files.writeString(folder.resolve("edge.yaml"), gatewayOn(taken.getLocalPort()));
+            assertThatThrownBy(() -> start("edge: {config: '" + file + "'}").close())
+                    .cause()
+                    .isInstanceOf(Refusal.class)
+                    .hasMessageContaining("cannot listen on 127.0.0.1:" + taken.getLocalPort());
+        }
+    }
+
+    @Test
+    void a_taken_port_in_the_stored_gateway_configuration_is_reported() throws IOException {
+        try (ServerSocket taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                TestCluster cluster = start("edge: {key: gateway}")) {
+            ClusterCommands commands = new ClusterCommands(cluster);
+            commands.done("kv put gateway " + gatewayOn(taken.getLocalPort()));
+            commands.until("status", "edge +failed +n1");
+            assertThat(commands.fails("up")).contains("n1: edge (failed)");
+
+            commands.done("kv put gateway " + gatewayOn(0));
+            commands.until("status", "edge +ready +n1");
+        }
+    }
+
+    /** Without spaces, so that it is one argument of a command. */
+    private static String gatewayOn(int port) {
+        return """
+                {"listeners":{"web":{"address":"127.0.0.1:%d"}},"routes":[{"answer":{"text":"ok"}}]}""".formatted(port);
     }
 
     @Test
