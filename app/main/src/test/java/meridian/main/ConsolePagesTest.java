@@ -110,6 +110,7 @@ class ConsolePagesTest {
         showsMarkupAsItIs();
         purgesTheCache();
         everyPageOpens();
+        accessPageGrantsTheRootRole();
         uploadsAFile();
         assertThat(browser.complaints()).isEmpty();
 
@@ -204,6 +205,11 @@ class ConsolePagesTest {
         browser.awaitText("Share for an hour");
         command("files", "cp", "s3://box/a.txt", home.toString());
         assertThat(Files.readString(home.resolve("a.txt"))).isEqualTo("grüße".repeat(20_000));
+    }
+
+    private void accessPageGrantsTheRootRole() throws InterruptedException {
+        open("access");
+        browser.await("/user add root.*user grant root root.*access on/s.test(document.body.innerText)");
     }
 
     private void everyPageOpens() throws InterruptedException {
