@@ -27,9 +27,10 @@ public final class ForwardedHeaders {
     private static final AsciiString PROTO = AsciiString.cached("x-forwarded-proto");
     private static final AsciiString HOST = AsciiString.cached("x-forwarded-host");
     private static final AsciiString FORWARDED = AsciiString.cached("forwarded");
+    private static final AsciiString REAL_IP = AsciiString.cached("x-real-ip");
     private static final AsciiString REQUEST_ID = AsciiString.cached("x-request-id");
     private static final AsciiString TRACE = AsciiString.cached("traceparent");
-    private static final OwnHeaders OWN = new OwnHeaders(List.of(FOR, PROTO, HOST, FORWARDED, REQUEST_ID));
+    private static final OwnHeaders OWN = new OwnHeaders(List.of(FOR, PROTO, HOST, FORWARDED, REAL_IP, REQUEST_ID));
     private static final Pattern COMMA = Pattern.compile("\\s*,\\s*");
     private static final HexFormat HEX = HexFormat.of();
 

@@ -71,6 +71,8 @@ class IsolationTest extends WithCachingGateway {
             /a                   | X_Forwarded_Host: evil
             /a                   | X-Forwarded-Proto: https
             /a                   | Forwarded: host=evil
+            /a                   | X-Real-IP: 6.6.6.6
+            /a                   | X_Real_IP: 6.6.6.6
             /a                   | Range: bytes=0-0
             /a                   | Range: bytes=cow
             /a                   | Accept-Encoding: br

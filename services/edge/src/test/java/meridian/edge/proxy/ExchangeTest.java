@@ -82,9 +82,10 @@ class ExchangeTest {
                         provenance: {trusted: [127.0.0.0/8]}
                         """.formatted(origin.address()));
                 Conversation client = Conversation.with(gateway.address("web").getPort())) {
-            client.send("GET / HTTP/1.1\nHost: a\nX-Forwarded-For: 1.1.1.1\nX_Forwarded_For: 6.6.6.6\n\n");
+            client.send(
+                    "GET / HTTP/1.1\nHost: a\nX-Forwarded-For: 1.1.1.1\nX_Forwarded_For: 6.6.6.6\nX-Real-IP: 1.1.1.1\n\n");
             assertThat(client.hearMessage().toLowerCase(Locale.ROOT))
-                    .contains("x-forwarded-for: 1.1.1.1, 127.0.0.1")
+                    .contains("x-forwarded-for: 1.1.1.1, 127.0.0.1", "x-real-ip: 1.1.1.1")
                     .doesNotContain("6.6.6.6");
         }
     }
