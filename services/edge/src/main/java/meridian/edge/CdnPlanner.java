@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import meridian.access.AuditTrail;
 import meridian.component.Formats;
 import meridian.component.ObjectSource;
 import meridian.edge.acme.AcmeCertificate;
@@ -141,7 +142,8 @@ final class CdnPlanner implements AutoCloseable {
     List<BuiltInHandler> builtIns(GatewayConfig config) {
         List<BuiltInHandler> handlers = new ArrayList<>();
         if (config.cache().acceptsPurges()) {
-            handlers.add(new PurgeHandler(config.cache(), context.users(), purger));
+            AuditTrail audit = context.node().map(it -> it.context().audit()).orElse(AuditTrail.NONE);
+            handlers.add(new PurgeHandler(config.cache(), context.users(), purger, audit));
         }
         acme.ifPresent(handlers::add);
         return List.copyOf(handlers);

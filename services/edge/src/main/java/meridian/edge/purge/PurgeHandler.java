@@ -11,6 +11,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import meridian.access.AuditEntry;
+import meridian.access.AuditTrail;
 import meridian.base.Bytes;
 import meridian.cluster.Rpc;
 import meridian.edge.cache.CacheConfig;
@@ -25,9 +27,11 @@ import meridian.server.Refusal;
 import org.jspecify.annotations.Nullable;
 
 /** Handles requests with the method PURGE, which need a bearer token. */
-public record PurgeHandler(CacheConfig config, Optional<ClusterUsers> users, Purger purger) implements BuiltInHandler {
+public record PurgeHandler(CacheConfig config, Optional<ClusterUsers> users, Purger purger, AuditTrail audit)
+        implements BuiltInHandler {
     private static final HttpMethod PURGE = HttpMethod.valueOf("PURGE");
     private static final String BEARER = "Bearer ";
+    private static final String DENIED = "PURGE needs a bearer token that may purge.";
     private static final String SOFT = "soft-purge";
     private static final Rpc.Codec<PurgeResult> JSON = Rpc.Codec.json(PurgeResult.class);
 
@@ -45,11 +49,13 @@ public record PurgeHandler(CacheConfig config, Optional<ClusterUsers> users, Pur
             return null;
         }
         String authorization = request.headers().get(HttpHeaderNames.AUTHORIZATION, "");
-        if (!authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
-                || !isAllowed(authorization.substring(BEARER.length()).strip())) {
+        Optional<String> token = authorization.regionMatches(true, 0, BEARER, 0, BEARER.length())
+                ? Optional.of(authorization.substring(BEARER.length()).strip())
+                : Optional.empty();
+        if (token.filter(this::isAllowed).isEmpty()) {
+            auditDenied(request, token);
             return CompletableFuture.completedFuture(
-                    Reply.of(HttpResponseStatus.UNAUTHORIZED, "PURGE needs a bearer token that may purge.")
-                            .with(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer"));
+                    Reply.of(HttpResponseStatus.UNAUTHORIZED, DENIED).with(HttpHeaderNames.WWW_AUTHENTICATE, "Bearer"));
         }
         try {
             Purge purge = parse(request);
@@ -58,6 +64,19 @@ public record PurgeHandler(CacheConfig config, Optional<ClusterUsers> users, Pur
             return CompletableFuture.completedFuture(
                     Reply.of(HttpResponseStatus.BAD_REQUEST, String.valueOf(e.getMessage())));
         }
+    }
+
+    /** Without the query, which may contain a secret. */
+    private void auditDenied(Request request, Optional<String> token) {
+        audit.record(new AuditEntry(
+                users.flatMap(all -> token.flatMap(all::of))
+                        .map(ClusterUsers.User::name)
+                        .orElse(""),
+                request.client().address().getAddress().getHostAddress(),
+                "Edge/PURGE",
+                request.target().host() + request.target().path(),
+                AuditEntry.Outcome.REFUSED,
+                DENIED));
     }
 
     private boolean isAllowed(String token) {

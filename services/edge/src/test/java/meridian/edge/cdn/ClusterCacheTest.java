@@ -203,6 +203,13 @@ class ClusterCacheTest {
                     + commands.done("token create --user guest").strip();
             await(200, () -> gateway.send("PURGE", "/a", "", anna).status());
             assertThat(gateway.send("PURGE", "/a", "", guest).status()).isEqualTo(401);
+            assertThat(gateway.send("PURGE", "/anonymous", "").status()).isEqualTo(401);
+            commands.until("audit --refused", "Edge/PURGE +refused +site/anonymous");
+            // The node may not know the new token yet.
+            await(
+                    true,
+                    () -> gateway.send("PURGE", "/a", "", guest).status() == 401
+                            && commands.done("audit --refused --user guest").contains("Edge/PURGE"));
             RawClient console = new RawClient(nodes.cluster.port(AP, "metrics"));
             assertThat(console.get("/api/edge/cache", "Host: localhost", anna).status())
                     .isEqualTo(403);
