@@ -47,6 +47,8 @@ export interface Node {
   data?: string;
   console?: string;
   components?: Record<string, ComponentOfNode>;
+  /** Its failure detector's verdict on each other member. */
+  sees?: Record<string, { liveness: "alive" | "suspect" | "dead" | "stopped"; oneWay: boolean }>;
   writesPerSecond?: number;
   readsPerSecond?: number;
 }

@@ -21,6 +21,9 @@ function depth(millis: number): number {
 
 function Cell({ whole, from, to }: { whole: Cluster; from: Place; to: Place }) {
   if (from === to && from.nodes.length === 1) return <td class="dim">·</td>;
+  const verdicts = from.nodes.flatMap((one) => to.nodes.flatMap((other) => one.sees?.[other.id] ?? []));
+  const lost = verdicts.some((each) => each.liveness === "alive") ? undefined : verdicts[0];
+  if (lost) return <td class="gone">{lost.oneWay ? `${lost.liveness}, receives only` : lost.liveness}</td>;
   const time = roundTrip(whole.roundTrips, from.nodes, to.nodes);
   if (time === undefined) return <td class="gone">none</td>;
   return <td class={`d${depth(time)}`}>{time < 10 ? time.toFixed(1) : Math.round(time)}</td>;
@@ -81,7 +84,7 @@ export function RoundTrips({ whole, regions }: { whole: Cluster; regions: readon
         </table>
       </div>
       <p class="note">
-        Rows are senders, columns are receivers. {regions.length > 1 && "A region shows the median of its nodes."}
+        Each row shows how its node sees the others. {regions.length > 1 && "A region shows the median of its nodes."}
       </p>
     </Section>
   );

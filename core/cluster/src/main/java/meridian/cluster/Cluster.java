@@ -32,7 +32,13 @@ public final class Cluster implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(Cluster.class);
     private static final Service PING = Service.named("cluster-ping", Service.Lane.URGENT);
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+    private static final Rpc.Spec<Boolean, FailureDetector.View> VIEW =
+            Rpc.Spec.of("cluster-view", Boolean.class, FailureDetector.View.class);
+    private static final Duration POLL_INTERVAL = FailureDetector.POLL_INTERVAL;
+
+    /** While no member is suspect, the other members' views are only needed for their round trips. */
+    private static final Duration VIEW_INTERVAL = Duration.ofSeconds(5);
+
     private static final String SITES = "sites/";
     private static final String DRAINING = "draining/";
 
@@ -44,14 +50,15 @@ public final class Cluster implements AutoCloseable {
     private final GroupControl group;
     private final SystemState state;
     private final Environment ports;
-    private final Duration deadAfter;
-    private final Map<NodeId, Long> suspectSince = new ConcurrentHashMap<>();
+    private final FailureDetector detector;
+    private final Rpc<Boolean, FailureDetector.View> view;
     private final List<ChangeListener> listeners = new CopyOnWriteArrayList<>();
     private final Set<String> rpcNames = ConcurrentHashMap.newKeySet();
     private final Runnable unwatch;
 
     private volatile Map<String, String> rows = Map.of();
     private Map<NodeId, ClusterMember> polled = Map.of();
+    private long viewsRequested;
 
     /** Called by one thread, and must not block. Round trips do not count as changes. */
     @FunctionalInterface
@@ -67,7 +74,8 @@ public final class Cluster implements AutoCloseable {
         this.group = group;
         this.state = new SystemState(group, STATE, List.of());
         this.ports = ports;
-        this.deadAfter = deadAfter;
+        this.detector = new FailureDetector(self.node(), deadAfter, ports.ticker());
+        this.view = rpc(VIEW, _ -> detector.view(links.links()));
         links.serve(PING, (_, _) -> CompletableFuture.completedFuture(new byte[0]));
         rows = state.texts("");
         Job poll = jobs.every("poll", POLL_INTERVAL, this::poll);
@@ -112,21 +120,27 @@ public final class Cluster implements AutoCloseable {
                 all.stream().filter(each -> each.peer().equals(node)).findFirst();
         return new ClusterMember(
                 site(node),
-                liveness(node, link),
+                detector.liveness(node, all),
                 draining,
                 link.filter(LinkStatus::connected).flatMap(LinkStatus::roundTrip));
     }
 
-    private Liveness liveness(NodeId node, Optional<LinkStatus> link) {
-        if (link.filter(LinkStatus::connected).isPresent()) {
-            suspectSince.remove(node);
-            return Liveness.ALIVE;
+    /** Whether a majority of the members has lost this one for {@code cluster.dead-after}, be it stopped or unreachable. */
+    public boolean isDead(NodeId node) {
+        return detector.isDead(node);
+    }
+
+    /** Between any two members, as one of them last reported it. */
+    public Optional<Duration> roundTrip(NodeId one, NodeId other) {
+        if (one.equals(other)) {
+            return Optional.of(Duration.ZERO);
         }
-        long since = suspectSince.computeIfAbsent(node, _ -> ports.ticker().nanos());
-        if (link.filter(LinkStatus::connectionRefused).isPresent()) {
-            return Liveness.STOPPED;
-        }
-        return ports.ticker().since(since).compareTo(deadAfter) < 0 ? Liveness.SUSPECT : Liveness.DEAD;
+        return links.links().stream()
+                .filter(link -> Set.of(one, other).equals(Set.of(self.node(), link.peer())))
+                .findFirst()
+                .flatMap(LinkStatus::roundTrip)
+                .or(() -> detector.roundTrip(one, other))
+                .or(() -> detector.roundTrip(other, one));
     }
 
     private Site site(NodeId node) {
@@ -149,7 +163,10 @@ public final class Cluster implements AutoCloseable {
                     "Two components serve the RPC " + spec.service().name());
         }
         return new Rpc<>(
-                spec, handler, links, () -> nodes(member -> member.isAlive() || member.liveness() == Liveness.SUSPECT));
+                spec,
+                handler,
+                links,
+                () -> nodes(member -> member.liveness() != Liveness.STOPPED && !detector.isOverdue(member.node())));
     }
 
     /** Marks a member as draining for 30 seconds. */
@@ -162,12 +179,17 @@ public final class Cluster implements AutoCloseable {
     }
 
     private void poll() {
+        detector.poll(nodes().collect(Collectors.toSet()), links.links());
         Map<NodeId, ClusterMember> before = polled;
         polled = members().stream()
                 .collect(Collectors.toMap(
                         ClusterMember::node,
                         each -> new ClusterMember(each.site(), each.liveness(), each.draining(), Optional.empty())));
-        suspectSince.keySet().retainAll(polled.keySet());
+        if (!polled.equals(before)
+                || !polled.values().stream().allMatch(ClusterMember::isAlive)
+                || ports.ticker().since(viewsRequested).compareTo(VIEW_INTERVAL) > 0) {
+            requestViews();
+        }
         // The transport connects only when there is something to send.
         polled.values().stream()
                 .filter(member -> !member.isAlive())
@@ -182,6 +204,15 @@ public final class Cluster implements AutoCloseable {
                         listeners.forEach(listener -> listener.changed(old, now));
                     }
                 });
+    }
+
+    private void requestViews() {
+        long now = ports.ticker().nanos();
+        viewsRequested = now;
+        polled.values().stream()
+                .filter(member -> member.isAlive() && !member.node().equals(self.node()))
+                .forEach(member -> view.call(member.node(), true, VIEW_INTERVAL)
+                        .thenAccept(seen -> detector.receive(member.node(), seen, now)));
     }
 
     /** Announces this node's site, and clears the drains of removed members, whose names may be reused. */

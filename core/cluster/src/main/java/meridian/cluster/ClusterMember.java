@@ -13,9 +13,9 @@ public record ClusterMember(Site site, Liveness liveness, boolean draining, Opti
     /** Raft has a failure detector of its own. */
     public enum Liveness {
         ALIVE,
-        /** Disconnected, or silent for {@code net.silence-max}. */
+        /** Disconnected, or its heartbeats are late. This node's opinion only: it may steer requests, but not move data. */
         SUSPECT,
-        /** Suspect for {@code cluster.dead-after}. It may still serve clients. */
+        /** A majority of the members has suspected it for {@code cluster.dead-after}. It may still serve clients. */
         DEAD,
         /** Its machine refuses connections, so its process is known not to run. */
         STOPPED

@@ -70,7 +70,10 @@ final class Connection extends SimpleChannelInboundHandler<Message> {
             case REQUEST -> link.requested(this, message);
             case REPLY -> link.replied(message.id(), message.payload());
             case FAILURE -> link.failed(message.id(), Failure.decode(message.payload()));
-            case PING -> link.respond(this, message.pong());
+            case PING -> {
+                link.heartbeats().heartbeat();
+                link.respond(this, message.pong());
+            }
             case PONG -> link.traffic().measured(link.ticker().nanos() - message.id());
             case HELLO, REFUSAL, CHALLENGE, PROOF -> throw new ProtocolViolation("a second handshake");
         }
@@ -80,6 +83,9 @@ final class Connection extends SimpleChannelInboundHandler<Message> {
     public void channelReadComplete(ChannelHandlerContext context) {
         long total = decoder.bytesReceived();
         link.traffic().received(total - bytesCounted);
+        if (total > bytesCounted) {
+            link.heartbeats().received();
+        }
         bytesCounted = total;
     }
 

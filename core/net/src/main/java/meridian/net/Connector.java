@@ -166,9 +166,10 @@ final class Connector {
         FrameDecoder decoder = channel.pipeline().get(FrameDecoder.class);
         decoder.handshakeOver();
         Connection established = new Connection(link, channel, decoder, peer);
+        link.connected();
         connection = established;
         channel.pipeline().replace(handshake, Connection.class.getSimpleName(), established);
-        link.traffic().connected();
+
         LOG.info("Connected to {}", link.peer());
         link.wake();
     }

@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import meridian.base.Address;
+import meridian.base.HeartbeatHistory;
 import meridian.base.NodeId;
 import meridian.base.Ticker;
 import meridian.net.Message.Kind;
@@ -34,6 +35,9 @@ final class Link {
     /** How late a timeout may be noticed. */
     private static final long SWEEP_PRECISION_NANOS = Duration.ofMillis(10).toNanos();
 
+    /** Longer than a connection attempt with its backoff. */
+    private static final Duration BEACON_TTL = Duration.ofSeconds(10);
+
     private final NodeId peer;
     private final EventLoop loop;
     private final LinkContext context;
@@ -46,6 +50,8 @@ final class Link {
     private final LinkTraffic traffic = new LinkTraffic();
     private final AtomicLong lastCall = new AtomicLong();
 
+    private final HeartbeatHistory heartbeats;
+    private volatile @Nullable Long beaconNanos;
     private @Nullable Future<?> sweep;
     private long sweepAtNanos;
     private @Nullable String retirement;
@@ -54,6 +60,7 @@ final class Link {
         this.peer = peer;
         this.loop = context.wire().nextLoop();
         this.context = context;
+        this.heartbeats = new HeartbeatHistory(context.limits().pingInterval(), context.ticker());
         this.budget = new LinkBudget(context.limits());
         this.responder = new Responder(peer, context.services(), context.limits());
         this.connector = new Connector(this, context);
@@ -84,6 +91,21 @@ final class Link {
         return traffic;
     }
 
+    HeartbeatHistory heartbeats() {
+        return heartbeats;
+    }
+
+    void connected() {
+        traffic.connected();
+        heartbeats.connected();
+        beaconNanos = null;
+    }
+
+    /** Any thread. */
+    void beaconReceived() {
+        beaconNanos = connector.isConnected() ? null : ticker().nanos();
+    }
+
     /** Any thread. */
     CompletableFuture<byte[]> call(Service service, byte[] request, Duration timeout) {
         Call call = new Call(lastCall.incrementAndGet(), peer, service, ticker().nanos() + timeout.toNanos());
@@ -112,11 +134,14 @@ final class Link {
 
     /** Any thread. */
     LinkStatus status(Address address) {
+        Long beacon = beaconNanos;
         return new LinkStatus(
                 peer,
                 address,
                 connector.isConnected(),
                 connector.isConnectionRefused(),
+                beacon != null && ticker().since(beacon).compareTo(BEACON_TTL) < 0,
+                heartbeats.phi(),
                 context.shapeTowards(peer),
                 traffic.roundTrip(),
                 traffic.bytesSent(),

@@ -23,6 +23,7 @@ record LinkContext(
         Services services,
         WarningLimiter complaints,
         SocketSetup wire,
+        Beacons beacons,
         ConcurrentMap<NodeId, LinkShape> shapes,
         AtomicLong dials,
         List<Runnable> disconnectListeners) {

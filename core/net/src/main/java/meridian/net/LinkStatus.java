@@ -9,6 +9,8 @@ import meridian.base.NodeId;
  * The status of the link to one peer.
  *
  * @param connectionRefused whether the last connection attempt was refused: its process has exited
+ * @param receivesOnly whether the peer's packets arrive although no connection can be established
+ * @param phi see {@link meridian.base.HeartbeatHistory#phi}
  * @param shape the simulated delay or cut
  */
 public record LinkStatus(
@@ -16,6 +18,8 @@ public record LinkStatus(
         Address address,
         boolean connected,
         boolean connectionRefused,
+        boolean receivesOnly,
+        double phi,
         LinkShape shape,
         Optional<Duration> roundTrip,
         long bytesSent,

@@ -47,6 +47,7 @@ public final class NettyTransport implements Transport {
                 new Services(),
                 new WarningLimiter(ticker),
                 wire,
+                new Beacons(config.self()),
                 new ConcurrentHashMap<>(),
                 new AtomicLong(),
                 new CopyOnWriteArrayList<>());
@@ -75,6 +76,7 @@ public final class NettyTransport implements Transport {
         SocketSetup wire = wire(sockets, config);
         try {
             NettyTransport transport = new NettyTransport(config, ticker, randomness, wire);
+            transport.context.beacons().listen(sockets, transport.listener.localAddress(), transport.peers::beaconFrom);
             LOG.info(
                     "Node {} of cluster '{}' is listening for peers on {}{}",
                     config.self(),

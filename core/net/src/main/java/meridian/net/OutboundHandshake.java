@@ -134,6 +134,9 @@ final class OutboundHandshake extends SimpleChannelInboundHandler<Message> {
             fail("the name " + target.host() + " is not known");
             return;
         }
+        if (!context.shapeTowards(link.peer()).cut()) {
+            context.beacons().send(found);
+        }
         ChannelFuture connecting = context.wire().dial(link.loop(), found, this);
         channel = connecting.channel();
         connecting.addListener(done -> {

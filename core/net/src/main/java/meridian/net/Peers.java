@@ -50,6 +50,10 @@ final class Peers {
         return Optional.of(links.computeIfAbsent(peer, id -> new Link(id, context)));
     }
 
+    void beaconFrom(String name) {
+        links.values().stream().filter(link -> link.peer().name().equals(name)).forEach(Link::beaconReceived);
+    }
+
     Collection<Link> all() {
         return links.values();
     }

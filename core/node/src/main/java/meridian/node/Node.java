@@ -195,7 +195,14 @@ public final class Node implements AutoCloseable {
         Supplier<Optional<CertificateLife>> certificate = () -> CertificateLife.shortest(
                 config, ports.disk(), context.ports().clock().unixMillis());
         StatusPage status = new StatusPage(
-                config, uptime, store::status, transport::links, certificate, this::statuses, ports.disk());
+                config,
+                uptime,
+                store::status,
+                transport::links,
+                cluster::members,
+                certificate,
+                this::statuses,
+                ports.disk());
         context.offer(NodeReport.class, status);
         startComponents(false);
         file.ifPresent(path -> add("config", new ConfigReload(config, path, store.control(), running, ports.disk())));

@@ -3,15 +3,19 @@ package meridian.node;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import meridian.base.Disk;
 import meridian.base.NodeId;
 import meridian.base.Version;
+import meridian.cluster.ClusterMember;
 import meridian.component.Component;
 import meridian.component.ComponentStatus;
 import meridian.component.NodeReport;
@@ -28,6 +32,7 @@ record StatusPage(
         Supplier<Duration> uptime,
         Supplier<Store.StoreStatus> store,
         Supplier<List<LinkStatus>> links,
+        Supplier<List<ClusterMember>> liveness,
         Supplier<Optional<CertificateLife>> certificate,
         Supplier<Map<String, ComponentStatus>> statuses,
         Disk disk)
@@ -103,9 +108,25 @@ record StatusPage(
         group.members().forEach(member -> members.add(describe(member)));
         ArrayNode peers = page.putArray("links");
         links.get().forEach(link -> peers.add(describe(link)));
+        page.set("sees", sees());
         ObjectNode described = page.putObject("components");
         statuses.get().forEach((name, status) -> described.set(name, status.toJson()));
         return page;
+    }
+
+    /** The failure detector's verdict on each other member. */
+    private ObjectNode sees() {
+        Set<NodeId> oneWay = links.get().stream()
+                .filter(LinkStatus::receivesOnly)
+                .map(LinkStatus::peer)
+                .collect(Collectors.toSet());
+        ObjectNode json = JSON.createObjectNode();
+        liveness.get().stream()
+                .filter(member -> !member.node().equals(config.node().id()))
+                .forEach(member -> json.putObject(member.node().name())
+                        .put("liveness", member.liveness().name().toLowerCase(Locale.ROOT))
+                        .put("oneWay", oneWay.contains(member.node())));
+        return json;
     }
 
     private static ObjectNode describe(Member member) {

@@ -190,7 +190,18 @@ final class Switchboard {
             return lines.values().stream()
                     .filter(line -> line != this)
                     .map(line -> new LinkStatus(
-                            line.node, address(), line.open, !line.open, LinkShape.NONE, Optional.empty(), 0, 0, 0, 0))
+                            line.node,
+                            address(),
+                            line.open,
+                            !line.open,
+                            false,
+                            0,
+                            LinkShape.NONE,
+                            Optional.empty(),
+                            0,
+                            0,
+                            0,
+                            0))
                     .toList();
         }
 

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 import meridian.base.Disk;
 import meridian.base.Machine;
@@ -82,6 +83,7 @@ public final class StatusCommand implements Callable<Integer> {
             case json -> screen.json(json(seen));
             case text -> {
                 screen.table(rows(seen));
+                showLiveness(seen);
                 List<List<String>> components = components(seen);
                 if (components.size() > 1) {
                     screen.print("");
@@ -137,6 +139,33 @@ public final class StatusCommand implements Callable<Integer> {
                 .valueStream()
                 .map(Seen::new)
                 .toList();
+    }
+
+    /** Who sees whom, unless all see all. */
+    private void showLiveness(List<Seen> seen) {
+        if (seen.stream()
+                .flatMap(node -> node.status.path("sees").findValuesAsText("liveness").stream())
+                .allMatch("alive"::equals)) {
+            return;
+        }
+        List<String> peers = seen.stream()
+                .flatMap(node -> node.status.path("sees").propertyStream())
+                .map(Map.Entry::getKey)
+                .distinct()
+                .sorted()
+                .toList();
+        List<List<String>> rows = new ArrayList<>();
+        rows.add(Stream.concat(Stream.of("OBSERVER"), peers.stream()).toList());
+        seen.forEach(node -> rows.add(
+                Stream.concat(Stream.of(node.text("id")), peers.stream().map(node::sees))
+                        .toList()));
+        screen.print("");
+        screen.table(rows);
+        seen.forEach(node -> peers.stream()
+                .filter(peer ->
+                        node.status.path("sees").path(peer).path("oneWay").asBoolean())
+                .forEach(peer -> screen.print("One-way loss: %s receives packets from %s, but cannot connect to it."
+                        .formatted(node.text("id"), peer))));
     }
 
     /** Component status rows with a header; identical statuses of several nodes share a row. */
@@ -257,6 +286,10 @@ public final class StatusCommand implements Callable<Integer> {
 
         boolean isInSync() {
             return isWell() && outOfSync(status).isEmpty();
+        }
+
+        String sees(String peer) {
+            return status.path("sees").path(peer).path("liveness").asText("-");
         }
 
         List<String> row() {

@@ -14,6 +14,7 @@ import meridian.console.Json;
 public final class ClusterPage {
     /** Status fields copied unchanged for a node's page. */
     private static final List<String> TAKEN = List.of(
+            "sees",
             "region",
             "zone",
             "role",
@@ -81,7 +82,7 @@ public final class ClusterPage {
                 .filter(node.facts()::has)
                 .forEach(name -> json.set(name, node.facts().get(name)));
         if (!node.isUp()) {
-            json.put("role", "").remove("components");
+            json.put("role", "").remove(List.of("components", "sees"));
         }
         JsonNode daysLeft = node.facts().at("/certificate/daysLeft");
         if (daysLeft.isNumber()) {
