@@ -47,6 +47,7 @@
     <module>services/cache</module>
     <module>services/files</module>
     <module>services/kafka</module>
+    <module>services/registry</module>
     <module>examples/greeting</module>
     <module>app/main</module>
     <module>testing/chaos</module>
@@ -76,6 +77,11 @@
     <micrometer.version>1.17.2</micrometer.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <caffeine.version>3.2.0</caffeine.version>
+    <gson.version>2.14.0</gson.version>
+    <dnsjava.version>3.7.1</dnsjava.version>
+    <maxmind-db.version>4.2.0</maxmind-db.version>
+    <re2j.version>1.8</re2j.version>
+    <pcollections.version>4.0.2</pcollections.version>
     <zstd.version>1.5.7-17</zstd.version>
     <brotli.version>1.24.0</brotli.version>
     <acme4j.version>4.0.0</acme4j.version>
@@ -238,6 +244,11 @@
       </dependency>
       <dependency>
         <groupId>io.meridian</groupId>
+        <artifactId>meridian-registry</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
         <artifactId>meridian-spaces</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -369,6 +380,26 @@
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dnsjava</groupId>
+        <artifactId>dnsjava</artifactId>
+        <version>${dnsjava.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.maxmind.db</groupId>
+        <artifactId>maxmind-db</artifactId>
+        <version>${maxmind-db.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.google.re2j</groupId>
+        <artifactId>re2j</artifactId>
+        <version>${re2j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.pcollections</groupId>
+        <artifactId>pcollections</artifactId>
+        <version>${pcollections.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.luben</groupId>

@@ -27,6 +27,12 @@ refused() {
   grep "$1" "$SCRATCH/refused.txt"
 }
 
+# eventually COMMAND…: polls with the command until it succeeds, for about a minute.
+eventually() {
+  for _ in {1..240}; do "$@" && return || sleep 0.25; done
+  "$@"
+}
+
 b64() { printf %s "$1" | base64 -w0; }
 
 # post_v3 HOST:PORT PATH JSON [CURL OPTION…]: a request to etcd's JSON API.

@@ -43,6 +43,12 @@
         </exclusion>
       </exclusions>
     </dependency>
+    <!-- gRPC depends on it anyway. -->
+    <dependency>
+      <groupId>com.google.code.gson</groupId>
+      <artifactId>gson</artifactId>
+      <version>${gson.version}</version>
+    </dependency>
   </dependencies>
 
   <build>

@@ -61,6 +61,10 @@
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
+      <artifactId>meridian-registry</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
       <artifactId>meridian-backup</artifactId>
     </dependency>
     <dependency>

@@ -299,6 +299,23 @@ groups:
           summary: "The consumer group {{ $labels.group }} has a growing lag of {{ $value }} messages"
           description: "`./meridian kafka group describe {{ $labels.group }}` shows in which partitions. Add consumers, up to one for each partition, or make them faster."
 
+  - name: meridian-registry
+    rules:
+      - alert: MeridianRegistryNearlyFull
+        expr: meridian_registry_memory_used_ratio > 0.9
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The registry uses {{ $value | humanizePercentage }} of its memory on {{ $labels.instance }}"
+          description: "At the limit it refuses new instances and keys. Delete some, or raise `registry.memory`."
+      - alert: MeridianRegistryChecksSkipped
+        expr: rate(meridian_registry_probes_total{result="skipped"}[5m]) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} skips health checks"
+          description: "They keep their last status. Shorten their timeouts, or raise `registry.checks.concurrent-max`."
+
   - name: meridian-time
     rules:
       - alert: MeridianClockOutvoted

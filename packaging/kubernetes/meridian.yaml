@@ -50,3 +50,10 @@ files:
   tls:
     certificate: "/etc/meridian/certificates/${env:POD_NAME}.crt"
     key: "/etc/meridian/certificates/${env:POD_NAME}.key"
+registry:
+  listen: "0.0.0.0:8500"
+  dns-listen: "0.0.0.0:8600"
+  tls:
+    certificate: "/etc/meridian/certificates/${env:POD_NAME}.crt"
+    key: "/etc/meridian/certificates/${env:POD_NAME}.key"
+    authorities: /etc/meridian/certificates/clients-authority.crt

@@ -11,6 +11,9 @@ spec:
     - {name: kafka-logins, port: 9093, targetPort: kafka-logins}
     - {name: redis, port: 6379, targetPort: redis}
     - {name: s3, port: 9000, targetPort: s3}
+    - {name: consul, port: 8500, targetPort: consul}
+    - {name: dns-tcp, port: 8600, targetPort: dns-tcp}
+    - {name: dns, port: 8600, targetPort: dns, protocol: UDP}
 ---
 # For the nodes, which discover each other before they are ready, and for clients that want a particular one.
 apiVersion: v1

@@ -45,6 +45,9 @@ spec:
             - {name: kafka-logins, containerPort: 9093}
             - {name: redis, containerPort: 6379}
             - {name: s3, containerPort: 9000}
+            - {name: consul, containerPort: 8500}
+            - {name: dns-tcp, containerPort: 8600}
+            - {name: dns, containerPort: 8600, protocol: UDP}
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}

@@ -3,6 +3,7 @@ package meridian.client;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -25,7 +26,9 @@ import meridian.client.internal.ReadWriteAcquire;
 import meridian.client.internal.ReadWriteAcquire.Owner;
 import meridian.client.internal.ReadWriteAcquire.Side;
 import meridian.client.internal.ReentrantHold;
+import meridian.client.internal.RegistryHttp;
 import meridian.client.internal.WaitQueue;
+import meridian.client.registry.Services;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +68,9 @@ public final class Meridian implements AutoCloseable {
 
     private volatile @Nullable Session ownSession;
 
+    private final Supplier<RegistryHttp> registry;
+    private volatile @Nullable Services services;
+
     Meridian(MeridianBuilder builder) {
         settings = builder.settings();
         ThreadFactory threads = Thread.ofVirtual().name(builder.name() + "-", 0).factory();
@@ -77,6 +83,9 @@ public final class Meridian implements AutoCloseable {
         leases = new Leases(calls);
         keyValues = new KeyValues(calls);
         places = new DedicatedSessions(calls, this::anotherSession);
+        List<String> registryAddresses = builder.registryAddresses();
+        Channels.Tls tls = builder.tls();
+        registry = () -> new RegistryHttp(registryAddresses, tls, calls, executor);
         calls.start();
     }
 
@@ -97,6 +106,16 @@ public final class Meridian implements AutoCloseable {
     /** The store. */
     public KeyValues kv() {
         return keyValues;
+    }
+
+    /** The service registry; see {@link MeridianBuilder#registry}. */
+    public synchronized Services services() {
+        Services known = services;
+        if (known == null) {
+            known = new Services(registry.get(), settings, executor);
+            services = known;
+        }
+        return known;
     }
 
     /** Watches the keys from now on, including every change acknowledged after this returns. */
@@ -296,6 +315,7 @@ public final class Meridian implements AutoCloseable {
      */
     @Override
     public void close() {
+        Optional.ofNullable(services).ifPresent(Services::close);
         closeSessions();
         calls.close();
         endpoints.close();

@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Builder for a client. Every setting has a default, shown in brackets. */
 public final class MeridianBuilder {
+    private static final int REGISTRY_PORT = 8500;
+
     private final List<String> addresses;
+    private List<String> registryAddresses;
     private String space = "";
     private String name = "meridian-client";
     private Credentials credentials = new Credentials.None();
@@ -36,6 +39,10 @@ public final class MeridianBuilder {
 
     MeridianBuilder(List<String> addresses) {
         this.addresses = List.copyOf(addresses);
+        this.registryAddresses = addresses.stream()
+                .map(each -> each.replaceFirst(":\\d+$", ":" + REGISTRY_PORT))
+                .distinct()
+                .toList();
     }
 
     /**
@@ -169,6 +176,16 @@ public final class MeridianBuilder {
     public MeridianBuilder space(String spaceName) {
         space = spaceName;
         return this;
+    }
+
+    /** The addresses of the registry's HTTP API, comma-separated, the nearest first [the nodes' hosts with port 8500]. */
+    public MeridianBuilder registry(String list) {
+        registryAddresses = Channels.addresses(list);
+        return this;
+    }
+
+    List<String> registryAddresses() {
+        return registryAddresses;
     }
 
     String space() {

@@ -149,6 +149,19 @@ final class RemoteOptions implements Remote {
 
     @Override
     public <T> T with(int attempt, Function<ClusterConnection, T> work) {
+        return connect(attempt, channel -> work.apply(session(channel)));
+    }
+
+    @Override
+    public Optional<String> token() {
+        return user().map(name -> connect(
+                        0,
+                        channel -> new ClusterConnection(channel, Duration.ofSeconds(timeoutSeconds))
+                                .logIn(name, password(name))))
+                .orElseGet(passwords::token);
+    }
+
+    private <T> T connect(int attempt, Function<Channel, T> work) {
         complete();
         Address address = reachable(attempt);
         Optional<ClientTls> tls = tls();
@@ -157,7 +170,7 @@ final class RemoteOptions implements Remote {
                 () -> opened.updateAndGet(open -> open == null ? open(address, tls) : open);
         Channel channel = tls.isPresent() ? transport.get() : new SingleCalls(address, transport);
         try {
-            return work.apply(session(channel));
+            return work.apply(channel);
         } catch (StatusRuntimeException e) {
             throw new Failure(explain(e, address.toString()), e);
         } finally {

@@ -10,6 +10,7 @@ import meridian.edge.GatewayComponent;
 import meridian.etcd.EtcdComponent;
 import meridian.files.FilesComponent;
 import meridian.kafka.KafkaComponent;
+import meridian.registry.RegistryComponent;
 import meridian.spaces.SpacesComponent;
 import meridian.time.TimeComponent;
 
@@ -26,6 +27,7 @@ public final class Components {
             new KafkaComponent(),
             new CacheComponent(),
             new FilesComponent(),
+            new RegistryComponent(),
             new GatewayComponent(),
             new BackupComponent(),
             new ConsoleComponent());

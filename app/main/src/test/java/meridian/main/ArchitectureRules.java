@@ -56,6 +56,9 @@ final class ArchitectureRules {
             Map.entry(
                     "edge",
                     List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+            Map.entry(
+                    "registry",
+                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
             Map.entry("s3", List.of("base", "server", "access", "command")),
             Map.entry(
                     "backup",
@@ -148,6 +151,7 @@ final class ArchitectureRules {
                             "cache",
                             "spaces",
                             "files",
+                            "registry",
                             "backup",
                             "etcd",
                             "console")),

@@ -111,6 +111,7 @@ class ConsolePagesTest {
         purgesTheCache();
         everyPageOpens();
         accessPageGrantsTheRootRole();
+        showsAFailingCheck();
         uploadsAFile();
         assertThat(browser.complaints()).isEmpty();
 
@@ -120,6 +121,8 @@ class ConsolePagesTest {
         browser.awaitText("down since");
         browser.await("document.querySelector('.trace')");
         keep("overview");
+        open("regions");
+        browser.await("document.querySelector('table.mx')?.innerText.includes('stopped')");
     }
 
     private void writesAKey() throws InterruptedException {
@@ -190,6 +193,18 @@ class ConsolePagesTest {
         browser.press("Purge…");
         browser.press("Purge");
         browser.awaitText("Purged 3 responses on 3 nodes");
+    }
+
+    private void showsAFailingCheck() throws IOException, InterruptedException {
+        open("registry");
+        browser.awaitText("No services yet");
+        command("service", "register", "web", "--port=" + cluster.port(0, "metrics"), "--http=/health", "--tag=v2");
+        command("service", "register", "web", "--port=1", "--tcp", "--region=us");
+        open("registry?service=web");
+        browser.awaitText("TCP connect 127.0.0.1:1: connection refused");
+        browser.awaitText("16 of 17 instances are healthy");
+        keep("registry");
+        command("service", "deregister", "web", "--all");
     }
 
     private void uploadsAFile() throws IOException, InterruptedException {

@@ -54,7 +54,7 @@ class ConsoleTest {
 
     @BeforeEach
     void start() {
-        int base = FreePorts.take(ClusterPlan.PORT_STEP);
+        int base = FreePorts.take(ClusterPlan.PORT_SPAN);
         Path gateway = home.resolve("gateway.yaml");
         Machine.disk().replace(gateway, """
                 listeners: {web: {address: "127.0.0.1:0"}}

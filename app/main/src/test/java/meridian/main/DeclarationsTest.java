@@ -92,7 +92,9 @@ class DeclarationsTest {
     @Test
     void a_port_beyond_loopback_needs_tls_or_the_insecure_setting() {
         for (Component<?> component : services()) {
-            for (PortSpec port : component.ports()) {
+            for (PortSpec port : component.ports().stream()
+                    .filter(each -> !each.isAuxiliary())
+                    .toList()) {
                 String yaml = "%s: {%s: '0.0.0.0:1'}".formatted(component.name(), port.key());
                 assertThatThrownBy(() -> NodeConfig.read(yaml, ROOT, Components.ALL))
                         .hasMessageContaining(component.name() + ".tls");

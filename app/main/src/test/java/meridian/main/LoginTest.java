@@ -19,6 +19,8 @@ import meridian.cli.certificate.Certificates;
 import meridian.cli.local.ClusterPlan;
 import meridian.cli.local.LocalCluster;
 import meridian.cli.local.NodeFile;
+import meridian.client.AccessException;
+import meridian.client.Meridian;
 import meridian.command.ExitCode;
 import meridian.terminal.Terminal;
 import meridian.testcluster.TestCluster;
@@ -54,7 +56,7 @@ class LoginTest {
 
     @BeforeEach
     void start() {
-        base = FreePorts.take(ClusterPlan.PORT_STEP);
+        base = FreePorts.take(ClusterPlan.PORT_SPAN);
         certificates = Certificates.in(home.resolve("data"), Machine.disk());
         certificates.create();
         certificates.issueNode("n1", List.of());
@@ -93,8 +95,23 @@ class LoginTest {
         assertThat(topics(login(token))).containsExactly("orders");
         assertThatThrownBy(() -> topics(login(token + "x"))).hasCauseInstanceOf(SaslAuthenticationException.class);
         theCacheKnowsThem(token);
+        theRegistryKnowsTheirCertificates();
         command("", "status");
         assertThat(terminal.out()).containsPattern("kafka +ready +n1 +127.0.0.1:" + (base + 3) + ": leads [1-9]");
+    }
+
+    private void theRegistryKnowsTheirCertificates() {
+        command("", "service", "register", "web", "--port=80");
+        String anna = Certificates.clientFile("anna");
+        try (Meridian client = Meridian.builder("127.0.0.1:" + base)
+                .registry("127.0.0.1:" + (base + 9))
+                .trust(certificates.nodesAuthority())
+                .certificate(certificates.certificate(anna), certificates.key(anna))
+                .connect()) {
+            assertThatThrownBy(() -> client.services().discover("web")).isInstanceOf(AccessException.class);
+            command("", "role", "grant", "clerk", "read", "web", "--on", "service");
+            assertThat(client.services().discover("web").instances()).hasSize(1);
+        }
     }
 
     private void theCacheKnowsThem(String token) throws Exception {

@@ -17,6 +17,7 @@ import meridian.cli.local.ClusterPlan;
 import meridian.cli.local.LocalCluster;
 import meridian.cli.local.NodeFile;
 import meridian.command.ExitCode;
+import meridian.component.Component;
 import meridian.node.DataFolder;
 import meridian.terminal.Terminal;
 import meridian.testkit.FreePorts;
@@ -183,6 +184,22 @@ class MainTest {
     }
 
     @Test
+    void up_gives_an_older_cluster_the_ports_of_a_new_component() throws IOException {
+        int base = FreePorts.take(ClusterPlan.PORT_SPAN);
+        List<Component<?>> older = Components.ALL.stream()
+                .filter(each -> !each.name().equals("registry"))
+                .toList();
+        LocalCluster.create(home.resolve("data"), "", List.of(new NodeFile.Place("n1", "eu", base)), older, disk);
+
+        try (ServerSocket _ = new ServerSocket(base, 1, InetAddress.getLoopbackAddress())) {
+            assertThat(execute("up"))
+                    .as("the taken port keeps it from starting")
+                    .isEqualTo(ExitCode.FAILED);
+        }
+        assertThat(home.resolve("data/n1.yaml")).content().contains("dns-listen: 127.0.0.1:" + (base + 100));
+    }
+
+    @Test
     void cluster_files_are_written_atomically() {
         Path inTheWay = home.resolve("data/n3.yaml.new");
         disk.replace(inTheWay.resolve("file"), new byte[1]);
@@ -199,7 +216,7 @@ class MainTest {
         String classPath = "-cp \"" + System.getProperty("java.class.path") + "\"";
         disk.replace(home.resolve("node.options"), (classPath + " --dry-run").getBytes(StandardCharsets.UTF_8));
 
-        assertThat(execute("up", "--nodes=1", "--base-port=" + FreePorts.take(ClusterPlan.PORT_STEP)))
+        assertThat(execute("up", "--nodes=1", "--base-port=" + FreePorts.take(ClusterPlan.PORT_SPAN)))
                 .isEqualTo(ExitCode.FAILED);
         assertThat(terminal.err())
                 .contains(
@@ -210,7 +227,7 @@ class MainTest {
 
     @Test
     void up_fails_if_a_running_node_does_not_respond() {
-        NodeFile.Place place = new NodeFile.Place("n1", "eu", FreePorts.take(ClusterPlan.PORT_STEP));
+        NodeFile.Place place = new NodeFile.Place("n1", "eu", FreePorts.take(ClusterPlan.PORT_SPAN));
         LocalCluster.create(home.resolve("data"), "", List.of(place), Components.ALL, disk);
 
         // A node counts as running while its data folder is locked.
@@ -246,7 +263,7 @@ class MainTest {
 
     @Test
     void top_explains_how_to_query_a_gateway() throws IOException {
-        String free = "127.0.0.1:" + FreePorts.take(ClusterPlan.PORT_STEP);
+        String free = "127.0.0.1:" + FreePorts.take(ClusterPlan.PORT_SPAN);
 
         assertThat(execute("edge", "top", "--admin=" + free)).isEqualTo(ExitCode.FAILED);
         assertThat(terminal.err()).contains("No gateway responds at " + free, "admin: \"" + free + "\"");

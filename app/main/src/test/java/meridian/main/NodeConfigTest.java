@@ -40,6 +40,10 @@ import meridian.node.ConfiguredMember;
 import meridian.node.LogLevel;
 import meridian.node.NodeConfig;
 import meridian.raft.RaftConfig;
+import meridian.registry.RegistryConfig;
+import meridian.registry.check.CheckConfig;
+import meridian.registry.dns.DnsConfig;
+import meridian.registry.http.HttpConfig;
 import meridian.s3.StorageLocation;
 import meridian.server.PortConfig;
 import meridian.server.TlsFiles;
@@ -231,6 +235,32 @@ class NodeConfigTest {
                   user-quota: 3MiB
                   upkeep: 7s
                   garbage-grace: 0s
+                registry:
+                  startup: always
+                  listen: 10.0.0.2:8501
+                  tls: {certificate: r.pem, key: s.pem, authorities: t.pem}
+                  dns-listen: 10.0.0.2:53
+                  memory: 5MiB
+                  own-endpoints: false
+                  connections-max: 61
+                  blocking-queries-max: 62
+                  buffers: 6MiB
+                  checks: {scripts: true, authorities: u.pem, concurrent-max: 63}
+                  dns:
+                    domain: corp
+                    ttl: 5s
+                    only-passing: true
+                    user: resolver
+                    clients: 10.0.0.0/8
+                    responses-per-second: 64
+                    recursors: 10.0.0.9:53
+                    geo:
+                      names: [{name: www.example.org, service: web, ttl: 6s, healthy-min: 2, weights: {ap: 50}}]
+                      nameservers: ns1.example.org
+                      networks: networks.csv
+                      database: countries.mmdb
+                      countries: {IS: us}
+                      continents: {EU: eu}
                 net:
                   message-bytes-max: 41MiB
                   queued-bytes-max: 42MiB
@@ -385,6 +415,7 @@ class NodeConfigTest {
                                         3 << 20,
                                         Duration.ofSeconds(7),
                                         Duration.ZERO),
+                                registry(),
                                 new GatewayComponent.Config(Optional.of(FOLDER.resolve("edge.yaml")), Optional.empty()),
                                 new BackupConfig(
                                         Optional.of(new StorageLocation(
@@ -435,6 +466,33 @@ class NodeConfigTest {
                         new NodeConfig.Links(true, Map.of()),
                         new NodeConfig.Log(LogLevel.DEBUG, 1 << 20, 2),
                         yaml));
+    }
+
+    private static RegistryConfig registry() {
+        DnsConfig.Geo geo = new DnsConfig.Geo(
+                List.of(new DnsConfig.PublicName("www.example.org", "web", Duration.ofSeconds(6), 2, Map.of("ap", 50))),
+                List.of("ns1.example.org"),
+                Optional.of(FOLDER.resolve("networks.csv")),
+                Optional.of(FOLDER.resolve("countries.mmdb")),
+                Map.of("IS", "us"),
+                Map.of("EU", "eu"));
+        return new RegistryConfig(
+                Startup.ALWAYS,
+                new PortConfig(Address.parse("10.0.0.2:8501"), tls("r.pem", "s.pem", "t.pem")),
+                Address.parse("10.0.0.2:53"),
+                5 << 20,
+                false,
+                new HttpConfig(61, 62, 6 << 20),
+                new CheckConfig(true, Optional.of(FOLDER.resolve("u.pem")), 63),
+                new DnsConfig(
+                        "corp",
+                        Duration.ofSeconds(5),
+                        true,
+                        "resolver",
+                        List.of(Network.parse("10.0.0.0/8")),
+                        64,
+                        List.of(Address.parse("10.0.0.9:53")),
+                        geo));
     }
 
     @Test

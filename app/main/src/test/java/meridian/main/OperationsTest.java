@@ -59,7 +59,7 @@ class OperationsTest {
             }
             ClusterCommands commands = new ClusterCommands(home, Components.ALL);
             commands.done("backup restore " + url + " --credentials " + key + " --nodes 1 --base-port "
-                    + FreePorts.take(ClusterPlan.PORT_STEP));
+                    + FreePorts.take(ClusterPlan.PORT_SPAN));
             for (int start = 0; start < 2; start++) {
                 try (TestCluster _ = TestCluster.open(home, Components.ALL)) {
                     commands.done("status --wait 60 --user root");
@@ -136,7 +136,7 @@ class OperationsTest {
         Certificates certificates = Certificates.in(home.resolve("data"), disk);
         certificates.create();
         certificates.issueNode("n1", List.of());
-        int base = FreePorts.take(ClusterPlan.PORT_STEP);
+        int base = FreePorts.take(ClusterPlan.PORT_SPAN);
         Path file = home.resolve("data/n1.yaml");
         disk.replace(file, """
                 node: {id: n1, data: n1}

@@ -1,7 +1,12 @@
 package meridian.cluster;
 
+import com.fasterxml.jackson.annotation.JsonAutoDetect;
+import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.introspect.Annotated;
+import com.fasterxml.jackson.databind.introspect.JacksonAnnotationIntrospector;
+import com.fasterxml.jackson.databind.jsontype.NamedType;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -14,6 +19,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.net.Service;
 import meridian.net.Transport;
@@ -31,11 +37,30 @@ public final class Rpc<Q, R> {
         public static <Q, R> Spec<Q, R> of(String name, Class<Q> request, Class<R> response) {
             return new Spec<>(Service.named(name, Service.Lane.URGENT), Codec.json(request), Codec.json(response));
         }
+
+        /** For messages that are large or numerous, and must not delay heartbeats. */
+        public static <Q, R> Spec<Q, R> bulk(String name, Class<Q> request, Class<R> response) {
+            return new Spec<>(Service.named(name, Service.Lane.BULK), Codec.json(request), Codec.json(response));
+        }
     }
 
     public record Codec<T>(Function<T, byte[]> encode, Function<byte[], T> decode) {
-        private static final ObjectMapper JSON =
-                new ObjectMapper().disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
+        private static final ObjectMapper JSON = new ObjectMapper()
+                .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+                .setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
+                .setAnnotationIntrospector(new SealedTypes());
+
+        /** A sealed interface with {@code @JsonTypeInfo} need not list its subtypes a second time. */
+        private static final class SealedTypes extends JacksonAnnotationIntrospector {
+            @Override
+            public List<NamedType> findSubtypes(Annotated type) {
+                return type.getRawType().isSealed()
+                        ? Stream.of(type.getRawType().getPermittedSubclasses())
+                                .map(NamedType::new)
+                                .toList()
+                        : List.of();
+            }
+        }
 
         /** A record can get new fields: an older node ignores them, and a newer one finds them zero or null. */
         public static <T> Codec<T> json(Class<T> type) {

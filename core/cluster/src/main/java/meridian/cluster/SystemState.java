@@ -95,6 +95,11 @@ public final class SystemState extends Table {
         return () -> watchers.forEach(KeyRangeWatcher::close);
     }
 
+    /** For a component with many keys, and none from before feature level 4. */
+    public StateFollower follow(Jobs jobs, StateFollower.Listener listener) {
+        return new StateFollower(store, prefix, jobs, listener);
+    }
+
     @Override
     protected CompletableFuture<Reply<Result.Read>> read(RangeQuery query) {
         return submit(Transaction.of(new Operation.Read(query)))

@@ -19,6 +19,7 @@ import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import meridian.protocol.AccessGrpc;
@@ -129,15 +130,20 @@ public record ClusterConnection(Channel channel, Duration timeout) {
 
     /** The same connection, authenticated by password. Has no effect while access control is off. */
     public ClusterConnection as(String user, String password) {
+        return logIn(user, password).map(this::with).orElse(this);
+    }
+
+    /** Returns a login token; none while access control is off. */
+    public Optional<String> logIn(String user, String password) {
         AuthenticateRequest login = AuthenticateRequest.newBuilder()
                 .setName(user)
                 .setPassword(password)
                 .build();
         try {
-            return with(accounts().authenticate(login).getToken());
+            return Optional.of(accounts().authenticate(login).getToken());
         } catch (StatusRuntimeException e) {
             if (NOT_ENABLED.equals(e.getStatus().getDescription())) {
-                return this;
+                return Optional.empty();
             }
             throw e;
         }

@@ -25,6 +25,9 @@ public interface Remote {
     /** The configured user name. */
     Optional<String> user();
 
+    /** A token for other protocols: from a new login of the configured user, or from the environment. */
+    Optional<String> token();
+
     /** The selected space. */
     Optional<String> space();
 
@@ -54,8 +57,13 @@ public interface Remote {
 
     /** A component's addresses in the statuses of nodes. */
     static List<Address> reported(List<JsonNode> statuses, String component) {
+        return reported(statuses, component, "listen");
+    }
+
+    /** As above for the port with this key. */
+    static List<Address> reported(List<JsonNode> statuses, String component, String key) {
         return statuses.stream()
-                .map(status -> status.at("/components/" + component + "/details/listen"))
+                .map(status -> status.at("/components/" + component + "/details/" + key))
                 .filter(JsonNode::isTextual)
                 .map(listen -> Address.parse(listen.asText()))
                 .toList();

@@ -1,5 +1,6 @@
 package meridian.component;
 
+import io.netty.channel.ChannelHandler;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.BiConsumer;
 import meridian.access.AuditTrail;
+import meridian.base.Address;
 import meridian.base.Clock;
 import meridian.base.Environment;
 import meridian.cluster.Cluster;
@@ -196,6 +198,15 @@ public final class NodeContext {
     /** As above, on other event loops. */
     public Listener listen(Sockets sockets, PortConfig port, int connectionsMax) {
         Listener listener = Listener.bindOrRetry(sockets, component, port, connectionsMax, ports.disk());
+        listeners.add(listener);
+        return listener;
+    }
+
+    /** As above for a {@link PortSpec#auxiliary} port, with TCP and UDP. */
+    public Listener listen(
+            Sockets sockets, PortSpec port, Address address, int connectionsMax, ChannelHandler datagrams) {
+        Listener listener =
+                Listener.bindOrRetry(sockets, component + "." + port.key(), address, connectionsMax, datagrams);
         listeners.add(listener);
         return listener;
     }

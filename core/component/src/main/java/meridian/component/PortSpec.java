@@ -13,9 +13,28 @@ import meridian.server.config.Kinds;
  * @param clientCertificates whether the protocol's clients can present a certificate
  */
 public record PortSpec(String key, int usual, int count, boolean clientCertificates) {
+    private static final String LISTEN = "listen";
+
     /** One port with the key {@code listen}. */
     public static PortSpec of(int usual, boolean clientCertificates) {
-        return new PortSpec("listen", usual, 1, clientCertificates);
+        return new PortSpec(LISTEN, usual, 1, clientCertificates);
+    }
+
+    /**
+     * A further port with the key {@code PROTOCOL-listen}, for TCP and UDP. Its protocol has neither TLS nor logins, so it
+     * needs access rules of its own.
+     */
+    public static PortSpec auxiliary(String protocol, int usual) {
+        return new PortSpec(protocol + "-" + LISTEN, usual, 1, false);
+    }
+
+    public boolean isAuxiliary() {
+        return !key.equals(LISTEN);
+    }
+
+    /** The protocol of an auxiliary port; otherwise the given name. */
+    public String nameOr(String name) {
+        return isAuxiliary() ? key.substring(0, key.lastIndexOf('-')) : name;
     }
 
     /** Reads its key, whose default is the usual port on loopback. */

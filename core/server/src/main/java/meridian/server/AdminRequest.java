@@ -1,9 +1,14 @@
 package meridian.server;
 
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.QueryStringDecoder;
 import io.netty.handler.codec.http.cookie.Cookie;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
+import io.netty.handler.ssl.SslHandler;
+import java.net.InetSocketAddress;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import meridian.base.Bytes;
@@ -30,9 +35,41 @@ public record AdminRequest(
     public static final String TOKEN_COOKIE = "meridian-token";
 
     private static final String BEARER = "Bearer ";
+    private static final int OVERHEAD_BYTES = 500;
+    private static final int HEADER_OVERHEAD_BYTES = 100;
 
     public AdminRequest {
         headers = Map.copyOf(headers);
+    }
+
+    /** @throws IllegalArgumentException if the path is not encoded correctly */
+    static AdminRequest of(HttpRequest request, Bytes body, Listener.Client client) {
+        QueryStringDecoder uri = new QueryStringDecoder(request.uri());
+        Map<String, String> headers = new HashMap<>();
+        request.headers()
+                .forEach(header -> headers.putIfAbsent(header.getKey().toLowerCase(Locale.ROOT), header.getValue()));
+        return new AdminRequest(
+                request.method().name(),
+                uri.path(),
+                uri.rawQuery(),
+                body,
+                headers,
+                client.channel().remoteAddress() instanceof InetSocketAddress remote
+                        ? remote.getAddress().getHostAddress()
+                        : "",
+                client.channel().pipeline().get(SslHandler.class) != null,
+                client.certificateName());
+    }
+
+    /** An estimate of its memory. */
+    public long size() {
+        return headers.entrySet().stream()
+                        .mapToLong(each -> HEADER_OVERHEAD_BYTES
+                                + each.getKey().length()
+                                + each.getValue().length())
+                        .sum()
+                + OVERHEAD_BYTES
+                + 2L * (path.length() + query.length() + body.length());
     }
 
     /** The token in the header {@code Authorization}, which some clients send bare. */

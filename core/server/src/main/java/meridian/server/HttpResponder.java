@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpHeaders;
@@ -47,13 +48,17 @@ record HttpResponder(ChannelHandlerContext context, Semaphore streams) {
     }
 
     private void sendWhole(AdminResponse reply) {
+        context.writeAndFlush(whole(reply)).addListener(ChannelFutureListener.CLOSE);
+    }
+
+    static FullHttpResponse whole(AdminResponse reply) {
         DefaultFullHttpResponse response = new DefaultFullHttpResponse(
                 HttpVersion.HTTP_1_1,
                 HttpResponseStatus.valueOf(reply.status()),
                 Unpooled.wrappedBuffer(reply.body().array()));
         describe(reply, response.headers());
         response.headers().set(HttpHeaderNames.CONTENT_LENGTH, reply.body().length());
-        context.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
+        return response;
     }
 
     private void sendOnAndOn(AdminResponse response, HttpStream stream) {

@@ -1,6 +1,8 @@
 package meridian.server;
 
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelInitializer;
@@ -48,6 +50,7 @@ public final class Listener implements AutoCloseable {
     private final String setting;
     private final Address address;
     private final CountDownLatch closed = new CountDownLatch(1);
+    private Optional<ChannelHandler> datagrams = Optional.empty();
     private volatile @Nullable Channel server;
     private volatile @Nullable Consumer<Client> handler;
     private volatile Optional<String> bindError = Optional.empty();
@@ -110,15 +113,31 @@ public final class Listener implements AutoCloseable {
                 port.listen(),
                 port.tls().map(files -> files.open(section + ".tls", disk, Listener::sslContext)),
                 connectionsMax);
+        return listener.bindOrRetry();
+    }
+
+    /**
+     * As above for a protocol without TLS that uses a port for both TCP and UDP.
+     *
+     * @param datagrams must be sharable
+     */
+    public static Listener bindOrRetry(
+            Sockets sockets, String setting, Address address, int connectionsMax, ChannelHandler datagrams) {
+        Listener listener = new Listener(sockets, setting, address, Optional.empty(), connectionsMax);
+        listener.datagrams = Optional.of(datagrams);
+        return listener.bindOrRetry();
+    }
+
+    private Listener bindOrRetry() {
         try {
-            listener.bind();
+            bind();
         } catch (UncheckedIOException e) {
-            String error = PortOwner.refusal(listener.setting, port.listen(), e);
+            String error = PortOwner.refusal(setting, address, e);
             LOG.error("Failed to bind a port; retrying every second: {}", error);
-            listener.bindError = Optional.of(error);
-            Thread.ofVirtual().name("bind-" + section).start(listener::retry);
+            bindError = Optional.of(error);
+            Thread.ofVirtual().name("bind-" + setting).start(this::retry);
         }
-        return listener;
+        return this;
     }
 
     private synchronized void bind() {
@@ -129,9 +148,24 @@ public final class Listener implements AutoCloseable {
                     admit(channel);
                 }
             };
-            server = sockets.listen(
+            Channel bound = sockets.listen(
                     sockets.server(initializer).option(ChannelOption.AUTO_READ, handler != null), address);
+            datagrams.ifPresent(udp -> bindUdp(bound, udp));
+            server = bound;
             bindError = Optional.empty();
+        }
+    }
+
+    private void bindUdp(Channel tcp, ChannelHandler udp) {
+        ChannelFuture bound = sockets.datagrams(sockets.loops().next())
+                // A wildcard would otherwise conflict with a socket on any single address, such as a local resolver's.
+                .option(ChannelOption.SO_REUSEADDR, address.isWildcard())
+                .handler(udp)
+                .bind(tcp.localAddress())
+                .awaitUninterruptibly();
+        if (!bound.isSuccess()) {
+            tcp.close().awaitUninterruptibly();
+            throw new UncheckedIOException("UDP: " + bound.cause().getMessage(), new IOException(bound.cause()));
         }
     }
 

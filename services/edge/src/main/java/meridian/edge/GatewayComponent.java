@@ -2,6 +2,7 @@ package meridian.edge;
 
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,11 +23,13 @@ import meridian.component.Meters;
 import meridian.component.NodeContext;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
+import meridian.component.ServiceDirectory;
 import meridian.edge.acme.AcmeCertificate;
 import meridian.edge.cache.HttpCache;
 import meridian.edge.command.EdgeCommands;
 import meridian.edge.guard.ClusterUsers;
 import meridian.edge.service.Discovery;
+import meridian.edge.service.EndpointResolver;
 import meridian.server.AdminHandler;
 import meridian.server.AdminResponse;
 import meridian.server.Refusal;
@@ -87,9 +90,13 @@ public final class GatewayComponent implements Component<GatewayComponent.Config
                 .handle(
                         CacheOperations.CACHED,
                         request -> cache.describe(request.path("url").asText()));
+        Map<Discovery.By, EndpointResolver> resolvers = new EnumMap<>(Discovery.By.class);
+        resolvers.put(Discovery.By.STORE, new StoreDirectory(node.store()));
+        node.find(ServiceDirectory.class)
+                .ifPresent(directory -> resolvers.put(Discovery.By.REGISTRY, new RegistryResolver(directory)));
         GatewayContext context = new GatewayContext(
                 node.ports(),
-                Map.of(Discovery.By.STORE, new StoreDirectory(node.store())),
+                resolvers,
                 node.metrics(),
                 Optional.of(node.loops()),
                 node.find(Tracer.class),

@@ -75,8 +75,12 @@ final class NodeFile {
             for (Component<?> component : Components.ALL) {
                 for (PortSpec port : component.ports()) {
                     ObjectNode section = file.withObjectProperty(component.name())
-                            .put(port.key(), place.port(component.name()).toString());
-                    place.certificates().ifPresent(folder -> secure(section.putObject("tls"), folder, place, port));
+                            .put(
+                                    port.key(),
+                                    place.port(port.nameOr(component.name())).toString());
+                    place.certificates()
+                            .filter(_ -> !port.isAuxiliary())
+                            .ifPresent(folder -> secure(section.putObject("tls"), folder, place, port));
                 }
             }
             return YAML.writeValueAsString(YAML.readerForUpdating(file).readValue(yaml));

@@ -16,7 +16,6 @@ import meridian.base.Address;
 import meridian.base.NodeId;
 import meridian.chaos.base.ChaosFailure;
 import meridian.chaos.load.Endpoint;
-import meridian.component.Component;
 import meridian.component.PortSpec;
 import meridian.main.Components;
 import meridian.testkit.FreePorts;
@@ -58,10 +57,9 @@ public record NodeLayout(
 
     static Map<String, Address> declaredPorts(Function<PortSpec, Address> assign) {
         return Components.ALL.stream()
-                .filter(component -> !component.ports().isEmpty())
-                .collect(Collectors.toMap(
-                        Component::name,
-                        component -> assign.apply(component.ports().getFirst())));
+                .flatMap(component -> component.ports().stream()
+                        .map(port -> Map.entry(port.nameOr(component.name()), assign.apply(port))))
+                .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     }
 
     /** All of them are held open until the last one is found, so that no two are the same. */

@@ -17,6 +17,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.Disk;
@@ -210,7 +211,12 @@ public final class DevCommand implements Callable<Integer> {
                                 ? PortSpec.of(CLIENT_PORT, true)
                                 : component.ports().getFirst();
                         served.add(new DevPlan.Served(
-                                component, protocol, choose.port(protocol.name(), spec.usual(), spec.count())));
+                                component,
+                                protocol,
+                                choose.port(protocol.name(), spec.usual(), spec.count()),
+                                auxiliaryPorts(component)
+                                        .collect(Collectors.toMap(
+                                                port -> port, port -> choose.port(port.nameOr(""), port.usual(), 1)))));
                     });
         }
         Supplier<Address> unlisted = () -> new Address(LOOPBACK, reservations.preferring(new Address(LOOPBACK, 0), 1));
@@ -226,6 +232,10 @@ public final class DevCommand implements Callable<Integer> {
                 choose.port(ADMIN, ADMIN_PORT, 1),
                 advertisedHost(),
                 this::values);
+    }
+
+    private static Stream<PortSpec> auxiliaryPorts(Component<?> component) {
+        return component.ports().stream().filter(PortSpec::isAuxiliary);
     }
 
     private String advertisedHost() {
@@ -268,7 +278,13 @@ public final class DevCommand implements Callable<Integer> {
                 requireKnown(
                         "--port",
                         parts[0],
-                        Stream.concat(protocols().map(ClientProtocol::name), Stream.of(ADMIN))
+                        Stream.of(
+                                        protocols().map(ClientProtocol::name),
+                                        components.stream()
+                                                .flatMap(DevCommand::auxiliaryPorts)
+                                                .map(port -> port.nameOr("")),
+                                        Stream.of(ADMIN))
+                                .flatMap(names -> names)
                                 .toList());
                 int port = Integer.parseInt(parts[1]);
                 if (port != 0 && wanted.containsValue(port)) {

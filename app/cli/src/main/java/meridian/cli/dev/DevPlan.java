@@ -5,6 +5,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
@@ -13,6 +14,7 @@ import meridian.cli.local.Installation;
 import meridian.command.Json;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
+import meridian.component.PortSpec;
 
 /**
  * What a development node serves, and where.
@@ -36,7 +38,7 @@ record DevPlan(
 
     private static final String ELECTION_TIMEOUT_MAX = "150ms";
 
-    record Served(Component<?> component, ClientProtocol protocol, Address listen) {}
+    record Served(Component<?> component, ClientProtocol protocol, Address listen, Map<PortSpec, Address> auxiliary) {}
 
     Path file() {
         return folder.resolve(NODE + ".yaml");
@@ -77,7 +79,12 @@ record DevPlan(
             ObjectNode section = file.withObjectProperty(each.component.name());
             each.component
                     .ports()
-                    .forEach(port -> section.put("startup", "always").put(port.key(), each.listen.toString()));
+                    .forEach(port -> section.put("startup", "always")
+                            .put(
+                                    port.key(),
+                                    each.auxiliary
+                                            .getOrDefault(port, each.listen)
+                                            .toString()));
             each.protocol.configureDev(section, advertisedHost, options);
         }
         return file;
@@ -87,6 +94,9 @@ record DevPlan(
         Map<String, String> variables = new LinkedHashMap<>();
         served.forEach(each -> variables.putAll(each.protocol.variables(
                 new ClientProtocol.Target(List.of(advertised(each.listen)), Optional.empty(), Optional.empty()))));
+        served.forEach(each -> each.auxiliary.forEach((port, listen) -> variables.put(
+                "MERIDIAN_" + port.nameOr("").toUpperCase(Locale.ROOT) + "_ADDRESS",
+                advertised(listen).toString())));
         variables.put("MERIDIAN_ADMIN_URL", adminUrl());
         variables.put(Installation.ENDPOINTS, client.connectable().toString());
         variables.put(Installation.DATA, folder.toString());
@@ -98,6 +108,8 @@ record DevPlan(
         List<List<String>> rows = new ArrayList<>();
         served.forEach(
                 each -> rows.add(List.of(each.protocol.name(), each.protocol.url(advertised(each.listen), false))));
+        served.forEach(each -> each.auxiliary.forEach((port, listen) ->
+                rows.add(List.of(port.nameOr(""), advertised(listen).toString()))));
         rows.add(List.of("console", adminUrl()));
         rows.add(List.of("data", folder.toString()));
         return rows;

@@ -24,6 +24,9 @@ final class PortReservations implements AutoCloseable {
     private static final int RANGE = 12_000;
     private static final int ATTEMPTS_MAX = 1_000;
 
+    /** Not the node's address, where it may bind the UDP port itself. */
+    private static final InetAddress LOCK_ADDRESS = InetAddress.ofLiteral("127.0.0.2");
+
     private final List<DatagramSocket> locks = new ArrayList<>();
     private final Randomness randomness;
 
@@ -57,7 +60,9 @@ final class PortReservations implements AutoCloseable {
     private Optional<Address> reserve(Address first, int count) {
         for (int port = first.port(); port < first.port() + count; port++) {
             try (ServerSocket probe = new ServerSocket()) {
-                locks.add(new DatagramSocket(port, InetAddress.getLoopbackAddress()));
+                locks.add(new DatagramSocket(port, LOCK_ADDRESS));
+                // After the bind, so that it admits the node's wildcard socket but no other lock.
+                locks.getLast().setReuseAddress(true);
                 probe.setReuseAddress(true);
                 probe.bind(new InetSocketAddress(first.host(), port));
             } catch (IOException _) {

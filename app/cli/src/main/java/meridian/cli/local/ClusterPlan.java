@@ -14,6 +14,10 @@ import picocli.CommandLine.Option;
 /** Topology options of a new local cluster. */
 public final class ClusterPlan {
     public static final int PORT_STEP = 10;
+
+    /** A node has the first and the last ten of so many ports from its base port. */
+    public static final int PORT_SPAN = 110;
+
     private static final int NODES_DEFAULT = 3;
     static final int NODES_MAX = 9;
     static final int BASE_PORT_DEFAULT = 2379;

@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import meridian.base.Bytes;
+import meridian.base.Disk;
 import meridian.cli.certificate.Certificates;
 import meridian.command.Failure;
 import meridian.component.Component;
@@ -24,7 +26,7 @@ public record NodeFile(String id, String yaml) {
             .enable(YAMLGenerator.Feature.MINIMIZE_QUOTES)
             .build();
     private static final int PORTS_OF_NODE = 3;
-    private static final int BLOCK_DISTANCE = 100;
+    private static final int BLOCK_DISTANCE = ClusterPlan.PORT_SPAN - ClusterPlan.PORT_STEP;
     private static final String HEADER = "# Written by `meridian up`; give it settings of your own with --config.\n";
 
     /**
@@ -70,6 +72,32 @@ public record NodeFile(String id, String yaml) {
         }
     }
 
+    /** Adds the components that are newer than a generated file. With their defaults all nodes would share their ports. */
+    static void addNewComponents(LocalNode node, Certificates certificates, Disk disk) {
+        String yaml = Bytes.wrap(disk.read(node.file())).toUtf8();
+        try {
+            JsonNode file = YAML.readTree(yaml);
+            List<Component<?>> components = node.config().componentTypes();
+            List<String> missing = components.stream()
+                    .filter(each -> !each.ports().isEmpty() && !file.has(each.name()))
+                    .map(Component::name)
+                    .toList();
+            if (yaml.startsWith(HEADER) && !missing.isEmpty()) {
+                ObjectNode added = YAML.createObjectNode();
+                assignPorts(added, Place.of(node), components);
+                if (node.isSecure() && certificates.exist()) {
+                    secure(added, node.id(), certificates, components);
+                }
+                disk.replace(
+                        node.file(),
+                        Bytes.utf8(yaml.stripTrailing() + "\n" + YAML.writeValueAsString(added.retain(missing)))
+                                .array());
+            }
+        } catch (JsonProcessingException e) {
+            throw new Failure(node.file() + " is not YAML: " + e.getOriginalMessage(), e);
+        }
+    }
+
     /** The path of the shared peer secret of the cluster in this folder. */
     static Path secret(Path folder) {
         return folder.resolve("peers").resolve("secret");
@@ -100,12 +128,14 @@ public record NodeFile(String id, String yaml) {
                 .put("authorities", certificates.nodesAuthority().toString());
         String clients = certificates.clientsAuthority().toString();
         tls(section(file, "client"), id, certificates).put("authorities", clients);
-        components.forEach(component -> component.ports().forEach(port -> {
-            ObjectNode tls = tls(section(file, component.name()), id, certificates);
-            if (port.clientCertificates()) {
-                tls.put("authorities", clients);
-            }
-        }));
+        components.forEach(component -> component.ports().stream()
+                .filter(port -> !port.isAuxiliary())
+                .forEach(port -> {
+                    ObjectNode tls = tls(section(file, component.name()), id, certificates);
+                    if (port.clientCertificates()) {
+                        tls.put("authorities", clients);
+                    }
+                }));
     }
 
     private static ObjectNode tls(ObjectNode section, String id, Certificates certificates) {

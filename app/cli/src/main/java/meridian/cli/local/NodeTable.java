@@ -60,6 +60,13 @@ record NodeTable(Screen screen) {
                             addresses.stream()
                                     .map(address -> protocol.url(address, tls))
                                     .collect(Collectors.joining(" ")))));
+            component.ports().stream()
+                    .filter(port -> port.isAuxiliary() && !addresses.isEmpty())
+                    .forEach(port -> rows.add(List.of(
+                            port.nameOr(""),
+                            Remote.reported(statuses, component.name(), port.key()).stream()
+                                    .map(Address::toString)
+                                    .collect(Collectors.joining(" ")))));
         }
         return rows;
     }

@@ -119,6 +119,8 @@ public final class UpCommand implements Callable<Integer> {
     private LocalCluster configure(LocalCluster found) {
         String settings = cluster.settings(installation, disk);
         if (!found.isEmpty() && settings.isEmpty()) {
+            found.stopped()
+                    .forEach(node -> NodeFile.addNewComponents(node, Certificates.in(found.folder(), disk), disk));
             return found;
         }
         List<NodeFile.Place> places = found.isEmpty()

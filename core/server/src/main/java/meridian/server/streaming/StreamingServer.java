@@ -1,9 +1,6 @@
 package meridian.server.streaming;
 
-import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpHeadersFactory;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
@@ -12,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import meridian.base.Ticker;
+import meridian.server.FewHeaders;
 import meridian.server.Listener;
 
 /**
@@ -66,29 +64,6 @@ public final class StreamingServer implements AutoCloseable {
                 .setMaxChunkSize(PIECE_BYTES_MAX)
                 .setHeadersFactory(new FewHeaders())
                 .setTrailersFactory(new FewHeaders()));
-    }
-
-    /** Thousands of tiny headers fit into a head, and take forty times its size in memory. */
-    private static final class FewHeaders implements HttpHeadersFactory {
-        private static final int HEADERS_MAX = 128;
-
-        @Override
-        public HttpHeaders newHeaders() {
-            return new DefaultHttpHeaders() {
-                @Override
-                public HttpHeaders add(CharSequence name, Object value) {
-                    if (size() >= HEADERS_MAX) {
-                        throw new IllegalArgumentException("too many headers");
-                    }
-                    return super.add(name, value);
-                }
-            };
-        }
-
-        @Override
-        public HttpHeaders newEmptyHeaders() {
-            return newHeaders();
-        }
     }
 
     public int port() {

@@ -50,8 +50,16 @@ public record BalanceConfig(
     }
 
     public static BalanceConfig read(Fields fields) {
+        return read(fields, Algorithm.ADAPTIVE);
+    }
+
+    public static BalanceConfig read(Fields fields, Algorithm byDefault) {
         return new BalanceConfig(
-                fields.value("by", ALGORITHM, "adaptive", "The load balancing algorithm."),
+                fields.value(
+                        "by",
+                        ALGORITHM,
+                        Kind.written(byDefault),
+                        "The load balancing algorithm. With endpoints from the registry the default is nearest."),
                 fields.value("decay", Kinds.DURATION, "10s", "How long latencies and errors are remembered."),
                 fields.value(
                         "slow-start",

@@ -11,7 +11,7 @@ import meridian.base.Address;
  * @param region a name, or empty if unspecified
  */
 public record EndpointInfo(Address address, int weight, String region) {
-    private static final int WEIGHT_MAX = 1_000;
+    public static final int WEIGHT_MAX = 1_000;
     private static final Pattern WORDS = Pattern.compile("\\s+");
 
     public EndpointInfo {

@@ -18,7 +18,9 @@ public record Discovery(By by, String name) {
     public enum By {
         DNS,
         /** The replicated store, for gateways inside a node. */
-        STORE
+        STORE,
+        /** The service registry, for gateways inside a node. */
+        REGISTRY
     }
 
     public Discovery {

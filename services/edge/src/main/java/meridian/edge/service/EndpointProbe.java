@@ -9,6 +9,10 @@ import java.util.Optional;
 import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.base.Ticker;
+import meridian.server.probe.GrpcHealth;
+import meridian.server.probe.Http2Probe;
+import meridian.server.probe.ProbeConnection;
+import meridian.server.probe.ProbeRequest;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the configured kind of health check. */
@@ -39,10 +43,10 @@ final class EndpointProbe implements Probe {
     public void request(Address endpoint, Duration timeout) throws IOException {
         Address address =
                 health.port().map(port -> new Address(endpoint.host(), port)).orElse(endpoint);
-        try (ProbeConnection conversation = new ProbeConnection(address, timeout, ticker)) {
+        try (ProbeConnection connection = new ProbeConnection(address, timeout, ticker)) {
             boolean isWell = false;
             try {
-                talk(conversation, address);
+                talk(connection, address);
                 isWell = true;
             } finally {
                 if (!isWell) {
@@ -52,15 +56,15 @@ final class EndpointProbe implements Probe {
         }
     }
 
-    private void talk(ProbeConnection conversation, Address address) throws IOException {
+    private void talk(ProbeConnection connection, Address address) throws IOException {
         SslContext current = tls;
         if (current != null) {
-            conversation.secure(current, new Address(config.certifiedName().orElse(address.host()), address.port()));
+            connection.secure(current, new Address(config.certifiedName().orElse(address.host()), address.port()));
         }
         switch (health.by()) {
             case TCP -> {}
-            case HTTP -> http(conversation, address);
-            case GRPC -> grpc(conversation, address);
+            case HTTP -> http(connection, address);
+            case GRPC -> grpc(connection, address);
         }
     }
 
@@ -73,12 +77,12 @@ final class EndpointProbe implements Probe {
         }
     }
 
-    private void http(ProbeConnection conversation, Address address) throws IOException {
+    private void http(ProbeConnection connection, Address address) throws IOException {
         int bodyMax = health.text().isPresent() ? ProbeRequest.BODY_MAX : 0;
-        ProbeRequest question = new ProbeRequest(
+        ProbeRequest request = new ProbeRequest(
                 HttpMethod.GET, health.path(), host(address), EmptyHttpHeaders.INSTANCE, Bytes.EMPTY, bodyMax);
         ProbeRequest.Response response =
-                usesHttp2() ? Http2Probe.request(conversation, question, tls != null) : question.request(conversation);
+                usesHttp2() ? Http2Probe.request(connection, request, tls != null) : request.request(connection);
         if (!health.accepts(response.status())) {
             throw new IOException("it answered " + response.status() + " to " + health.path());
         }
@@ -88,9 +92,9 @@ final class EndpointProbe implements Probe {
         }
     }
 
-    private void grpc(ProbeConnection conversation, Address address) throws IOException {
-        ProbeRequest question = GrpcHealth.question(health.grpcService(), host(address));
-        GrpcHealth.check(Http2Probe.request(conversation, question, tls != null));
+    private void grpc(ProbeConnection connection, Address address) throws IOException {
+        ProbeRequest request = GrpcHealth.request(health.grpcService(), host(address));
+        GrpcHealth.check(Http2Probe.request(connection, request, tls != null));
     }
 
     private String host(Address address) {

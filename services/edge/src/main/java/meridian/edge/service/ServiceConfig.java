@@ -2,6 +2,7 @@ package meridian.edge.service;
 
 import java.util.List;
 import java.util.Optional;
+import meridian.edge.balance.Algorithm;
 import meridian.edge.balance.BalanceConfig;
 import meridian.edge.balance.EndpointInfo;
 import meridian.server.config.Fields;
@@ -36,12 +37,21 @@ public record ServiceConfig(
     }
 
     public static ServiceConfig read(Fields fields) {
+        List<EndpointInfo> endpoints =
+                fields.values("endpoints", PLACE, "Endpoints: addresses, optionally with weight and region.");
+        Optional<Discovery> discovery =
+                fields.optionalGroup("discover", Discovery::read, "Finds endpoints that are not listed here.");
+        boolean hasRegions =
+                discovery.filter(each -> each.by() == Discovery.By.REGISTRY).isPresent();
         return new ServiceConfig(
-                fields.values("endpoints", PLACE, "Endpoints: addresses, optionally with weight and region."),
-                fields.optionalGroup("discover", Discovery::read, "Finds endpoints that are not listed here."),
+                endpoints,
+                discovery,
                 fields.value("protocol", Kind.oneOf(Protocol.class), "http1", "The upstream protocol."),
                 fields.optionalGroup("tls", TlsConfig::read, "Uses TLS to the endpoints."),
-                fields.group("balance", BalanceConfig::read, "Load balancing."),
+                fields.group(
+                        "balance",
+                        balance -> BalanceConfig.read(balance, hasRegions ? Algorithm.NEAREST : Algorithm.ADAPTIVE),
+                        "Load balancing."),
                 fields.value("hash", HashKey.KIND, "client", "The hash key for consistent hashing."),
                 fields.optionalGroup("health", HealthConfig::read, "Active health checks."),
                 fields.group(

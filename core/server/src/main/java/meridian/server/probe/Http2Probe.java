@@ -1,4 +1,4 @@
-package meridian.edge.service;
+package meridian.server.probe;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -18,27 +18,27 @@ import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
 
 /** Sends a {@link ProbeRequest} over HTTP/2 with prior knowledge. */
-final class Http2Probe {
+public final class Http2Probe {
     private Http2Probe() {}
 
     /** Opens streams; inbound frames pass through. */
     private static final class Streams extends Http2ChannelDuplexHandler {}
 
-    static ProbeRequest.Response request(ProbeConnection conversation, ProbeRequest question, boolean isSecure)
+    public static ProbeRequest.Response request(ProbeConnection connection, ProbeRequest request, boolean isSecure)
             throws IOException {
         Streams streams = new Streams();
-        conversation.speak(Http2FrameCodecBuilder.forClient().build(), streams);
+        connection.addCodec(Http2FrameCodecBuilder.forClient().build(), streams);
         Http2FrameStream stream = streams.newStream();
-        boolean hasBody = !question.body().isEmpty();
-        conversation.send(new DefaultHttp2HeadersFrame(head(question, isSecure), !hasBody).stream(stream));
+        boolean hasBody = !request.body().isEmpty();
+        connection.send(new DefaultHttp2HeadersFrame(head(request, isSecure), !hasBody).stream(stream));
         if (hasBody) {
-            ByteBuf content = Unpooled.wrappedBuffer(question.body().array());
-            conversation.send(new DefaultHttp2DataFrame(content, true).stream(stream));
+            ByteBuf content = Unpooled.wrappedBuffer(request.body().array());
+            connection.send(new DefaultHttp2DataFrame(content, true).stream(stream));
         }
         ProbeRequest.Response response = new ProbeRequest.Response();
         boolean isOver = false;
-        while (!isOver && !response.suffices(question)) {
-            Object frame = conversation.receive();
+        while (!isOver && !response.suffices(request)) {
+            Object frame = connection.receive();
             try {
                 isOver = take(frame, response);
             } finally {
@@ -48,14 +48,14 @@ final class Http2Probe {
         return response;
     }
 
-    private static Http2Headers head(ProbeRequest question, boolean isSecure) {
+    private static Http2Headers head(ProbeRequest request, boolean isSecure) {
         Http2Headers head = new DefaultHttp2Headers()
-                .method(question.method().asciiName())
-                .path(question.path())
+                .method(request.method().asciiName())
+                .path(request.path())
                 .scheme(isSecure ? "https" : "http")
-                .authority(question.host())
+                .authority(request.host())
                 .set(HttpHeaderNames.USER_AGENT, ProbeRequest.AGENT);
-        question.headers().iteratorCharSequence().forEachRemaining(one -> head.set(one.getKey(), one.getValue()));
+        request.headers().iteratorCharSequence().forEachRemaining(one -> head.set(one.getKey(), one.getValue()));
         return head;
     }
 

@@ -1,4 +1,4 @@
-package meridian.edge.service;
+package meridian.server.probe;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -24,30 +24,30 @@ import meridian.base.Bytes;
  * @param host for the Host header or :authority
  * @param bodyMax how much of the response body to wait for; 0 if the headers suffice
  */
-record ProbeRequest(HttpMethod method, String path, String host, HttpHeaders headers, Bytes body, int bodyMax) {
+public record ProbeRequest(HttpMethod method, String path, String host, HttpHeaders headers, Bytes body, int bodyMax) {
     /** Less than HTTP/2's initial flow control window. */
-    static final int BODY_MAX = 32_768;
+    public static final int BODY_MAX = 32_768;
 
     static final String AGENT = "meridian-health";
 
     private static final int FINAL_FROM = 200;
 
     /** Collects as much of the response as is needed. */
-    static final class Response {
+    public static final class Response {
         private final HttpHeaders headers = new DefaultHttpHeaders();
         private final ByteBuf body = Unpooled.buffer();
         private int status;
 
-        int status() {
+        public int status() {
             return status;
         }
 
         /** Includes the trailers, if they were awaited. */
-        HttpHeaders headers() {
+        public HttpHeaders headers() {
             return headers;
         }
 
-        Bytes body() {
+        public Bytes body() {
             byte[] bytes = new byte[body.readableBytes()];
             body.getBytes(body.readerIndex(), bytes);
             return Bytes.wrap(bytes);
@@ -61,14 +61,14 @@ record ProbeRequest(HttpMethod method, String path, String host, HttpHeaders hea
             body.writeBytes(content);
         }
 
-        boolean suffices(ProbeRequest question) {
-            return status >= FINAL_FROM && body.readableBytes() >= question.bodyMax;
+        boolean suffices(ProbeRequest request) {
+            return status >= FINAL_FROM && body.readableBytes() >= request.bodyMax;
         }
     }
 
     /** Sends it over HTTP/1.1. */
-    Response request(ProbeConnection conversation) throws IOException {
-        conversation.speak(new HttpClientCodec());
+    public Response request(ProbeConnection connection) throws IOException {
+        connection.addCodec(new HttpClientCodec());
         DefaultFullHttpRequest request =
                 new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, method, path, Unpooled.wrappedBuffer(body.array()));
         request.headers()
@@ -76,11 +76,14 @@ record ProbeRequest(HttpMethod method, String path, String host, HttpHeaders hea
                 .set(HttpHeaderNames.HOST, host)
                 .set(HttpHeaderNames.USER_AGENT, AGENT)
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
-        conversation.send(request);
+        if (!body.isEmpty() || method.equals(HttpMethod.POST) || method.equals(HttpMethod.PUT)) {
+            request.headers().set(HttpHeaderNames.CONTENT_LENGTH, body.length());
+        }
+        connection.send(request);
         Response response = new Response();
         boolean isOver = false;
         while (!isOver && !response.suffices(this)) {
-            Object part = conversation.receive();
+            Object part = connection.receive();
             try {
                 isOver = take(part, response);
             } finally {
@@ -97,6 +100,7 @@ record ProbeRequest(HttpMethod method, String path, String host, HttpHeaders hea
         }
         if (part instanceof HttpResponse head) {
             response.begin(head.status().code());
+            response.headers.set(head.headers());
         }
         if (part instanceof HttpContent content) {
             response.add(content.content());

@@ -1,4 +1,4 @@
-package meridian.edge.service;
+package meridian.server.probe;
 
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
@@ -10,52 +10,86 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslHandler;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketTimeoutException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Address;
 import meridian.base.Ticker;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A blocking connection for one health check: a plain socket, with the gateway's own codecs. One deadline covers all of
+ * A blocking connection for one health check: a plain socket, with Netty's codecs. One deadline covers all of
  * it.
  */
-final class ProbeConnection implements AutoCloseable {
+public final class ProbeConnection implements AutoCloseable {
     private static final int CHUNK = 8_192;
 
-    private final Socket socket = new Socket();
+    private static final int CONNECT_ATTEMPTS_MAX = 8;
+    private static final int CONNECT_STAGGER_MILLIS = 100;
+
+    private final Socket socket;
     private final EmbeddedChannel codec = new EmbeddedChannel();
     private final Ticker ticker;
     private final long deadline;
     private @Nullable Throwable error;
 
-    ProbeConnection(Address address, Duration timeout, Ticker ticker) throws IOException {
+    public ProbeConnection(Address address, Duration timeout, Ticker ticker) throws IOException {
         this.ticker = ticker;
         this.deadline = ticker.nanos() + timeout.toNanos();
+        this.socket = connect(new InetSocketAddress(InetAddress.getByName(address.host()), address.port()));
+    }
+
+    /** TCP repeats a lost SYN only after a second, often the whole timeout. So staggered attempts race, as in RFC 8305. */
+    private Socket connect(InetSocketAddress target) throws IOException {
+        List<SocketChannel> attempts = new ArrayList<>();
         try {
-            socket.connect(new InetSocketAddress(address.host(), address.port()), millisLeft());
-            socket.setTcpNoDelay(true);
-        } catch (IOException e) {
-            close();
-            throw e;
+            SocketChannel winner = race(target, attempts);
+            winner.configureBlocking(true);
+            winner.socket().setTcpNoDelay(true);
+            attempts.remove(winner);
+            return winner.socket();
+        } finally {
+            for (SocketChannel attempt : attempts) {
+                attempt.close();
+            }
+        }
+    }
+
+    private SocketChannel race(InetSocketAddress target, List<SocketChannel> attempts) throws IOException {
+        try (Selector selector = Selector.open()) {
+            while (!Thread.currentThread().isInterrupted()) {
+                if (attempts.size() < CONNECT_ATTEMPTS_MAX) {
+                    attempts.add(SocketChannel.open());
+                    attempts.getLast().configureBlocking(false).register(selector, SelectionKey.OP_CONNECT);
+                    attempts.getLast().connect(target);
+                }
+                selector.select(Math.min(millisLeft(), CONNECT_STAGGER_MILLIS));
+                for (SocketChannel attempt : attempts) {
+                    if (attempt.finishConnect()) {
+                        return attempt;
+                    }
+                }
+            }
+            throw new IOException("it was interrupted");
         }
     }
 
     /** @param peer the name that the certificate must match */
-    void secure(SslContext context, Address peer) {
+    public void secure(SslContext context, Address peer) {
         SslHandler tls = context.newHandler(codec.alloc(), peer.host(), peer.port());
         codec.pipeline().addLast(tls);
     }
 
-    void speak(ChannelHandler... handlers) {
+    void addCodec(ChannelHandler... handlers) {
         codec.pipeline().addLast(handlers).addLast(new ErrorHandler());
-    }
-
-    EmbeddedChannel codec() {
-        return codec;
     }
 
     void send(Object message) throws IOException {

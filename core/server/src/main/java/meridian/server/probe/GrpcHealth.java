@@ -1,4 +1,4 @@
-package meridian.edge.service;
+package meridian.server.probe;
 
 import io.netty.handler.codec.http.DefaultHttpHeaders;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import meridian.base.Bytes;
 
 /** Request and response of {@code grpc.health.v1.Health/Check}: one field each, so no library is needed. */
-final class GrpcHealth {
+public final class GrpcHealth {
     private static final String PATH = "/grpc.health.v1.Health/Check";
     private static final String STATUS = "grpc-status";
     private static final int PREFIX = 5;
@@ -23,14 +23,14 @@ final class GrpcHealth {
 
     private GrpcHealth() {}
 
-    static ProbeRequest question(String service, String host) {
+    public static ProbeRequest request(String service, String host) {
         HttpHeaders headers = new DefaultHttpHeaders()
                 .set(HttpHeaderNames.CONTENT_TYPE, "application/grpc")
                 .set(HttpHeaderNames.TE, "trailers");
-        return new ProbeRequest(HttpMethod.POST, PATH, host, headers, framed(request(service)), ProbeRequest.BODY_MAX);
+        return new ProbeRequest(HttpMethod.POST, PATH, host, headers, framed(message(service)), ProbeRequest.BODY_MAX);
     }
 
-    private static byte[] request(String service) {
+    private static byte[] message(String service) {
         byte[] name = service.getBytes(StandardCharsets.UTF_8);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         if (name.length > 0) {
@@ -55,7 +55,7 @@ final class GrpcHealth {
                 .array());
     }
 
-    static void check(ProbeRequest.Response response) throws IOException {
+    public static void check(ProbeRequest.Response response) throws IOException {
         String status = response.headers().get(STATUS);
         if (!"0".equals(status)) {
             throw new IOException(

@@ -1,0 +1,5 @@
+/** Service registration and discovery. */
+@NullMarked
+package meridian.client.registry;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,17 @@
+package meridian.component;
+
+import java.util.List;
+import java.util.function.Consumer;
+import meridian.base.Address;
+
+/** Service discovery for other components. It checks no permissions. */
+public interface ServiceDirectory {
+    /**
+     * Reports the healthy instances of a service in all regions: soon, and after each change. Returns the cancel action.
+     *
+     * @param listener is called by one thread at a time, and may block
+     */
+    Runnable watch(String service, Consumer<List<Endpoint>> listener);
+
+    record Endpoint(Address address, String region, int weight) {}
+}

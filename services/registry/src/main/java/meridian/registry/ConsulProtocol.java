@@ -1,0 +1,49 @@
+package meridian.registry;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import meridian.base.Address;
+import meridian.component.ClientProtocol;
+
+/** How Consul's clients find the registry. */
+final class ConsulProtocol implements ClientProtocol {
+    @Override
+    public String name() {
+        return "consul";
+    }
+
+    @Override
+    public String url(Address address, boolean tls) {
+        return (tls ? "https://" : "http://") + address;
+    }
+
+    @Override
+    public Map<String, String> variables(ClientProtocol.Target target) {
+        Map<String, String> variables = new LinkedHashMap<>();
+        variables.put(
+                "CONSUL_HTTP_ADDR",
+                url(target.addresses().getFirst(), target.tls().isPresent()));
+        target.login().ifPresent(login -> variables.put("CONSUL_HTTP_TOKEN", login.token()));
+        target.tls().ifPresent(tls -> {
+            variables.put("CONSUL_CACERT", tls.authorities().toAbsolutePath().toString());
+            Optional.ofNullable(tls.certificate())
+                    .ifPresent(file -> variables.put(
+                            "CONSUL_CLIENT_CERT", file.toAbsolutePath().toString()));
+            Optional.ofNullable(tls.key())
+                    .ifPresent(file -> variables.put(
+                            "CONSUL_CLIENT_KEY", file.toAbsolutePath().toString()));
+        });
+        return variables;
+    }
+
+    /** The first request waits for the start, so the node need not. */
+    @Override
+    public void configureDev(
+            ObjectNode section, String advertisedHost, Function<ClientProtocol.DevOption, List<String>> options) {
+        section.put("startup", "first-use");
+    }
+}

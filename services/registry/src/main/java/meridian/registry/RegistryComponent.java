@@ -1,0 +1,93 @@
+package meridian.registry;
+
+import java.util.List;
+import java.util.Optional;
+import meridian.command.CommandContext;
+import meridian.command.CommandEntry;
+import meridian.command.HelpTopic;
+import meridian.component.Chart;
+import meridian.component.ClientProtocol;
+import meridian.component.Component;
+import meridian.component.ConsolePage;
+import meridian.component.Formats;
+import meridian.component.Meters;
+import meridian.component.NodeContext;
+import meridian.component.PortSpec;
+import meridian.component.RunningComponent;
+import meridian.registry.catalog.Permissions;
+import meridian.registry.command.ServiceCommands;
+import meridian.registry.dns.DnsConfig;
+import meridian.server.PortConfig;
+import meridian.server.config.Fields;
+
+/** Service discovery with Consul's HTTP API, DNS and health checks. */
+public final class RegistryComponent implements Component<RegistryConfig> {
+    @Override
+    public String name() {
+        return "registry";
+    }
+
+    @Override
+    public String meaning() {
+        return "The service registry: Consul's HTTP API, DNS and health checks.";
+    }
+
+    @Override
+    public RegistryConfig configure(Fields section) {
+        return RegistryConfig.read(section);
+    }
+
+    @Override
+    public List<String> resourceKinds() {
+        return List.of(Permissions.SERVICE, Permissions.CHECK_TARGET, Permissions.KEY, Permissions.NODE);
+    }
+
+    @Override
+    public List<PortSpec> ports() {
+        return List.of(RegistryConfig.PORT, DnsConfig.PORT);
+    }
+
+    @Override
+    public Optional<PortConfig> port(RegistryConfig config) {
+        return Optional.of(config.port());
+    }
+
+    @Override
+    public Optional<ClientProtocol> protocol() {
+        return Optional.of(new ConsulProtocol());
+    }
+
+    @Override
+    public Optional<ConsolePage> page() {
+        return Optional.of(new ConsolePage(
+                "registry",
+                "Registry",
+                List.of(Permissions.SERVICE),
+                nodes -> nodes.stream()
+                        .findFirst()
+                        .map(details -> new ConsolePage.Headline(
+                                Formats.count(details.path("instances").asLong(), "instance"),
+                                Formats.count(details.path("criticalChecks").asLong(), "critical check")))
+                        .orElse(ConsolePage.Headline.NONE)));
+    }
+
+    @Override
+    public List<Chart> charts() {
+        return List.of(Chart.rate("registryRequests", "Registry requests", Meters.of("meridian.registry.requests")));
+    }
+
+    @Override
+    public List<CommandEntry> commands(CommandContext context) {
+        return List.of(ServiceCommands.group(context, RegistryConfig.PORT.usual()));
+    }
+
+    @Override
+    public HelpTopic helpTopic() {
+        return HelpTopic.TRAFFIC;
+    }
+
+    @Override
+    public RunningComponent start(RegistryConfig config, NodeContext node) {
+        return new RunningRegistry(config, node);
+    }
+}

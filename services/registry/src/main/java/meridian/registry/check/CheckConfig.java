@@ -1,0 +1,31 @@
+package meridian.registry.check;
+
+import java.nio.file.Path;
+import java.util.Optional;
+import meridian.server.config.Fields;
+import meridian.server.config.Kinds;
+
+/** The section {@code registry.checks}. */
+public record CheckConfig(boolean scripts, Optional<Path> authorities, int concurrentMax) {
+    public static final String SCRIPTS_DISABLED =
+            "Scripts are disabled on this node; set registry.checks.scripts to enable them.";
+
+    public static CheckConfig read(Fields fields) {
+        return new CheckConfig(
+                fields.value(
+                        "scripts",
+                        Kinds.YES_OR_NO,
+                        "false",
+                        "Allows script checks. They run as the node's user; with access control off, every client can register one."),
+                fields.optional(
+                                "authorities",
+                                Kinds.FILE,
+                                "The CA certificates that checks over TLS trust, instead of Java's.")
+                        .map(fields.folder()::resolve),
+                fields.value(
+                        "concurrent-max",
+                        Kinds.COUNT,
+                        "1024",
+                        "Maximum concurrent probes of this node; one service gets a quarter. Beyond it a check is skipped, and keeps its status."));
+    }
+}

@@ -1,0 +1,43 @@
+package meridian.registry.check;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import meridian.base.NodeId;
+import meridian.base.Ticker;
+import meridian.cluster.ClusterMember;
+import meridian.registry.catalog.Catalog;
+import meridian.registry.catalog.Check;
+import meridian.registry.catalog.Ref;
+import meridian.registry.write.Command;
+
+/** All that {@link CheckRunner} needs of its node, so that a simulation can replace it. No method blocks. */
+public interface CheckEnvironment {
+    NodeId self();
+
+    Ticker ticker();
+
+    Catalog catalog();
+
+    /** Those that are not dead, with this node. */
+    List<ClusterMember> members();
+
+    boolean isLeader();
+
+    /** All tasks run on one thread. */
+    void schedule(Duration delay, Runnable task);
+
+    /** Probes from this node, and completes within the check's timeout. */
+    CompletableFuture<Observation> probe(Check check);
+
+    /** Calls {@link CheckRunner#observe} on another node. */
+    CompletableFuture<Observation> observe(NodeId observer, Check check, Duration timeout);
+
+    /** Calls {@link CheckRunner#remainingTtl} on another node. */
+    CompletableFuture<Long> remainingTtl(NodeId via, TtlQuery query, Duration timeout);
+
+    CompletableFuture<?> write(Command command);
+
+    /** Asks for the milliseconds until a TTL check expires, by the heartbeats that one node has received. */
+    record TtlQuery(NodeId observer, Ref check, long ttlMillis) {}
+}

@@ -1,0 +1,5 @@
+/** Health checks. */
+@NullMarked
+package meridian.registry.check;
+
+import org.jspecify.annotations.NullMarked;

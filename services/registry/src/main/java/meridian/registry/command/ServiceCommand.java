@@ -1,0 +1,52 @@
+package meridian.registry.command;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import meridian.command.CommandContext;
+import meridian.command.Failure;
+import meridian.command.Remote;
+import meridian.command.Screen;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** What the subcommands of {@code meridian service} share. */
+abstract class ServiceCommand implements Callable<Integer> {
+    final Screen screen;
+
+    @Mixin
+    private final Remote remote;
+
+    @Option(
+            names = "--region",
+            paramLabel = "REGION",
+            description = "The region (default: all for reading, that of the first node for registering).")
+    private String region = "";
+
+    private final int usualPort;
+
+    ServiceCommand(CommandContext context, int usualPort) {
+        this.screen = context.screen();
+        this.remote = context.remote();
+
+        this.usualPort = usualPort;
+    }
+
+    /** @param regions the selected ones, beginning with that of the node */
+    abstract int run(RegistryClient client, List<String> regions) throws IOException, InterruptedException;
+
+    @Override
+    public final Integer call() throws IOException, InterruptedException {
+        RegistryClient client = new RegistryClient(remote, usualPort);
+        List<String> all = client.get("catalog/datacenters")
+                .json()
+                .valueStream()
+                .map(JsonNode::asText)
+                .toList();
+        if (!region.isEmpty() && !all.contains(region)) {
+            throw new Failure("There is no region \"" + region + "\". Choose from " + String.join(", ", all) + ".");
+        }
+        return run(client, region.isEmpty() ? all : List.of(region));
+    }
+}

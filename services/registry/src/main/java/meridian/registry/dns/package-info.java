@@ -1,0 +1,5 @@
+/** The DNS server. */
+@NullMarked
+package meridian.registry.dns;
+
+import org.jspecify.annotations.NullMarked;
