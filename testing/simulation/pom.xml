@@ -30,6 +30,10 @@
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
+      <artifactId>meridian-registry</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
       <artifactId>meridian-spaces</artifactId>
     </dependency>
     <!-- The scenarios are in the test sources of their modules. -->

@@ -13,6 +13,7 @@ import meridian.bench.files.S3Command;
 import meridian.bench.kafka.LogCommand;
 import meridian.bench.lock.LocksCommand;
 import meridian.bench.regions.RegionsCommand;
+import meridian.bench.registry.RegistryCommand;
 import meridian.bench.time.BoundCommand;
 import meridian.bench.time.ClockCommand;
 import meridian.bench.time.TimeCommand;
@@ -36,6 +37,7 @@ import picocli.CommandLine.Model.OptionSpec;
             BoundCommand.class,
             EdgeCommand.class,
             CdnCommand.class,
+            RegistryCommand.class,
             LoadCommand.class
         })
 public final class Main {

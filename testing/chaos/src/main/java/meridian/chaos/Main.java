@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
             "                                        some faults, some clients",
             "  meridian chaos --workload log         Kafka producers and consumers",
             "  meridian chaos list                   the available faults and workloads",
-            " meridian chaos failover               failover time after the leader is killed",
+            "  meridian chaos failover               failover time after the leader is killed",
             "  meridian chaos attacks                attacks without a login, beside ordinary clients"
         })
 public final class Main implements Callable<Integer> {
@@ -143,7 +143,7 @@ public final class Main implements Callable<Integer> {
     private FaultMenu menu() {
         Mechanisms machine = Product.installed().probe();
         FaultMenu menu = faults.isEmpty()
-                ? FaultMenu.possible(Faults.all(), machine)
+                ? FaultMenu.possible(Faults.usual(), machine)
                 : FaultMenu.of(faults, Faults.all(), machine);
         if (!menu.leftOut().isEmpty() && System.getenv("CI") != null) {
             throw new ChaosFailure("In CI nothing is left out, but " + String.join("; ", menu.leftOut()));

@@ -10,6 +10,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import meridian.base.Machine;
 import meridian.coordination.CoordinationScenarios;
+import meridian.detection.DetectionScenarios;
 import meridian.paxos.PaxosScenarios;
 import meridian.spaces.SpacesScenarios;
 import meridian.store.simulation.StoreScenarios;
@@ -49,7 +50,8 @@ public final class Main implements Callable<Integer> {
             CoordinationScenarios.LOCK,
             CoordinationScenarios.RECIPES,
             PaxosScenarios.PAXOS,
-            SpacesScenarios.REGIONS);
+            SpacesScenarios.REGIONS,
+            DetectionScenarios.DETECTION);
 
     static final List<Canary> CANARIES = Stream.of(
                     StoreScenarios.storeCanaries(),
@@ -57,7 +59,8 @@ public final class Main implements Callable<Integer> {
                     CoordinationScenarios.lockCanaries(),
                     CoordinationScenarios.recipeCanaries(),
                     PaxosScenarios.canaries(),
-                    SpacesScenarios.canaries())
+                    SpacesScenarios.canaries(),
+                    DetectionScenarios.canaries())
             .flatMap(List::stream)
             .toList();
 

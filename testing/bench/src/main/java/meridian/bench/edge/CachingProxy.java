@@ -18,6 +18,7 @@ import meridian.bench.BenchFailure;
 import meridian.bench.MeridianSystem;
 import meridian.bench.process.Binaries;
 import meridian.bench.process.ChildProcess;
+import meridian.bench.process.Cores;
 import meridian.bench.process.Folders;
 import meridian.bench.process.FreePorts;
 import meridian.bench.process.ProcessUsage;
@@ -83,7 +84,7 @@ record CachingProxy(String name, Address address, ChildProcess process) implemen
                 name,
                 listen,
                 ChildProcess.start(
-                        Cores.ofGateway(command.apply(listen)), _ -> true, Map.of(), folder.resolve(name + ".log")));
+                        Cores.ofServer(command.apply(listen)), _ -> true, Map.of(), folder.resolve(name + ".log")));
         Ticker ticker = Machine.ticker();
         for (long begin = ticker.nanos(); !proxy.responds(); LockSupport.parkNanos(POLL_INTERVAL.toNanos())) {
             proxy.process.requireAlive();

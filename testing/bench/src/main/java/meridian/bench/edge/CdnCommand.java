@@ -23,6 +23,7 @@ import meridian.bench.etcd.EtcdCommand;
 import meridian.bench.process.Binaries;
 import meridian.bench.process.ChildProcess;
 import meridian.bench.process.Cleanup;
+import meridian.bench.process.Cores;
 import meridian.bench.process.Folders;
 import meridian.bench.process.ProcessUsage;
 import meridian.bench.report.Spread;
@@ -81,7 +82,7 @@ public final class CdnCommand implements Callable<Integer> {
     }
 
     private void compare(CdnOrigin origin, Path folder, Cleanup cleanup) {
-        Cores.leaveOneToTheGateway();
+        Cores.leaveOneToTheServer();
         List<CachingProxy> proxies = Stream.<Supplier<CachingProxy>>of(
                         () -> CachingProxy.meridian(EtcdCommand.home(), origin.address(), folder),
                         () -> CachingProxy.varnish(origin.address(), folder),
@@ -125,8 +126,8 @@ public final class CdnCommand implements Callable<Integer> {
             List<Double> own = costs.values().iterator().next();
             costs.forEach((proxy, cost) -> table.add(
                     (size >> 10) + " KiB, " + proxy.name(),
-                    spread("%.1f", cost),
-                    spread(
+                    Spread.format("%.1f", cost),
+                    Spread.format(
                             "%.2f",
                             IntStream.range(0, ROUNDS)
                                     .mapToObj(round -> own.get(round) / cost.get(round))
@@ -192,16 +193,5 @@ public final class CdnCommand implements Callable<Integer> {
                                         cumulative, random.nextDouble(cumulative[TRACE_OBJECTS - 1]))))
                 .map(name -> "/" + TRACE_OBJECT_SIZE + "/" + name)
                 .toList();
-    }
-
-    /** The median, with the minimum and the maximum. */
-    static String spread(String format, List<Double> numbers) {
-        Spread spread = Spread.of(numbers).orElseThrow();
-        return String.format(
-                Locale.ROOT,
-                format + " (" + format + " – " + format + ")",
-                spread.median(),
-                spread.min(),
-                spread.max());
     }
 }

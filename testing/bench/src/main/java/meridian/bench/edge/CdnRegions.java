@@ -29,6 +29,7 @@ import meridian.bench.etcd.EtcdCommand;
 import meridian.bench.process.Cleanup;
 import meridian.bench.process.Folders;
 import meridian.bench.regions.LongLinks;
+import meridian.bench.report.Spread;
 import meridian.bench.report.Table;
 import meridian.command.HttpJson;
 
@@ -148,6 +149,6 @@ record CdnRegions(CdnOrigin origin, Path folder, Cleanup cleanup) {
                 millis.add(Machine.ticker().since(begin).toNanos() / 1e6);
             }
         }
-        return CdnCommand.spread("%.0f", millis.subList(WARM_UPS, millis.size()));
+        return Spread.format("%.0f", millis.subList(WARM_UPS, millis.size()));
     }
 }

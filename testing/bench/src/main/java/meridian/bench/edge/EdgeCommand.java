@@ -15,6 +15,7 @@ import meridian.bench.Suite;
 import meridian.bench.SystemUnderTest;
 import meridian.bench.etcd.EtcdCommand;
 import meridian.bench.process.Cleanup;
+import meridian.bench.process.Cores;
 import meridian.bench.process.Folders;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,7 +45,7 @@ public final class EdgeCommand implements Callable<Integer> {
                     "--rate is " + rate + " and must be at least 100, or too little happens to measure.");
         }
         Nginx nginx = Nginx.installed();
-        Cores.leaveOneToTheGateway();
+        Cores.leaveOneToTheServer();
         try (Cleanup cleanup = Cleanup.atExit()) {
             Path notes = Folders.createTemporary(options.work());
             cleanup.later(() -> Folders.delete(notes));

@@ -9,6 +9,7 @@ import meridian.bench.BenchFailure;
 import meridian.bench.RunningSystem;
 import meridian.bench.SystemUnderTest;
 import meridian.bench.process.ChildProcess;
+import meridian.bench.process.Cores;
 import meridian.bench.process.Folders;
 import meridian.bench.process.FreePorts;
 
@@ -37,7 +38,7 @@ record GatewaySystem(Gateway gateway, Nginx nginx, Certificate certificate) impl
                             .map(ListenerKind::offset)
                             .toList())
                     .getFirst();
-            List<String> command = Cores.ofGateway(gateway.command(listen, origin, certificate, folder));
+            List<String> command = Cores.ofServer(gateway.command(listen, origin, certificate, folder));
             Path log = folder.resolve("gateway.log");
             return new Running(listen, origin, ChildProcess.start(command, _ -> true, Map.of(), log));
         } catch (BenchFailure e) {

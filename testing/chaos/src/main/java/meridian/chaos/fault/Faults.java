@@ -6,6 +6,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import meridian.chaos.FaultContext;
 import meridian.chaos.host.Mechanism;
 import meridian.testkit.SeededRandomness;
@@ -28,7 +29,7 @@ public final class Faults {
             "SIGSTOP of the leader, for longer than an election takes",
             NOTHING,
             new Pause(FaultContext::hold));
-    static final Fault PAUSE_LEADER_LONG = new Fault(
+    public static final Fault PAUSE_LEADER_LONG = new Fault(
             "pause", "pause-leader-long", 1, "SIGSTOP of the leader for 20 s", NOTHING, new Pause(_ -> LONG_PAUSE));
     static final Fault CUT_PAIR =
             new Fault("cut", "cut-pair", 2, "both directions of one link cut", NOTHING, new CutLink(true));
@@ -135,7 +136,13 @@ public final class Faults {
             Set.of(Mechanism.CLOCKS),
             new ClockDrift());
 
-    private static final List<Fault> ALL = List.of(
+    /** Only injected if named. */
+    public static final List<Fault> SUSTAINED = List.of(
+            sustained("loss", "20 % packet loss on all links", SustainedFault.LOSS),
+            sustained("cut", "one direction of a link between nodes cut", SustainedFault.LINK_BETWEEN_NODES),
+            sustained("client-cut", "a node cut off from the clients", SustainedFault.LINK_TO_CLIENTS));
+
+    private static final List<Fault> USUAL = List.of(
             KILL_LEADER,
             KILL_FOLLOWER,
             KILL_ALL,
@@ -166,8 +173,22 @@ public final class Faults {
 
     private Faults() {}
 
+    private static Fault sustained(String name, String meaning, Injection injection) {
+        return new Fault(
+                "sustained",
+                "sustained-" + name,
+                1,
+                meaning + " for 25 s (only if named)",
+                Set.of(Mechanism.PACKETS),
+                injection);
+    }
+
     public static List<Fault> all() {
-        return ALL;
+        return Stream.concat(USUAL.stream(), SUSTAINED.stream()).toList();
+    }
+
+    public static List<Fault> usual() {
+        return USUAL;
     }
 
     /** The requested number, drawn by weight. */

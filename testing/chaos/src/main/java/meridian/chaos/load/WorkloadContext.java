@@ -1,6 +1,10 @@
 package meridian.chaos.load;
 
+import java.io.IOException;
+import java.net.DatagramSocket;
+import java.net.InetAddress;
 import java.util.List;
+import meridian.base.Address;
 import meridian.base.Bytes;
 import meridian.testkit.SeededRandomness;
 
@@ -26,6 +30,15 @@ public record WorkloadContext(
 
     public Bytes own() {
         return Bytes.utf8(prefix());
+    }
+
+    /** The address of this process that the nodes reach. */
+    public InetAddress ownAddress() throws IOException {
+        Address node = endpoints.getFirst().address();
+        try (DatagramSocket route = new DatagramSocket()) {
+            route.connect(InetAddress.ofLiteral(node.host()), node.port());
+            return route.getLocalAddress();
+        }
     }
 
     /** Connections of its own to all nodes. */

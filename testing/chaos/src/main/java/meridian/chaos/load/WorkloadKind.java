@@ -9,6 +9,7 @@ import meridian.chaos.load.cache.CacheWorkload;
 import meridian.chaos.load.cdn.CdnWorkload;
 import meridian.chaos.load.files.FilesWorkload;
 import meridian.chaos.load.kafka.KafkaWorkload;
+import meridian.chaos.load.registry.RegistryWorkload;
 
 /** All workloads, by their command line names. */
 public enum WorkloadKind {
@@ -22,7 +23,8 @@ public enum WorkloadKind {
     FILES("the clients of kv, with objects of S3 as their values (only if named)"),
     LOG("producers of a topic, and a transactional consumer that forwards each message (only if named)"),
     CACHE("writers and readers of the cache (only if named, and where nodes share a machine)"),
-    CDN("readers and purgers of the gateways' HTTP caches (only if named)");
+    CDN("readers and purgers of the gateways' HTTP caches (only if named)"),
+    REGISTRY("service instances that stay or end, and lookups by DNS and HTTP (only if named)");
 
     private final String meaning;
 
@@ -42,7 +44,7 @@ public enum WorkloadKind {
     /** What the nodes' configuration needs for it, in YAML. */
     public String settings() {
         return switch (this) {
-            case KV, TXN, LOCK, WATCH, LEASE, SPACES, LOG -> "{}";
+            case KV, TXN, LOCK, WATCH, LEASE, SPACES, LOG, REGISTRY -> "{}";
             case PAXOS -> "spaces: {paxos-tombstones: 2s}";
             case CDN -> "edge: {key: " + CdnWorkload.CONFIG_KEY + "}";
             case FILES -> "files: {upkeep: 3s, garbage-grace: 0s}";
@@ -63,6 +65,7 @@ public enum WorkloadKind {
             case LOG -> KafkaWorkload::new;
             case CACHE -> CacheWorkload::new;
             case CDN -> CdnWorkload::new;
+            case REGISTRY -> RegistryWorkload::new;
         };
     }
 
@@ -77,7 +80,8 @@ public enum WorkloadKind {
     /** The default workloads. Brokers would take most of a small machine. */
     public static List<WorkloadKind> usual() {
         return Arrays.stream(values())
-                .filter(kind -> !Set.of(LOG, CACHE, CDN, SPACES, PAXOS, FILES).contains(kind))
+                .filter(kind ->
+                        !Set.of(LOG, CACHE, CDN, SPACES, PAXOS, FILES, REGISTRY).contains(kind))
                 .toList();
     }
 }

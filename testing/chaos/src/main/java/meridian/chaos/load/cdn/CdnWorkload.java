@@ -3,7 +3,6 @@ package meridian.chaos.load.cdn;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
-import java.net.DatagramSocket;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -89,10 +88,8 @@ public final class CdnWorkload implements Workload {
                 .forEach(name -> objects.put(name, new Versions(new AtomicLong(), new AtomicLong())));
         Address node = stage.endpoints().getFirst().address();
         this.sharesMachine = node.isLoopback();
-        try (DatagramSocket route = new DatagramSocket()) {
-            // Finds the address of this process that the nodes reach.
-            route.connect(InetAddress.ofLiteral(node.host()), node.port());
-            origin = HttpServer.create(new InetSocketAddress(route.getLocalAddress(), 0), 0, "/", this::serve);
+        try {
+            origin = HttpServer.create(new InetSocketAddress(stage.ownAddress(), 0), 0, "/", this::serve);
         } catch (IOException e) {
             throw new ChaosFailure("Cannot start the origin: " + e.getMessage(), e);
         }
