@@ -1,11 +1,8 @@
 package meridian.registry;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import meridian.base.Address;
 import meridian.component.ClientProtocol;
 
@@ -38,12 +35,5 @@ final class ConsulProtocol implements ClientProtocol {
                             "CONSUL_CLIENT_KEY", file.toAbsolutePath().toString()));
         });
         return variables;
-    }
-
-    /** The first request waits for the start, so the node need not. */
-    @Override
-    public void configureDev(
-            ObjectNode section, String advertisedHost, Function<ClientProtocol.DevOption, List<String>> options) {
-        section.put("startup", "first-use");
     }
 }
