@@ -120,6 +120,10 @@ public final class ConfigGuide {
                 describe(key, content, page);
                 return;
             }
+            if (content.path("additionalProperties").has("properties")) {
+                describe(key + ".NAME", content.get("additionalProperties"), page);
+                return;
+            }
             page.append("\n### `")
                     .append(key)
                     .append("`\n\n")

@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import meridian.base.Bytes;
 import meridian.base.Durations;
 import meridian.base.Ticker;
@@ -69,11 +70,21 @@ public final class Metrics implements AutoCloseable {
      * @return an action that unregisters it: names must be unique
      */
     public Runnable gauges(String name, String help, String label, Supplier<Map<String, Double>> source) {
+        return gauges(
+                name,
+                help,
+                List.of(label),
+                () -> source.get().entrySet().stream()
+                        .collect(Collectors.toMap(each -> List.of(each.getKey()), Map.Entry::getValue)));
+    }
+
+    /** As above with several labels, whose values are the keys. */
+    public Runnable gauges(String name, String help, List<String> labels, Supplier<Map<List<String>, Double>> source) {
         return collect(() -> new GaugeSnapshot(
                 new MetricMetadata(name, help),
                 source.get().entrySet().stream()
                         .map(each -> new GaugeSnapshot.GaugeDataPointSnapshot(
-                                each.getValue(), Labels.of(label, each.getKey()), null))
+                                each.getValue(), Labels.of(labels, each.getKey()), null))
                         .toList()));
     }
 

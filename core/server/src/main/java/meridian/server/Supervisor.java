@@ -62,6 +62,11 @@ public final class Supervisor implements AutoCloseable {
 
         /** Returns when the process is ready. Its standard input and output belong to the program. */
         Instance awaitReady(Process process) throws InterruptedException, ExecutionException;
+
+        /** Receives each line of standard error, on another thread. Returns whether it also goes to the node's log. */
+        default boolean log(String line) {
+            return true;
+        }
     }
 
     /** A process that has become ready. */
@@ -178,7 +183,7 @@ public final class Supervisor implements AutoCloseable {
                     count = 0;
                 }
                 String brief = line.substring(0, Math.min(line.length(), LOG_LINE_LENGTH_MAX));
-                if (++count <= LOG_LINES_PER_MINUTE) {
+                if (program.log(brief) && ++count <= LOG_LINES_PER_MINUTE) {
                     LOG.warn(
                             "{}: {}", settings.name, count < LOG_LINES_PER_MINUTE ? brief : "(more lines are dropped)");
                 }

@@ -2,6 +2,7 @@ package meridian.spaces;
 
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
+import meridian.access.Permission;
 import meridian.protocol.CreateSpaceRequest;
 import meridian.protocol.SurveyResponse;
 import meridian.store.Reply;
@@ -11,6 +12,11 @@ import meridian.store.Store;
 public interface Spaces {
     /** The system group's space. */
     String DEFAULT = "default";
+
+    /** The resource kind of a space's keys in permissions. */
+    static String kindOf(String space) {
+        return space.equals(DEFAULT) ? Permission.KEYS : Space.KIND_PREFIX + space;
+    }
 
     /** Name prefix of components' own spaces. Clients cannot create, use or delete these. */
     String INTERNAL = "meridian-";

@@ -11,6 +11,7 @@ import meridian.cache.command.RequiredPermission;
 import meridian.cache.durable.DurableKeys;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.component.CacheWriter;
 import meridian.component.Chart;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
@@ -133,6 +134,7 @@ public final class CacheComponent implements Component<CacheConfig> {
         if (config.startup() == Startup.ALWAYS) {
             server.cluster().use();
         }
+        node.offer(CacheWriter.class, new LocalWriter(server.cluster(), server.loop()));
         node.watchdog().watch(name(), "commands", server.loop(), new LeaderHandover(node));
         CacheMetrics.register(node.metrics(), server.cluster());
         return new Running(server, libraries, config.memory());

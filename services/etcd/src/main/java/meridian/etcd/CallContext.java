@@ -38,6 +38,10 @@ public final class CallContext {
         return store;
     }
 
+    public Caller caller() {
+        return caller;
+    }
+
     public String from() {
         return from;
     }

@@ -4,6 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.component.Buckets;
 import meridian.component.Chart;
 import meridian.component.ClientProtocol;
 import meridian.component.Component;
@@ -37,7 +38,7 @@ public final class FilesComponent implements Component<FilesConfig> {
 
     @Override
     public List<String> resourceKinds() {
-        return List.of(S3Access.KIND);
+        return List.of(S3Access.KIND, Buckets.SYSTEM_KIND);
     }
 
     @Override

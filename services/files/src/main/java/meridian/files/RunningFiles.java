@@ -14,6 +14,7 @@ import meridian.access.AuditEntry;
 import meridian.base.Bytes;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
+import meridian.component.Buckets;
 import meridian.component.ComponentStatus;
 import meridian.component.Formats;
 import meridian.component.NodeContext;
@@ -113,7 +114,7 @@ final class RunningFiles implements RunningComponent, S3Handler.Cluster, S3Acces
         });
         spaces.listen(metadata);
         node.offer(ObjectSource.class, new LocalObjects(objects, metadata));
-        node.offer(BucketCreator.class, new BucketCreator(objects, node.ports().clock()));
+        server.ifPresent(_ -> node.offer(Buckets.class, new LocalBuckets(objects, metadata, access, config.port())));
         if (config.startup() == Startup.ALWAYS) {
             opener.start();
         }

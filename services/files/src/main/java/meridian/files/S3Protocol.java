@@ -12,6 +12,7 @@ import meridian.access.AccessKey;
 import meridian.base.Address;
 import meridian.command.Failure;
 import meridian.command.Remote;
+import meridian.component.Buckets;
 import meridian.component.ClientProtocol;
 import meridian.component.NodeContext;
 import meridian.s3.S3Client;
@@ -81,6 +82,6 @@ final class S3Protocol implements ClientProtocol {
 
     @Override
     public void seed(NodeContext node, Address address, Function<DevOption, List<String>> options) {
-        options.apply(BUCKET).forEach(node.use(BucketCreator.class)::create);
+        options.apply(BUCKET).forEach(node.use(Buckets.class)::create);
     }
 }

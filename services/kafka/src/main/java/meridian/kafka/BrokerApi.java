@@ -6,12 +6,13 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import meridian.access.AuditEntry;
 import meridian.base.Bytes;
-import meridian.kafka.PipeRpc.Method;
-import meridian.kafka.feed.FeedStore;
-import meridian.kafka.feed.FeedStore.Page;
-import meridian.kafka.feed.FeedStore.Query;
 import meridian.kafka.feed.Feeds;
+import meridian.server.PipeRpc;
+import meridian.server.PipeRpc.Method;
 import meridian.server.TlsFiles;
+import meridian.store.feed.FeedStore;
+import meridian.store.feed.FeedStore.Page;
+import meridian.store.feed.FeedStore.Query;
 import org.jspecify.annotations.Nullable;
 
 /** The calls between a node and Kafka's process. */

@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import meridian.access.Access;
 import meridian.access.AccessCodec;
 import meridian.access.AuditEntry;
@@ -24,6 +25,7 @@ import meridian.kafka.feed.Feeds;
 import meridian.kafka.security.BrokerContext;
 import meridian.kafka.security.ClientGuard;
 import meridian.kafka.security.ReloadedTls;
+import meridian.server.PipeRpc;
 import org.jspecify.annotations.Nullable;
 
 /** The main class of Kafka's process: the broker, the delay relay and the feeds. {@link BrokerProcess} controls it. */
@@ -39,7 +41,16 @@ public final class BrokerMain implements BrokerContext {
     /** A request can name thousands of resources, and must not displace the rest of the audit log. */
     private static final int AUDIT_ENTRIES_PER_ROUND = 50;
 
+    /**
+     * A broker whose node is frozen would keep leading partitions, although it cannot check logins or learn of revocations. In
+     * rounds, not in time, so that a suspended machine does not count.
+     */
+    private static final int ROUNDS_WITHOUT_HEARTBEAT_MAX = 15;
+
     private final PipeRpc node;
+    /** Negative until the node sends heartbeats regularly, which is after the start. */
+    private final AtomicInteger roundsWithoutHeartbeat = new AtomicInteger(Integer.MIN_VALUE);
+
     private final ClientGuard guard = new ClientGuard(this);
     private final SimulatedLinks links = new SimulatedLinks();
     private final CountDownLatch closing = new CountDownLatch(1);
@@ -116,6 +127,10 @@ public final class BrokerMain implements BrokerContext {
                 }
                 guard.closeRevoked();
                 guard.closeStalled();
+                if (roundsWithoutHeartbeat.incrementAndGet() > ROUNDS_WITHOUT_HEARTBEAT_MAX) {
+                    // Without a message, which would block if the pipe is full.
+                    Runtime.getRuntime().halt(1);
+                }
                 auditSlots.release(AUDIT_ENTRIES_PER_ROUND - auditSlots.availablePermits());
                 if (relay == null
                         && round++ % ROUNDS_BETWEEN_RELAY_CHECKS == 0
@@ -131,6 +146,9 @@ public final class BrokerMain implements BrokerContext {
     private void heartbeat(BrokerApi.Heartbeat heartbeat) {
         clockOffsetMillis = heartbeat.unixMillis() - Machine.clock().unixMillis();
         diskRefusal = heartbeat.diskRefusal();
+        if (broker != null) {
+            roundsWithoutHeartbeat.set(0);
+        }
     }
 
     private void setAccess(Bytes encoded) {

@@ -17,6 +17,7 @@ import meridian.base.Machine;
 import meridian.base.SerialTask;
 import meridian.component.NodeContext;
 import meridian.kafka.feed.Feeds;
+import meridian.server.PipeRpc;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,6 +4,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HexFormat;
@@ -109,6 +110,9 @@ final class BrokerSettings {
 
         // A transaction's minimum wait if the previous one is still completing; it adds latency to delayed messages.
         settings.put("add.partitions.to.txn.retry.backoff.ms", "3");
+        // Flink keeps a transaction open while its job is down, and loses its messages if the broker aborts it.
+        settings.put(
+                "transaction.max.timeout.ms", Long.toString(Duration.ofDays(7).toMillis()));
         config.tieredStorage().ifPresent(location -> {
             String metadata = "rlmm.config.remote.log.metadata.";
             settings.putAll(TieredStorage.settings(location));

@@ -18,6 +18,7 @@ import meridian.base.Disk;
 import meridian.base.Machine;
 import meridian.component.Startup;
 import meridian.net.TransportSecurity;
+import meridian.server.PipeRpc;
 import meridian.server.PortConfig;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;

@@ -16,13 +16,13 @@ import meridian.cluster.SystemState;
 import meridian.command.Json;
 import meridian.component.NodeContext;
 import meridian.kafka.command.ChangesCommand;
-import meridian.kafka.feed.FeedStore;
 import meridian.kafka.feed.Feeds;
-import meridian.kafka.feed.LocalFeedStore;
 import meridian.server.Refusal;
 import meridian.spaces.Spaces;
 import meridian.store.Outbox;
 import meridian.store.Store;
+import meridian.store.feed.FeedStore;
+import meridian.store.feed.LocalFeedStore;
 import meridian.store.watch.KeyRangeWatcher;
 
 /** Registry of the feeds of all Raft spaces: the change feeds in the system state, and the outboxes. */

@@ -25,6 +25,7 @@ import meridian.component.NodeLocality;
 import meridian.component.Problem;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
+import meridian.component.Topics;
 import meridian.kafka.security.ReloadedTls;
 import meridian.net.NettyTransport;
 import meridian.net.TransportSecurity;
@@ -66,6 +67,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     private final FeedRegistry feeds;
     private final Runnable unwatch;
     private final NettyTransport links;
+    private final LocalTopics topics;
     private @Nullable Supervisor supervisor;
     private volatile @Nullable BrokerMap agreed;
 
@@ -84,6 +86,8 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         this.links = node.use(NettyTransport.class);
         this.firstUse = new FirstUse(node, config.port(), used, earlyResponses);
         this.feeds = new FeedRegistry(node, used::countDown);
+        this.topics =
+                new LocalTopics(config.port(), used::countDown, () -> running().map(RunningBroker::client));
         this.unwatch = node.state().watch("", () -> stateChanged(node.state()));
         this.pages = new KafkaPages(
                 node.store(), new AdminAuth(node), () -> running().map(RunningBroker::client));
@@ -128,6 +132,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         node.offer(
                 TopicCreator.class,
                 new TopicCreator(() -> service.running().orElseThrow().client()));
+        node.offer(Topics.class, service.topics);
         service.links.onShape(service::updateLinks);
         node.access().onChange(() -> Optional.ofNullable(service.launched).ifPresent(BrokerProcess::accessChanged));
         KafkaMetrics.bind(
@@ -379,6 +384,7 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
     public void close() {
         closed.countDown();
         pages.close();
+        topics.close();
         Objects.requireNonNull(supervisor, "set by start").close();
         feeds.close();
         unwatch.run();

@@ -79,6 +79,11 @@ public abstract class ComponentContract {
     /** Creates what a client needs, such as a topic. */
     protected void prepare(ClusterCommands commands) {}
 
+    /** The components that it uses. */
+    protected List<Component<?>> dependencies() {
+        return List.of();
+    }
+
     /** For all nodes, in YAML. */
     protected String settings() {
         return "{}";
@@ -161,6 +166,7 @@ public abstract class ComponentContract {
     protected void start() {
         cluster = TestCluster.ofSize(3)
                 .with(ClusterCommands.REQUIRED)
+                .with(dependencies())
                 .with(component())
                 .settings(settings())
                 .start();

@@ -270,7 +270,9 @@ public final class ConfigFile implements Fields {
         for (NodeTuple entry : entries(name, "names belong here, each with its keys")) {
             String key = parse(Kinds.NAME, name, entry.getKeyNode());
             Node value = entry.getValueNode();
-            values.put(key, read(part, within(name) + "." + key, isNothing(value) ? NOTHING : value));
+            if (values.put(key, read(part, within(name) + "." + key, isNothing(value) ? NOTHING : value)) != null) {
+                reportError(name, "has " + key + " twice");
+            }
         }
         if (path.isEmpty()) {
             references.define(name, values.keySet());

@@ -17,31 +17,38 @@ public record OperationsService(Operations operations) {
     public ServerServiceDefinition definition(AuthInterceptor interceptor) {
         return ServerServiceDefinition.builder(OperationsGrpc.SERVICE_NAME)
                 .addMethod(ServedMethod.of(
-                        OperationsGrpc.getInspectMethod(), new Unary<>((context, _) -> inspect(context), interceptor)))
+                        OperationsGrpc.getInspectMethod(),
+                        new Unary<>((context, _) -> runForUser(context, Operations.INSPECT, "{}"), interceptor)))
                 .addMethod(ServedMethod.of(
                         OperationsGrpc.getBackUpMethod(),
-                        Unary.forAdmins((_, _) -> run(Operations.BACK_UP, "{}"), interceptor)))
+                        Unary.forAdmins((context, _) -> run(context, Operations.BACK_UP, "{}"), interceptor)))
                 .addMethod(ServedMethod.of(
                         OperationsGrpc.getFinishUpgradeMethod(),
-                        Unary.forAdmins((_, _) -> run(Operations.FINISH_UPGRADE, "{}"), interceptor)))
+                        Unary.forAdmins((context, _) -> run(context, Operations.FINISH_UPGRADE, "{}"), interceptor)))
                 .addMethod(ServedMethod.of(
                         OperationsGrpc.getRunMethod(),
-                        Unary.forAdmins((_, request) -> run(request.getName(), request.getJson()), interceptor)))
+                        new Unary<>(
+                                (context, request) -> operations.isForUsers(request.getName())
+                                        ? runForUser(context, request.getName(), request.getJson())
+                                        : context.asAdmin(() -> run(context, request.getName(), request.getJson())),
+                                interceptor)))
                 .build();
     }
 
-    private CompletableFuture<OperationReport> inspect(CallContext context) {
+    private CompletableFuture<OperationReport> runForUser(CallContext context, String name, String request) {
         // Throws for an unauthenticated client.
         context.store().group();
-        return run(Operations.INSPECT, "{}");
+        return run(context, name, request);
     }
 
-    private CompletableFuture<OperationReport> run(String name, String request) {
-        return operations.run(name, request).handle((json, failure) -> {
-            if (failure != null) {
-                throw EtcdErrors.because(Status.FAILED_PRECONDITION.withDescription(failure.getMessage()));
-            }
-            return OperationReport.newBuilder().setJson(json).build();
-        });
+    private CompletableFuture<OperationReport> run(CallContext context, String name, String request) {
+        return operations
+                .run(new Operations.Client(context.caller(), context.from()), name, request)
+                .handle((json, failure) -> {
+                    if (failure != null) {
+                        throw EtcdErrors.because(Status.FAILED_PRECONDITION.withDescription(failure.getMessage()));
+                    }
+                    return OperationReport.newBuilder().setJson(json).build();
+                });
     }
 }

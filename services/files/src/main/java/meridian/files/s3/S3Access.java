@@ -22,6 +22,7 @@ import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.base.Clock;
 import meridian.base.KeyRange;
+import meridian.component.Buckets;
 import meridian.s3.ObjectName;
 import meridian.s3.S3Client;
 import meridian.s3.S3Error;
@@ -201,12 +202,19 @@ public record S3Access(Users users, Clock clock, UnaryOperator<AccessKey> underM
     /** For all names with this prefix. */
     public boolean mayAll(Caller caller, Permission.Action action, ObjectName prefix) {
         return authorizer(caller)
-                .use(KIND, action, KeyRange.prefix(Bytes.utf8(prefix.toString())))
+                .use(kindOf(prefix), action, KeyRange.prefix(Bytes.utf8(prefix.toString())))
                 .isEmpty();
     }
 
     public boolean may(Caller caller, Permission.Action action, ObjectName name) {
-        return authorizer(caller).use(KIND, action, Bytes.utf8(name.toString())).isEmpty();
+        return authorizer(caller)
+                .use(kindOf(name), action, Bytes.utf8(name.toString()))
+                .isEmpty();
+    }
+
+    /** Workers deserialize their checkpoints, so permission to write those would be permission to run code. */
+    private static String kindOf(ObjectName name) {
+        return name.bucket().equals(Buckets.SYSTEM) ? Buckets.SYSTEM_KIND : KIND;
     }
 
     /** Write permission is not enough, or its holder could read any object by making it public. */

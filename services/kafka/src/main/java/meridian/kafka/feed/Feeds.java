@@ -5,6 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import meridian.store.feed.FeedStore;
 
 /** The feeds running in this process. */
 public final class Feeds implements AutoCloseable {

@@ -4,9 +4,9 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
-import meridian.kafka.feed.FeedStore.Change;
 import meridian.spaces.Spaces;
 import meridian.store.Outbox;
+import meridian.store.feed.FeedStore.Change;
 import org.apache.kafka.clients.producer.ProducerRecord;
 
 /** The source of a feed: a set of keys, and the mapping of their changes to messages. */

@@ -1,4 +1,4 @@
-package meridian.kafka.feed;
+package meridian.store.feed;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,9 +10,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
-import meridian.kafka.feed.FeedStore.Change;
-import meridian.kafka.feed.FeedStore.Page;
-import meridian.kafka.feed.FeedStore.Query;
 import meridian.store.Comparison;
 import meridian.store.KeyValue;
 import meridian.store.Operation;
@@ -28,7 +25,7 @@ import meridian.store.WatchEvent;
 import meridian.store.WatchQuery;
 import meridian.store.Watcher;
 
-/** The node's side of the feeds of one space. It is stateless, so Kafka's process may exit at any time. */
+/** The node's side of the feeds of one space. It is stateless, so the child process may exit at any time. */
 public record LocalFeedStore(Store store) implements FeedStore {
     private static final int PAGE_BYTES = 1 << 20;
     private static final int KEY_BYTES_MAX = 4 << 10;

@@ -1,4 +1,4 @@
-package meridian.kafka.feed;
+package meridian.store.feed;
 
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -6,7 +6,7 @@ import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import org.jspecify.annotations.Nullable;
 
-/** The node's spaces, as feeds use it from Kafka's process. A page has about a mebibyte. */
+/** The keys of a space and their changes, for a child process. A page has about a mebibyte. */
 public interface FeedStore {
     Page read(Query query) throws InterruptedException, ExecutionException;
 
@@ -30,7 +30,7 @@ public interface FeedStore {
 
     /** @param value null for a deletion */
     record Change(Bytes key, @Nullable Bytes value, long revision) {
-        Change withoutValue() {
+        public Change withoutValue() {
             return new Change(key, null, revision);
         }
     }

@@ -1,4 +1,4 @@
-package meridian.kafka;
+package meridian.server;
 
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import meridian.base.Bytes;
 
 /** Remote procedure calls between two processes over pipes, with one line of JSON per request and response. */
-final class PipeRpc {
+public final class PipeRpc {
     private static final ObjectMapper JSON = new ObjectMapper()
             .setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE)
             .registerModule(new SimpleModule()
@@ -41,28 +41,28 @@ final class PipeRpc {
     private final Map<String, Handler<JsonNode, ?>> handlers = new ConcurrentHashMap<>();
     private volatile boolean ended;
 
-    PipeRpc(OutputStream out) {
+    public PipeRpc(OutputStream out) {
         this.out = out;
     }
 
     /** A method whose request or response is {@code Boolean} ignores that value. */
-    record Method<Q, R>(String name, Class<Q> request, Class<R> response) {}
+    public record Method<Q, R>(String name, Class<Q> request, Class<R> response) {}
 
     /** Runs on a thread of its own, and may block. */
-    interface Handler<Q, R> {
+    public interface Handler<Q, R> {
         R handle(Q request) throws InterruptedException, ExecutionException;
     }
 
     /** A handler without a result. */
-    interface Action<Q> {
+    public interface Action<Q> {
         void run(Q request) throws InterruptedException, ExecutionException;
     }
 
-    <Q, R> void handle(Method<Q, R> method, Handler<Q, R> handler) {
+    public <Q, R> void handle(Method<Q, R> method, Handler<Q, R> handler) {
         handlers.put(method.name, request -> handler.handle(JSON.convertValue(request, method.request)));
     }
 
-    <Q> void perform(Method<Q, Boolean> method, Action<Q> action) {
+    public <Q> void perform(Method<Q, Boolean> method, Action<Q> action) {
         handle(method, request -> {
             action.run(request);
             return true;
@@ -70,7 +70,7 @@ final class PipeRpc {
     }
 
     /** Does not block, even if the other process has stopped reading. */
-    <Q, R> CompletableFuture<R> call(Method<Q, R> method, Q request) {
+    public <Q, R> CompletableFuture<R> call(Method<Q, R> method, Q request) {
         long id = ids.incrementAndGet();
         CompletableFuture<JsonNode> response = new CompletableFuture<>();
         pending.put(id, response);
@@ -88,7 +88,7 @@ final class PipeRpc {
     }
 
     /** Serves requests and delivers responses, until the other process closes its end. */
-    void serve(InputStream in) {
+    public void serve(InputStream in) {
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
             for (String line = lines.readLine(); line != null; line = lines.readLine()) {
                 JsonNode message = JSON.readTree(line);

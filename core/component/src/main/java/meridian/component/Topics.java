@@ -1,0 +1,36 @@
+package meridian.component;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import meridian.server.PortConfig;
+
+/**
+ * The cluster's Kafka topics, for other components. It checks no permissions. Methods block, start the brokers if they are
+ * not in use yet, and throw {@link meridian.server.Refusal} if they fail.
+ */
+public interface Topics {
+    /** This node's port for clients that log in. Does not block. */
+    PortConfig loginPort();
+
+    /** Starts the brokers without waiting for them. Returns whether this node's broker runs. */
+    boolean start();
+
+    /** The ids of all topics, by name. A topic that was deleted and created again has a new id. */
+    Map<String, String> list();
+
+    /** With one partition. An existing topic is left unchanged. */
+    void create(String topic, Map<String, String> settings);
+
+    void delete(Collection<String> topics);
+
+    /** Returns when all messages are durable. After a failure some of them may have been written. */
+    void append(String topic, List<byte[]> values);
+
+    /** The number of offsets that the group has not committed. */
+    long lag(String group, String topic);
+
+    /** Aborts the open transactions whose transactional ids match. */
+    void abortTransactions(Predicate<String> ids);
+}

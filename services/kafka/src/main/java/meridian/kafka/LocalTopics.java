@@ -1,0 +1,198 @@
+package meridian.kafka;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import meridian.base.Address;
+import meridian.component.Topics;
+import meridian.server.PortConfig;
+import meridian.server.Refusal;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListOffsetsOptions;
+import org.apache.kafka.clients.admin.ListTransactionsOptions;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.admin.TopicListing;
+import org.apache.kafka.clients.admin.TransactionListing;
+import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TopicExistsException;
+import org.apache.kafka.common.serialization.ByteArraySerializer;
+import org.jspecify.annotations.Nullable;
+
+/** {@link Topics} over the inter-broker port. Its clients are created at their first use. */
+final class LocalTopics implements Topics, AutoCloseable {
+    private static final int START_POLLS = 600;
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Map<String, Object> ADMIN =
+            Map.of("request.timeout.ms", 5_000, "default.api.timeout.ms", 15_000);
+    private static final Map<String, Object> PRODUCER = Map.of(
+            "buffer.memory", 8 << 20,
+            "max.request.size", 2 << 20,
+            "max.block.ms", 5_000,
+            "request.timeout.ms", 5_000,
+            "delivery.timeout.ms", 15_000,
+            "batch.size", 256 << 10,
+            "max.in.flight.requests.per.connection", 1);
+
+    private final PortConfig firstPort;
+    private final Runnable onUse;
+    private final Supplier<Optional<Map<String, Object>>> client;
+    private @Nullable Admin admin;
+    private @Nullable KafkaProducer<byte[], byte[]> producer;
+
+    /** @param client the settings of a superuser client, while the broker runs */
+    LocalTopics(PortConfig firstPort, Runnable onUse, Supplier<Optional<Map<String, Object>>> client) {
+        this.firstPort = firstPort;
+        this.onUse = onUse;
+        this.client = client;
+    }
+
+    @Override
+    public PortConfig loginPort() {
+        return new PortConfig(
+                new Address(firstPort.listen().host(), firstPort.listen().port() + 1), firstPort.tls());
+    }
+
+    @Override
+    public boolean start() {
+        onUse.run();
+        return client.get().isPresent();
+    }
+
+    @Override
+    public Map<String, String> list() {
+        return await(admin().listTopics().listings()).stream()
+                .collect(Collectors.toMap(
+                        TopicListing::name, topic -> topic.topicId().toString()));
+    }
+
+    @Override
+    public void create(String topic, Map<String, String> settings) {
+        Future<Void> created = admin().createTopics(
+                        List.of(new NewTopic(topic, Optional.of(1), Optional.empty()).configs(settings)))
+                .all();
+        try {
+            await(created);
+        } catch (Refusal e) {
+            if (!(created.state() == Future.State.FAILED && created.exceptionNow() instanceof TopicExistsException)) {
+                throw e;
+            }
+        }
+    }
+
+    @Override
+    public void delete(Collection<String> topics) {
+        await(admin().deleteTopics(topics).all());
+    }
+
+    @Override
+    public void append(String topic, List<byte[]> values) {
+        KafkaProducer<byte[], byte[]> open = producer();
+        List<Future<?>> sent = new ArrayList<>();
+        for (byte[] value : values) {
+            sent.add(open.send(new ProducerRecord<>(topic, value)));
+            if (sent.getLast().isDone()) {
+                // Otherwise each further message would wait for the same timeout.
+                await(sent.getLast());
+            }
+        }
+        sent.forEach(LocalTopics::await);
+    }
+
+    @Override
+    public long lag(String group, String topic) {
+        List<TopicPartition> partitions =
+                await(admin().describeTopics(List.of(topic)).allTopicNames()).values().stream()
+                        .flatMap(each -> each.partitions().stream())
+                        .map(each -> new TopicPartition(topic, each.partition()))
+                        .toList();
+        Map<TopicPartition, Long> positions = offsets(partitions, OffsetSpec.earliest());
+        await(admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
+                .forEach((partition, committed) ->
+                        positions.merge(partition, committed == null ? 0 : committed.offset(), Math::max));
+        return offsets(partitions, OffsetSpec.latest()).entrySet().stream()
+                .mapToLong(end -> Math.max(0, end.getValue() - positions.getOrDefault(end.getKey(), 0L)))
+                .sum();
+    }
+
+    private Map<TopicPartition, Long> offsets(List<TopicPartition> partitions, OffsetSpec spec) {
+        Map<TopicPartition, Long> offsets = new HashMap<>();
+        await(admin().listOffsets(
+                                partitions.stream().collect(Collectors.toMap(each -> each, _ -> spec)),
+                                new ListOffsetsOptions(IsolationLevel.READ_COMMITTED))
+                        .all())
+                .forEach((partition, result) -> offsets.put(partition, result.offset()));
+        return offsets;
+    }
+
+    @Override
+    public void abortTransactions(Predicate<String> ids) {
+        List<String> open = await(admin().listTransactions(
+                                new ListTransactionsOptions().filterStates(List.of(TransactionState.ONGOING)))
+                        .all())
+                .stream()
+                .map(TransactionListing::transactionalId)
+                .filter(ids)
+                .toList();
+        await(admin().fenceProducers(open).all());
+    }
+
+    private Admin admin() {
+        for (int i = 0; i < START_POLLS && !start() && !Thread.currentThread().isInterrupted(); i++) {
+            LockSupport.parkNanos(POLL_INTERVAL.toNanos());
+        }
+        synchronized (this) {
+            if (admin == null) {
+                admin = Admin.create(settings(ADMIN));
+            }
+            return admin;
+        }
+    }
+
+    private synchronized KafkaProducer<byte[], byte[]> producer() {
+        if (producer == null) {
+            producer = new KafkaProducer<>(settings(PRODUCER), new ByteArraySerializer(), new ByteArraySerializer());
+        }
+        return producer;
+    }
+
+    private Map<String, Object> settings(Map<String, Object> more) {
+        Map<String, Object> settings = new HashMap<>(
+                client.get().orElseThrow(() -> new Refusal("The Kafka broker of this node is not ready.")));
+        settings.putAll(more);
+        return settings;
+    }
+
+    private static <T extends @Nullable Object> T await(Future<T> request) {
+        try {
+            return request.get();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new Refusal("A request to Kafka was interrupted.");
+        } catch (ExecutionException e) {
+            throw new Refusal("A request to Kafka failed: "
+                    + Objects.requireNonNullElse(e.getCause(), e).getMessage());
+        }
+    }
+
+    @Override
+    public synchronized void close() {
+        Optional.ofNullable(admin).ifPresent(open -> open.close(Duration.ZERO));
+        Optional.ofNullable(producer).ifPresent(open -> open.close(Duration.ZERO));
+    }
+}
