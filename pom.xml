@@ -48,6 +48,9 @@
     <module>services/files</module>
     <module>services/kafka</module>
     <module>services/registry</module>
+    <module>workers/api</module>
+    <module>workers/pipeline</module>
+    <module>services/flow</module>
     <module>examples/greeting</module>
     <module>app/main</module>
     <module>testing/chaos</module>
@@ -87,6 +90,9 @@
     <acme4j.version>4.0.0</acme4j.version>
     <nimbus-jose.version>10.5</nimbus-jose.version>
     <kafka.version>4.4.0</kafka.version>
+    <cron-utils.version>9.2.1</cron-utils.version>
+    <postgresql.version>42.7.15</postgresql.version>
+    <mariadb.version>3.5.6</mariadb.version>
     <luaj.version>3.0.1</luaj.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
@@ -245,6 +251,16 @@
       <dependency>
         <groupId>io.meridian</groupId>
         <artifactId>meridian-registry</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
+        <artifactId>meridian-worker-api</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
+        <artifactId>meridian-flow</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

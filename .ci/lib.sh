@@ -21,6 +21,16 @@ from_conda_forge() {
   PATH=$PATH:$folder/bin
 }
 
+# install_databases: PostgreSQL and MariaDB from Debian. MariaDB is only unpacked, or it would start as a service.
+install_databases() {
+  local folder=$PWD/target/mariadb
+  if [ ! -d "$folder" ]; then
+    $as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq postgresql liburing2 libaio1 libnuma1 >/dev/null
+    (cd "$SCRATCH" && apt-get download -qq mariadb-server{,-core} mariadb-client-core && for each in mariadb*.deb; do dpkg -x "$each" "$folder"; done)
+  fi
+  PATH=$PATH:$folder/usr/sbin:$folder/usr/bin
+}
+
 # refused PATTERN COMMAND…: the command must fail, and print the pattern.
 refused() {
   if "${@:2}" >"$SCRATCH/refused.txt" 2>&1; then echo "Expected a failure: ${*:2}"; exit 1; fi

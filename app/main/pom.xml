@@ -65,6 +65,10 @@
     </dependency>
     <dependency>
       <groupId>io.meridian</groupId>
+      <artifactId>meridian-flow</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.meridian</groupId>
       <artifactId>meridian-backup</artifactId>
     </dependency>
     <dependency>

@@ -57,3 +57,8 @@ registry:
     certificate: "/etc/meridian/certificates/${env:POD_NAME}.crt"
     key: "/etc/meridian/certificates/${env:POD_NAME}.key"
     authorities: /etc/meridian/certificates/clients-authority.crt
+flow:
+  listen: "0.0.0.0:8700"
+  tls:
+    certificate: "/etc/meridian/certificates/${env:POD_NAME}.crt"
+    key: "/etc/meridian/certificates/${env:POD_NAME}.key"

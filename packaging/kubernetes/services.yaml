@@ -14,6 +14,7 @@ spec:
     - {name: consul, port: 8500, targetPort: consul}
     - {name: dns-tcp, port: 8600, targetPort: dns-tcp}
     - {name: dns, port: 8600, targetPort: dns, protocol: UDP}
+    - {name: webhook, port: 8700, targetPort: webhook}
 ---
 # For the nodes, which discover each other before they are ready, and for clients that want a particular one.
 apiVersion: v1

@@ -48,6 +48,7 @@ spec:
             - {name: consul, containerPort: 8500}
             - {name: dns-tcp, containerPort: 8600}
             - {name: dns, containerPort: 8600, protocol: UDP}
+            - {name: webhook, containerPort: 8700}
           env:
             - name: POD_NAME
               valueFrom: {fieldRef: {fieldPath: metadata.name}}

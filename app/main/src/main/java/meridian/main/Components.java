@@ -9,6 +9,7 @@ import meridian.coordination.CoordinationComponent;
 import meridian.edge.GatewayComponent;
 import meridian.etcd.EtcdComponent;
 import meridian.files.FilesComponent;
+import meridian.flow.FlowComponent;
 import meridian.kafka.KafkaComponent;
 import meridian.registry.RegistryComponent;
 import meridian.spaces.SpacesComponent;
@@ -28,6 +29,7 @@ public final class Components {
             new CacheComponent(),
             new FilesComponent(),
             new RegistryComponent(),
+            new FlowComponent(),
             new GatewayComponent(),
             new BackupComponent(),
             new ConsoleComponent());

@@ -59,6 +59,21 @@ final class ArchitectureRules {
             Map.entry(
                     "registry",
                     List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+            Map.entry("pipeline", List.of("base", "server")),
+            Map.entry(
+                    "flow",
+                    List.of(
+                            "base",
+                            "server",
+                            "access",
+                            "net",
+                            "raft",
+                            "store",
+                            "command",
+                            "cluster",
+                            "component",
+                            "spaces",
+                            "pipeline")),
             Map.entry("s3", List.of("base", "server", "access", "command")),
             Map.entry(
                     "backup",
@@ -152,6 +167,7 @@ final class ArchitectureRules {
                             "spaces",
                             "files",
                             "registry",
+                            "flow",
                             "backup",
                             "etcd",
                             "console")),

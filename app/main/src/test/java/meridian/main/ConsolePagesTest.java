@@ -112,6 +112,8 @@ class ConsolePagesTest {
         everyPageOpens();
         accessPageGrantsTheRootRole();
         showsAFailingCheck();
+        open("flow");
+        browser.awaitText("No pipelines yet");
         uploadsAFile();
         assertThat(browser.complaints()).isEmpty();
 
@@ -202,7 +204,7 @@ class ConsolePagesTest {
         command("service", "register", "web", "--port=1", "--tcp", "--region=us");
         open("registry?service=web");
         browser.awaitText("TCP connect 127.0.0.1:1: connection refused");
-        browser.awaitText("16 of 17 instances are healthy");
+        browser.awaitText("19 of 20 instances are healthy");
         keep("registry");
         command("service", "deregister", "web", "--all");
     }

@@ -33,6 +33,7 @@ import meridian.etcd.EtcdLimits;
 import meridian.etcd.EtcdTimes;
 import meridian.etcd.http.HttpLimits;
 import meridian.files.FilesConfig;
+import meridian.flow.FlowConfig;
 import meridian.kafka.KafkaComponentConfig;
 import meridian.net.LinkLimits;
 import meridian.node.ConfiguredComponent;
@@ -261,6 +262,16 @@ class NodeConfigTest {
                       database: countries.mmdb
                       countries: {IS: us}
                       continents: {EU: eu}
+                flow:
+                  startup: always
+                  listen: 127.0.0.1:8701
+                  workers: flink
+                  workers-max: 65
+                  worker-memory: 7MiB
+                  transaction-timeout: 2h
+                  authorities: v.pem
+                  public-names: true
+                  clusters: {big: {address: "flink:8081", settings: {a: b}}}
                 net:
                   message-bytes-max: 41MiB
                   queued-bytes-max: 42MiB
@@ -416,6 +427,16 @@ class NodeConfigTest {
                                         Duration.ofSeconds(7),
                                         Duration.ZERO),
                                 registry(),
+                                new FlowConfig(
+                                        Startup.ALWAYS,
+                                        new PortConfig(Address.parse("127.0.0.1:8701"), Optional.empty()),
+                                        Optional.of(FOLDER.resolve("flink")),
+                                        65,
+                                        7 << 20,
+                                        Duration.ofHours(2),
+                                        Optional.of(FOLDER.resolve("v.pem")),
+                                        true,
+                                        Map.of("big", Map.of("rest.address", "flink", "rest.port", "8081", "a", "b"))),
                                 new GatewayComponent.Config(Optional.of(FOLDER.resolve("edge.yaml")), Optional.empty()),
                                 new BackupConfig(
                                         Optional.of(new StorageLocation(

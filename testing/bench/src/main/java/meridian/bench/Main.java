@@ -10,6 +10,7 @@ import meridian.bench.edge.EdgeCommand;
 import meridian.bench.etcd.EtcdCommand;
 import meridian.bench.etcd.LoadCommand;
 import meridian.bench.files.S3Command;
+import meridian.bench.flow.FlowCommand;
 import meridian.bench.kafka.LogCommand;
 import meridian.bench.lock.LocksCommand;
 import meridian.bench.regions.RegionsCommand;
@@ -38,6 +39,7 @@ import picocli.CommandLine.Model.OptionSpec;
             EdgeCommand.class,
             CdnCommand.class,
             RegistryCommand.class,
+            FlowCommand.class,
             LoadCommand.class
         })
 public final class Main {

@@ -19,6 +19,7 @@ import meridian.base.Address;
 import meridian.cache.cli.RespClient;
 import meridian.chaos.base.Await;
 import meridian.chaos.base.ChaosFailure;
+import meridian.chaos.host.Command;
 import meridian.chaos.load.kafka.KafkaWorkload;
 import meridian.edge.Gateway;
 import meridian.edge.GatewayConfig;
@@ -61,7 +62,7 @@ final class MonitoredLoad implements AutoCloseable {
         String yaml = """
                 listeners: {web: {address: "%s"}}
                 services: {nodes: {endpoints: ["%s"]}}
-                routes: [{service: nodes}]
+                routes: [{service: nodes, cache: true}]
                 admin: "%s"
                 """.formatted(door, cluster.nodes().getFirst().place().metrics(), admin);
         Gateway gateway =
@@ -111,6 +112,26 @@ final class MonitoredLoad implements AutoCloseable {
             Thread.currentThread().interrupt();
             throw new ChaosFailure("Interrupted.", e);
         }
+    }
+
+    /** After {@link #useKafka}. */
+    void runPipeline() {
+        NodeLayout node = cluster.nodes().getFirst().place();
+        String pipeline =
+                "{name: p, sources: {web: {webhook: {}, columns: {seen: timestamp}, time: {column: seen}}}, sinks: {copy: {from: web, topic: orders}}}";
+        new Command(
+                        Product.installed()
+                                .command(List.of(
+                                        "flow",
+                                        "run",
+                                        "-",
+                                        "--endpoints",
+                                        node.client().toString())),
+                        pipeline,
+                        Duration.ofMinutes(4))
+                .run();
+        send(HttpRequest.newBuilder(URI.create("http://" + node.port("flow") + "/p/web"))
+                .POST(BodyPublishers.ofString("{\"seen\": 60000}")));
     }
 
     /** One more round of load. */

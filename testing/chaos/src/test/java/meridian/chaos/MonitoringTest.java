@@ -54,6 +54,7 @@ class MonitoringTest {
                     Prometheus prometheus =
                             Prometheus.start(configuration(setting.folder(), cluster, load.gateway()))) {
                 load.useKafka();
+                load.runPipeline();
                 awaitData(prometheus, load);
                 assertThat(prometheus.names()).containsAll(metricsIn("prometheus/meridian.rules.yaml"));
                 cluster.nodes().forEach(node -> requireWellFormed(cluster, node));

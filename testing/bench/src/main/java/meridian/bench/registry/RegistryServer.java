@@ -37,6 +37,7 @@ record RegistryServer(String name, Address http, Address dns, ChildProcess proce
             kafka: {startup: never}
             cache: {startup: never}
             files: {startup: never}
+            flow: {startup: never}
             """.formatted(
                         ports.get(0), ports.get(1), ports.get(2), ports.get(3), ports.get(4)));
         return start(

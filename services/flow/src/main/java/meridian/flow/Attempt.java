@@ -1,0 +1,287 @@
+package meridian.flow;
+
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import meridian.access.ApiToken;
+import meridian.access.Authorizer;
+import meridian.access.Caller;
+import meridian.access.Permission;
+import meridian.component.Buckets;
+import meridian.component.Formats;
+import meridian.pipeline.Input;
+import meridian.pipeline.Names;
+import meridian.pipeline.Pipeline;
+import meridian.pipeline.Progress;
+import meridian.pipeline.Source;
+import meridian.pipeline.WorkerApi;
+import meridian.server.PipeRpc;
+import meridian.server.Refusal;
+
+/** The node's side of one start of a worker. */
+final class Attempt {
+    private static final String TOPIC_ID = "id of ";
+
+    private final Resources resources;
+    private final Workers workers;
+    private final FlowState state;
+    private final FlowState.Deployed deployed;
+    private final Pipeline pipeline;
+    private final FlowState.Fence fence;
+    private final Names names;
+    private final ServiceAccount account;
+    private Caller caller = Caller.UNAUTHENTICATED;
+
+    /** Another attempt would fail too, or lose data. */
+    static final class PermanentFailure extends RuntimeException {
+        PermanentFailure(String message) {
+            super(message);
+        }
+    }
+
+    /** It fences all earlier attempts. */
+    Attempt(Resources resources, Workers workers, FlowState.Deployed deployed) {
+        this.resources = resources;
+        this.workers = workers;
+        this.state = resources.state();
+        this.deployed = deployed;
+        this.pipeline = deployed.pipeline();
+        this.fence = state.begin(deployed.deployment(), resources.node().links().self());
+        this.names = new Names(deployed.name(), fence.epoch());
+        this.account = ServiceAccount.of(resources.node(), deployed.name());
+        account.revokeTokens(fence.attempt());
+    }
+
+    long number() {
+        return fence.attempt();
+    }
+
+    /** Checks the preconditions, and creates what the worker needs. */
+    WorkerApi.Launch prepare() {
+        requireAllowed();
+        requireResumable();
+        Map<String, String> topics = resources.topics().list();
+        Map<String, Map<String, String>> staging = Resources.stagingTopics(pipeline, names);
+        resources.createPermanentTopics(pipeline, topics.keySet());
+        reconcileStaging(topics.keySet(), staging);
+        requireResources(topics, resources.missing(pipeline, topics.keySet()));
+        List<byte[]> jars = resources.jars(pipeline);
+        if (!Resources.digests(jars).equals(deployed.version().jarDigests())) {
+            throw new PermanentFailure(
+                    "A jar has changed since the pipeline was deployed. Deploy it again with `meridian flow run`.");
+        }
+        return launch(Permissions.ofServiceAccount(pipeline), jars);
+    }
+
+    private WorkerApi.Launch launch(Collection<Permission> permissions, List<byte[]> jars) {
+        Version version = deployed.version();
+        resources.buckets().create(Buckets.SYSTEM);
+        ApiToken.Issued login = account.renew(permissions, fence.attempt());
+        caller = ServiceAccount.caller(login);
+        long replayFrom = deployed.deployment().replayFromMillis();
+        Map<String, Long> start = new HashMap<>();
+        pipeline.sources()
+                .forEach((name, source) -> start.put(
+                        name,
+                        source.input() instanceof Input.Staged
+                                ? 0
+                                : replayFrom >= 0
+                                        ? replayFrom
+                                        : source.start() == Source.Start.LATEST ? version.millis() : 0));
+        return new WorkerApi.Launch(
+                workers.prepare(deployed.name(), version.text(), jars),
+                version.plan(),
+                resources.environment(pipeline, login),
+                new WorkerApi.Attempt(
+                        deployed.deployment().id(),
+                        fence.attempt(),
+                        fence.epoch(),
+                        Resources.folder(deployed.name()).toString(),
+                        start,
+                        resources.config().transactionTimeout().toMillis()),
+                state.checkpoint(deployed.name())
+                        .get()
+                        .map(WorkerApi.Checkpoint::pointer)
+                        .orElse(""),
+                state.marks(deployed.name()),
+                resources.cluster(version.cluster()),
+                List.copyOf(resources.connections(version.captured().stream()).values()));
+    }
+
+    /** Cheap enough for each poll. */
+    void requireAllowed() {
+        Authorizer owner =
+                resources.node().access().authorizer(deployed.version().caller());
+        if (owner.login().isPresent()) {
+            throw new PermanentFailure("Its owner " + deployed.version().owner()
+                    + " was deleted. Another user can take it over with `meridian flow run`.");
+        }
+        Permissions.denial(owner, pipeline, deployed.version().cluster())
+                .or(resources.node().diskAlarm()::refusal)
+                .ifPresent(reason -> {
+                    throw new Refusal(reason);
+                });
+    }
+
+    /** Flink would only log that Kafka has aborted the checkpoint's transactions, and go on without their messages. */
+    private void requireResumable() {
+        long timeout = resources.config().transactionTimeout().toMillis();
+        long age = now()
+                - state.checkpoint(deployed.name())
+                        .get()
+                        .map(WorkerApi.Checkpoint::openSinceMillis)
+                        .orElseGet(this::now);
+        if (age > timeout / 10 * 9) {
+            throw new PermanentFailure("It was down for " + Formats.duration(age) + ", and its transaction timeout is "
+                    + Formats.duration(timeout)
+                    + ", so results may have been lost. Start again with `meridian flow replay`.");
+        }
+    }
+
+    /** In a topic that was created again, the saved offsets mean something else. */
+    void requireResources(Map<String, String> topicIds, Map<String, String> missing) {
+        missing.forEach((path, error) -> {
+            throw new Refusal(path + ": " + error + ".");
+        });
+        Stream.concat(Resources.stagingTopics(pipeline, names).keySet().stream(), sourceTopics().values().stream())
+                .distinct()
+                .forEach(topic -> {
+                    FlowState.Row<String> known = state.mark(deployed.name(), TOPIC_ID + topic);
+                    String id = topicIds.get(topic);
+                    if (id != null && known.get().isEmpty()) {
+                        state.fenced(fence, txn -> known.put(txn, id));
+                    } else if (id != null && !known.get().equals(Optional.of(id))) {
+                        throw new PermanentFailure("Topic \"" + topic
+                                + "\" was deleted and created again. Start again with `meridian flow replay`.");
+                    }
+                });
+    }
+
+    private Map<String, String> sourceTopics() {
+        Map<String, String> topics = new HashMap<>();
+        pipeline.sources()
+                .forEach((name, source) ->
+                        names.topic(name, source.input()).ifPresent(topic -> topics.put(name, topic)));
+        return topics;
+    }
+
+    private void reconcileStaging(Set<String> existing, Map<String, Map<String, String>> wanted) {
+        List<String> unused = existing.stream()
+                .filter(topic -> topic.startsWith(names.stagingPrefix()) && !wanted.containsKey(topic))
+                .toList();
+        // The fence still holds after the listing, so none of them belongs to a newer attempt.
+        unused.forEach(topic -> state.fenced(
+                fence,
+                txn -> Stream.of(topic, TOPIC_ID + topic)
+                        .forEach(mark -> state.mark(deployed.name(), mark).delete(txn))));
+        resources.topics().delete(unused);
+        wanted.forEach((topic, settings) -> {
+            if (!existing.contains(topic)) {
+                resources.topics().create(topic, settings);
+            }
+        });
+    }
+
+    void serve(PipeRpc worker) {
+        worker.perform(WorkerApi.CHECK_FENCE, _ -> state.checkFence(fence));
+        worker.perform(WorkerApi.SAVE_CHECKPOINT, this::save);
+        worker.perform(
+                WorkerApi.SAVE_MARK,
+                mark -> state.fenced(fence, txn -> {
+                    FlowState.Row<String> row = state.mark(deployed.name(), mark.key());
+                    Optional.ofNullable(mark.value())
+                            .ifPresentOrElse(value -> row.put(txn, value), () -> row.delete(txn));
+                }));
+        worker.handle(WorkerApi.READ_KEYS, query -> resources.keys().read(pipeline, caller, query));
+        worker.handle(WorkerApi.WRITE_KEYS, request -> {
+            state.checkFence(fence);
+            return resources.keys().write(pipeline.sink(request.sink()).output(), caller, request.entries());
+        });
+    }
+
+    private void save(WorkerApi.Checkpoint next) {
+        requireResumable();
+        FlowState.Row<WorkerApi.Checkpoint> row = state.checkpoint(deployed.name());
+        state.fenced(
+                fence,
+                txn -> row.put(
+                        txn,
+                        new WorkerApi.Checkpoint(
+                                next.pointer(),
+                                next.attempt(),
+                                next.millis(),
+                                Math.max(
+                                        next.openSinceMillis(),
+                                        row.get(txn)
+                                                .map(WorkerApi.Checkpoint::openSinceMillis)
+                                                .orElse(0L)))));
+    }
+
+    /** Open transactions block the readers of a topic. Those from before the checkpoint's attempt will never be committed. */
+    void abortStaleTransactions() {
+        long oldestNeeded = state.checkpoint(deployed.name())
+                .get()
+                .map(WorkerApi.Checkpoint::attempt)
+                .orElse(fence.epoch());
+        resources.topics().abortTransactions(id -> names.precedes(id, oldestNeeded));
+    }
+
+    /** By part, as of the last checkpoint. A staging topic ends with a commit marker, which is never read. */
+    Map<String, Long> lags() {
+        Map<String, Long> lags = new HashMap<>();
+        sourceTopics()
+                .forEach((name, topic) -> lags.put(
+                        Progress.source(name),
+                        Math.max(
+                                0,
+                                resources.topics().lag(names.group(name), topic)
+                                        - (pipeline.source(name).input() instanceof Input.Staged ? 1 : 0))));
+        return lags;
+    }
+
+    /** Discards the pipeline's state. Returns what could not be removed, or an empty string. */
+    String cleanUp() throws InterruptedException {
+        abortStaleTransactions();
+        reconcileStaging(resources.topics().list().keySet(), Map.of());
+        try {
+            workers.call(
+                    deployed.name(),
+                    WorkerApi.CLEAN_UP,
+                    launch(Permissions.internal(deployed.name()), List.of()),
+                    this::serve);
+            return "";
+        } catch (Refusal e) {
+            return e.getMessage() + ". `meridian flow stop` tries again.";
+        } finally {
+            state.checkFence(fence);
+            account.delete();
+        }
+    }
+
+    void recordError(String message) {
+        state.fenced(fence, txn -> state.lastError(deployed.name()).put(txn, new FlowState.LastError(message, now())));
+        account.revokeTokens(fence.attempt());
+    }
+
+    void settle(PipelineState result, Progress progress, String error) {
+        if (result == PipelineState.FINISHED) {
+            resources.topics().abortTransactions(id -> names.precedes(id, fence.attempt()));
+        }
+        account.revokeTokens(fence.attempt());
+        state.fenced(
+                fence,
+                txn -> state.settled(deployed.name())
+                        .put(
+                                txn,
+                                new FlowState.Settled(
+                                        deployed.deployment().revision(), result, now(), progress, error)));
+    }
+
+    private long now() {
+        return resources.node().ports().clock().unixMillis();
+    }
+}

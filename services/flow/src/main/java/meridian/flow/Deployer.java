@@ -1,0 +1,207 @@
+package meridian.flow;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import meridian.access.ApiToken;
+import meridian.component.NodeContext;
+import meridian.pipeline.Input;
+import meridian.pipeline.Names;
+import meridian.pipeline.Pipeline;
+import meridian.pipeline.PipelineFile;
+import meridian.pipeline.Plan;
+import meridian.pipeline.WorkerApi;
+import meridian.server.PortConfig;
+import meridian.server.Refusal;
+
+/** Checks, previews and deploys pipeline files, once the caller's permissions have been checked. */
+final class Deployer {
+    private static final int PIPELINES_MAX = 200;
+    private static final int VERSIONS_KEPT = 30;
+    private static final int PREVIEW_RECORDS_MAX = 10_000;
+    private static final int WAITING_MAX = 8;
+    /** No pipeline can have this name. */
+    private static final String PLANNER = "_planner";
+
+    private final Resources resources;
+    private final Workers workers;
+    private final NodeContext node;
+    private final FlowState state;
+    /** Each check and preview is a process, so a node runs one at a time. */
+    private final Semaphore planner = new Semaphore(1, true);
+
+    Deployer(Resources resources, Workers workers) {
+        this.resources = resources;
+        this.workers = workers;
+        this.node = resources.node();
+        this.state = resources.state();
+    }
+
+    /** @param apply false for a check */
+    FlowApi.Checked deploy(PipelineFile file, FlowApi.Deploy request, String owner, boolean apply)
+            throws InterruptedException {
+        Pipeline pipeline = file.pipeline();
+        resources.cluster(request.cluster());
+        Set<String> topics = validate(file);
+        List<byte[]> jars = resources.jars(pipeline);
+        Plan plan;
+        acquire();
+        try {
+            plan = workers.call(PLANNER, WorkerApi.CHECK, workers.prepare(PLANNER, request.text(), jars), _ -> {});
+        } finally {
+            planner.release();
+        }
+        Optional<FlowState.Deployed> before = state.find(pipeline.name());
+        Version version = nextVersion(
+                before.map(FlowState.Deployed::version), pipeline, request, owner, plan, Resources.digests(jars));
+        Optional<Plan> kept = before.filter(each -> !request.replay()
+                        && !each.pipeline().isBatch()
+                        && each.deployment().goal() != Deployment.Goal.STOPPED)
+                .map(each -> each.version().plan());
+        List<String> lost = kept.map(old -> old.stateNotIn(plan)).orElse(List.of());
+        if (apply && !lost.isEmpty() && !request.discardState()) {
+            throw new Refusal("This change would lose state:\n  " + String.join("\n  ", lost)
+                    + "\nAdd --discard-state to continue without it, or --replay to read the sources again.");
+        }
+        if (apply) {
+            if (before.isEmpty() && state.all().size() >= PIPELINES_MAX) {
+                throw new Refusal("A cluster has at most " + PIPELINES_MAX + " pipelines.");
+            }
+            resources.createPermanentTopics(pipeline, topics);
+            save(
+                    pipeline.name(),
+                    before.map(FlowState.Deployed::deployment),
+                    version,
+                    kept.isPresent() && !pipeline.isBatch());
+        }
+        return new FlowApi.Checked(
+                pipeline.name(),
+                version.number(),
+                pipeline.isBatch(),
+                Statuses.parts(pipeline, plan, Runner.Report.NONE),
+                kept.isPresent(),
+                lost,
+                kept.map(plan::stateNotIn).orElse(List.of()));
+    }
+
+    /** The previous version, if nothing differs. */
+    private Version nextVersion(
+            Optional<Version> previous,
+            Pipeline pipeline,
+            FlowApi.Deploy request,
+            String owner,
+            Plan plan,
+            List<String> jars) {
+        Set<String> captured = new TreeSet<>(previous.map(Version::captured).orElse(Set.of()));
+        pipeline.sources().values().forEach(source -> {
+            if (source.input() instanceof Input.Capture capture && capture.postgres()) {
+                captured.add(capture.connection());
+            }
+        });
+        String home = pipeline.home()
+                .or(() -> previous.map(Version::home))
+                .orElse(node.cluster().self().region());
+        BiFunction<Integer, Long, Version> create = (number, millis) ->
+                new Version(number, request.text(), owner, millis, home, request.cluster(), plan, jars, captured);
+        return previous.filter(old -> old.equals(create.apply(old.number(), old.millis())))
+                .orElseGet(() -> create.apply(
+                        previous.map(Version::number).orElse(0) + 1,
+                        node.ports().clock().unixMillis()));
+    }
+
+    private void save(String name, Optional<Deployment> before, Version version, boolean keepsState) {
+        Deployment changed = before.orElseGet(
+                        () -> new Deployment(name, resources.randomId(), 0, Deployment.Goal.STOPPED, 0, 0, -1))
+                .withVersion(version.number());
+        state.update(txn -> {
+            state.replace(txn, before, keepsState ? changed.with(Deployment.Goal.RUNNING) : changed.replayed(-1));
+            state.version(name, version.number()).put(txn, version);
+            state.version(name, version.number() - VERSIONS_KEPT).delete(txn);
+        });
+    }
+
+    WorkerApi.Preview preview(PipelineFile file, FlowApi.Sample request) throws InterruptedException {
+        Pipeline pipeline = file.pipeline();
+        Set<String> topics = validate(file);
+        Map<String, List<String>> samples = new HashMap<>(request.samples());
+        for (String name : samples.keySet()) {
+            if (!pipeline.sources().containsKey(name)) {
+                throw new Refusal("--sample: "
+                        + PipelineFile.unknown(
+                                "source", name, pipeline.sources().keySet()));
+            }
+        }
+        pipeline.sources().forEach((name, source) -> {
+            if (source.input() instanceof Input.Webhook
+                    && !topics.contains(Names.of(pipeline.name()).webhook(name))) {
+                samples.putIfAbsent(name, List.of());
+            }
+        });
+        ServiceAccount account =
+                ServiceAccount.of(node, "preview:" + node.links().self());
+        acquire();
+        try {
+            ApiToken.Issued login = account.renew(Permissions.ofServiceAccount(pipeline), 0);
+            return workers.call(
+                    PLANNER,
+                    WorkerApi.PREVIEW,
+                    new WorkerApi.PreviewRequest(
+                            workers.prepare(PLANNER, request.text(), resources.jars(pipeline)),
+                            resources.environment(pipeline, login),
+                            samples,
+                            Math.clamp(request.records(), 1, PREVIEW_RECORDS_MAX)),
+                    worker -> worker.handle(
+                            WorkerApi.READ_KEYS,
+                            query -> resources.keys().read(pipeline, ServiceAccount.caller(login), query)));
+        } finally {
+            try {
+                account.delete();
+            } finally {
+                planner.release();
+            }
+        }
+    }
+
+    /** Returns the existing topics. */
+    private Set<String> validate(PipelineFile file) {
+        workers.requireInstalled();
+        Pipeline pipeline = file.pipeline();
+        PortConfig broker = resources.topics().loginPort();
+        if (!broker.listen().isLoopback()
+                && broker.tls().isPresent()
+                && !node.access().state().enabled()) {
+            throw new Refusal("Workers log in to the brokers of other machines, which requires `meridian access on`.");
+        }
+        resources.buckets();
+        Set<String> topics = resources.topics().list().keySet();
+        Map<String, String> errors = resources.missing(pipeline, topics);
+        List<String> regions = node.cluster().members().stream()
+                .map(member -> member.site().region())
+                .toList();
+        pipeline.home()
+                .filter(home -> !regions.contains(home))
+                .ifPresent(home -> errors.put("home", PipelineFile.unknown("region", home, regions)));
+        if (pipeline.checkpoint().multipliedBy(4).compareTo(resources.config().transactionTimeout()) > 0) {
+            errors.put("checkpoint", "must be at most a quarter of flow.transaction-timeout");
+        }
+        if (!errors.isEmpty()) {
+            throw new Refusal(errors.entrySet().stream()
+                    .map(each -> file.error(each.getKey(), each.getValue()))
+                    .collect(Collectors.joining("\n")));
+        }
+        return topics;
+    }
+
+    private void acquire() throws InterruptedException {
+        if (planner.getQueueLength() >= WAITING_MAX || !planner.tryAcquire(2, TimeUnit.MINUTES)) {
+            throw new Refusal("The node is busy checking other pipelines; try again.");
+        }
+    }
+}

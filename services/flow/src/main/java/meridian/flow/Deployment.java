@@ -1,0 +1,32 @@
+package meridian.flow;
+
+/**
+ * What the commands have asked of a pipeline.
+ *
+ * @param id differs from that of a deleted pipeline of the same name
+ * @param revision grows with each command
+ * @param generation grows when the state is to be discarded
+ * @param replayFromMillis where this generation begins in topics; negative for the sources' own settings
+ */
+record Deployment(
+        String name, String id, int version, Goal goal, long revision, long generation, long replayFromMillis) {
+    enum Goal {
+        RUNNING,
+        PAUSED,
+        STOPPED
+    }
+
+    Deployment with(Goal next) {
+        return goal == Goal.STOPPED && next == Goal.RUNNING
+                ? replayed(-1)
+                : new Deployment(name, id, version, next, revision + 1, generation, replayFromMillis);
+    }
+
+    Deployment withVersion(int next) {
+        return new Deployment(name, id, next, goal, revision, generation, replayFromMillis);
+    }
+
+    Deployment replayed(long fromMillis) {
+        return new Deployment(name, id, version, Goal.RUNNING, revision + 1, generation + 1, fromMillis);
+    }
+}

@@ -1,0 +1,113 @@
+package meridian.flow;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import meridian.base.Address;
+import meridian.command.CommandContext;
+import meridian.command.CommandEntry;
+import meridian.component.Chart;
+import meridian.component.ClientProtocol;
+import meridian.component.Component;
+import meridian.component.ConsolePage;
+import meridian.component.Formats;
+import meridian.component.Meters;
+import meridian.component.NodeContext;
+import meridian.component.PortSpec;
+import meridian.component.RunningComponent;
+import meridian.flow.command.FlowCommands;
+import meridian.server.PortConfig;
+import meridian.server.config.Fields;
+
+/** Data pipelines on Apache Flink, which runs in worker processes. */
+public final class FlowComponent implements Component<FlowConfig> {
+    @Override
+    public String name() {
+        return "flow";
+    }
+
+    @Override
+    public String meaning() {
+        return "Data pipelines on Apache Flink, and their webhooks.";
+    }
+
+    @Override
+    public FlowConfig configure(Fields section) {
+        return FlowConfig.read(section);
+    }
+
+    @Override
+    public List<String> resourceKinds() {
+        return List.of(Permissions.FLOW, Permissions.CONNECTION, Permissions.CLUSTER);
+    }
+
+    @Override
+    public List<PortSpec> ports() {
+        return List.of(FlowConfig.PORT);
+    }
+
+    @Override
+    public Optional<PortConfig> port(FlowConfig config) {
+        return Optional.of(config.port());
+    }
+
+    @Override
+    public Optional<ClientProtocol> protocol() {
+        return Optional.of(new WebhookProtocol());
+    }
+
+    @Override
+    public Optional<ConsolePage> page() {
+        return Optional.of(new ConsolePage(
+                "flow",
+                "Pipelines",
+                List.of(Permissions.FLOW),
+                nodes -> new ConsolePage.Headline(
+                        Formats.count(ConsolePage.sum(nodes, "pipelines"), "pipeline"), "active")));
+    }
+
+    @Override
+    public List<Chart> charts() {
+        return List.of(new Chart(
+                "flowRecords",
+                "Pipeline records",
+                "/s",
+                Chart.Across.SUM,
+                new Chart.Reading.Now(Meters.of(FlowMetrics.INPUT_RATE), 1)));
+    }
+
+    @Override
+    public List<CommandEntry> commands(CommandContext context) {
+        return List.of(FlowCommands.group(context));
+    }
+
+    /** Topics and objects are not in a backup, so a restored pipeline has no state. */
+    @Override
+    public List<String> stateNotRestored() {
+        return List.of(FlowState.RUNS);
+    }
+
+    @Override
+    public RunningComponent start(FlowConfig config, NodeContext node) {
+        return new RunningFlow(config, node);
+    }
+
+    private static final class WebhookProtocol implements ClientProtocol {
+        @Override
+        public String name() {
+            return "webhook";
+        }
+
+        @Override
+        public String url(Address address, boolean tls) {
+            return (tls ? "https://" : "http://") + address;
+        }
+
+        @Override
+        public Map<String, String> variables(ClientProtocol.Target target) {
+            return Map.of(
+                    "MERIDIAN_WEBHOOK_URL",
+                    url(target.addresses().getFirst(), target.tls().isPresent()));
+        }
+    }
+}

@@ -1,0 +1,277 @@
+package meridian.flow;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import meridian.base.Bytes;
+import meridian.base.KeyRange;
+import meridian.base.NodeId;
+import meridian.cluster.Rpc;
+import meridian.cluster.SystemState;
+import meridian.cluster.Table;
+import meridian.pipeline.Connection;
+import meridian.pipeline.Pipeline;
+import meridian.pipeline.PipelineFile;
+import meridian.pipeline.Progress;
+import meridian.pipeline.WorkerApi;
+import meridian.server.Refusal;
+import meridian.store.KeyValue;
+
+/** The component's rows in the system state. Reads are from the local replica. */
+final class FlowState {
+    static final String PIPELINES = "pipelines/";
+    static final String RUNS = "runs/";
+    static final String HOSTS = RUNS + "hosts/";
+    private static final String CONNECTIONS = "connections/";
+
+    private final SystemState state;
+    /** The current version of each pipeline, by name. */
+    private final Map<String, Deployed> parsed = new ConcurrentHashMap<>();
+
+    record Deployed(Deployment deployment, Version version, Pipeline pipeline) {
+        String name() {
+            return deployment.name();
+        }
+    }
+
+    /** The newest attempt. Only its writes are accepted. */
+    record Fence(String pipeline, long attempt, long epoch, long generation) {}
+
+    /** The end of the work for one revision of the deployment. */
+    record Settled(long revision, PipelineState state, long millis, Progress progress, String error) {}
+
+    record LastError(String message, long millis) {}
+
+    /** One key, whose value is JSON. */
+    final class Row<T> {
+        private final Bytes key;
+        private final Rpc.Codec<T> codec;
+
+        private Row(String key, Class<T> type) {
+            this.key = Bytes.utf8(key);
+            this.codec = Rpc.Codec.json(type);
+        }
+
+        Optional<T> get() {
+            return state.get(key).map(this::decode);
+        }
+
+        Optional<T> get(Table.Txn txn) {
+            return txn.get(key).map(this::decode);
+        }
+
+        void put(Table.Txn txn, T value) {
+            txn.put(key, Bytes.wrap(codec.encode().apply(value)));
+        }
+
+        void delete(Table.Txn txn) {
+            txn.delete(key);
+        }
+
+        private T decode(KeyValue row) {
+            return codec.decode().apply(row.value().array());
+        }
+
+        /** The rows that have this key as their prefix, by suffix. */
+        private Map<String, T> below() {
+            Map<String, T> rows = new TreeMap<>();
+            state.all(KeyRange.prefix(key))
+                    .forEach(row -> rows.put(row.key().toUtf8().substring(key.length()), decode(row)));
+            return rows;
+        }
+    }
+
+    FlowState(SystemState state) {
+        this.state = state;
+    }
+
+    Row<Deployment> deployment(String name) {
+        return new Row<>(PIPELINES + name, Deployment.class);
+    }
+
+    Row<Version> version(String name, int number) {
+        return new Row<>(versionsOf(name) + String.format(Locale.ROOT, "%09d", number), Version.class);
+    }
+
+    Row<Connection> connection(String name) {
+        return new Row<>(CONNECTIONS + name, Connection.class);
+    }
+
+    Row<String> maskKey() {
+        return new Row<>("mask-key", String.class);
+    }
+
+    /** The node that runs the pipeline, or has last run it. */
+    Row<String> host(String name) {
+        return new Row<>(HOSTS + name, String.class);
+    }
+
+    /** Set by each command, and not restored. */
+    private Row<Boolean> commanded(String name) {
+        return new Row<>(runOf(name) + "commanded", Boolean.class);
+    }
+
+    Row<Fence> fence(String name) {
+        return new Row<>(runOf(name) + "fence", Fence.class);
+    }
+
+    Row<Settled> settled(String name) {
+        return new Row<>(runOf(name) + "settled", Settled.class);
+    }
+
+    Row<LastError> lastError(String name) {
+        return new Row<>(runOf(name) + "error", LastError.class);
+    }
+
+    Row<WorkerApi.Checkpoint> checkpoint(String name) {
+        return new Row<>(epochOf(name) + "checkpoint", WorkerApi.Checkpoint.class);
+    }
+
+    Row<String> mark(String name, String mark) {
+        return new Row<>(epochOf(name) + "marks/" + mark, String.class);
+    }
+
+    private static String versionsOf(String name) {
+        return "versions/" + name + "/";
+    }
+
+    private static String runOf(String name) {
+        return RUNS + "of/" + name + "/";
+    }
+
+    private static String epochOf(String name) {
+        return runOf(name) + "epoch/";
+    }
+
+    Map<String, String> marks(String name) {
+        return mark(name, "").below();
+    }
+
+    Map<String, Connection> connections() {
+        return connection("").below();
+    }
+
+    Collection<Version> versions(String name) {
+        return new Row<>(versionsOf(name), Version.class).below().values();
+    }
+
+    List<Deployed> all() {
+        Map<String, Deployment> all = deployment("").below();
+        parsed.keySet().retainAll(all.keySet());
+        return all.values().stream().flatMap(each -> load(each).stream()).toList();
+    }
+
+    Optional<Deployed> find(String name) {
+        return deployment(name).get().flatMap(this::load);
+    }
+
+    private Optional<Deployed> load(Deployment deployment) {
+        Optional<Deployed> loaded = Optional.ofNullable(parsed.get(deployment.name()))
+                .filter(known -> known.deployment.equals(deployment))
+                .or(() -> version(deployment.name(), deployment.version())
+                        .get()
+                        .map(version -> new Deployed(
+                                deployment,
+                                version,
+                                PipelineFile.parse(version.text()).pipeline())));
+        loaded.ifPresent(each -> parsed.put(each.name(), each));
+        return loaded;
+    }
+
+    /** A restored pipeline does not start by itself: the original may still use the same databases and replication slots. */
+    Optional<Settled> settled(Deployed deployed) {
+        if (commanded(deployed.name()).get().isEmpty()) {
+            return Optional.of(new Settled(
+                    0,
+                    PipelineState.FAILED,
+                    0,
+                    Progress.NONE,
+                    "It was restored from a backup, without its state. Start it with `meridian flow replay`."));
+        }
+        return settled(deployed.name()).get().filter(each -> each.revision == deployed.deployment.revision());
+    }
+
+    /** When a scheduled pipeline runs again. */
+    Optional<Long> nextRun(Deployed deployed) {
+        return settled(deployed)
+                .filter(each -> each.state == PipelineState.FINISHED)
+                .flatMap(last -> deployed.pipeline.schedule().map(schedule -> schedule.next(last.millis)));
+    }
+
+    /**
+     * Fences all earlier attempts, and discards their state if the deployment asks for that. The numbers are unique among all pipelines,
+     * so they also fence a deleted pipeline of the same name.
+     */
+    Fence begin(Deployment deployment, NodeId self) {
+        String name = deployment.name();
+        Row<Long> attempts = new Row<>("attempts", Long.class);
+        Fence begun = state.transact(txn -> {
+            if (!deployment(name).get(txn).equals(Optional.of(deployment))
+                    || !host(name).get(txn).equals(Optional.of(self.name()))) {
+                throw new Refusal("The pipeline was changed or moved.");
+            }
+            long attempt = attempts.get(txn).orElse(0L) + 1;
+            Optional<Fence> continued = fence(name)
+                    .get(txn)
+                    .filter(last ->
+                            last.generation == deployment.generation() && deployment.goal() != Deployment.Goal.STOPPED);
+            if (continued.isEmpty()) {
+                txn.delete(KeyRange.prefix(Bytes.utf8(epochOf(name))));
+            }
+            Fence fence =
+                    new Fence(name, attempt, continued.map(Fence::epoch).orElse(attempt), deployment.generation());
+            attempts.put(txn, attempt);
+            fence(name).put(txn, fence);
+            return fence;
+        });
+        state.catchUp();
+        return begun;
+    }
+
+    /** A transaction that fails if a newer attempt has begun. */
+    void fenced(Fence fence, Consumer<Table.Txn> work) {
+        state.update(txn -> {
+            if (!fence(fence.pipeline).get(txn).equals(Optional.of(fence))) {
+                throw new Refusal("Attempt " + fence.attempt + " was replaced by a newer one.");
+            }
+            work.accept(txn);
+        });
+    }
+
+    void checkFence(Fence fence) {
+        fenced(fence, _ -> {});
+    }
+
+    void update(Consumer<Table.Txn> work) {
+        state.update(work);
+    }
+
+    /** Replaces a deployment, unless it has changed meanwhile. */
+    void replace(Table.Txn txn, Optional<Deployment> expected, Deployment next) {
+        if (!deployment(next.name()).get(txn).equals(expected)) {
+            throw new Refusal("Pipeline \"" + next.name() + "\" was changed meanwhile; try again.");
+        }
+        deployment(next.name()).put(txn, next);
+        commanded(next.name()).put(txn, true);
+        // Its former host may have no capacity any more.
+        if (expected.isPresent()
+                && settled(next.name())
+                        .get(txn)
+                        .filter(each -> each.revision == expected.get().revision())
+                        .isPresent()) {
+            host(next.name()).delete(txn);
+        }
+    }
+
+    void delete(Table.Txn txn, String name) {
+        deployment(name).delete(txn);
+        host(name).delete(txn);
+        Stream.of(versionsOf(name), runOf(name)).forEach(prefix -> txn.delete(KeyRange.prefix(Bytes.utf8(prefix))));
+    }
+}

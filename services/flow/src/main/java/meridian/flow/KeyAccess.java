@@ -1,0 +1,131 @@
+package meridian.flow;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.stream.Collectors;
+import java.util.stream.Gatherers;
+import meridian.access.Caller;
+import meridian.base.Bytes;
+import meridian.base.KeyRange;
+import meridian.component.CacheWriter;
+import meridian.component.HttpException;
+import meridian.component.NodeContext;
+import meridian.pipeline.Input;
+import meridian.pipeline.Output;
+import meridian.pipeline.Pipeline;
+import meridian.pipeline.WorkerApi;
+import meridian.spaces.Spaces;
+import meridian.store.Operation;
+import meridian.store.Reply;
+import meridian.store.Store;
+import meridian.store.StoreError;
+import meridian.store.Transaction;
+import meridian.store.feed.FeedStore;
+import meridian.store.feed.LocalFeedStore;
+import org.jspecify.annotations.Nullable;
+
+/** Reads and writes the store and the cache for workers, which have no client certificate for those ports. */
+final class KeyAccess implements Spaces.Listener {
+    private static final int WRITES_IN_FLIGHT = 128;
+    private static final int KEY_LENGTH_MAX = 4 << 10;
+
+    private final NodeContext node;
+    private final Map<String, Store> spaces = new ConcurrentHashMap<>();
+
+    KeyAccess(NodeContext node) {
+        this.node = node;
+        spaces.put(Spaces.DEFAULT, node.store());
+        node.find(Spaces.class).ifPresent(all -> all.listen(this));
+    }
+
+    @Override
+    public void opened(String name, Store store, int port) {
+        if (!name.startsWith(Spaces.INTERNAL)) {
+            spaces.put(name, store);
+        }
+    }
+
+    @Override
+    public void closing(String name) {
+        spaces.remove(name);
+    }
+
+    Optional<String> error(String space, boolean needsLog) {
+        Store store = spaces.get(space);
+        return store == null || (needsLog && !store.hasLog())
+                ? Optional.of("there is no " + (needsLog ? "Raft " : "") + "space \"" + space + "\"")
+                : Optional.empty();
+    }
+
+    private Store store(String space, Caller caller) {
+        return Objects.requireNonNull(spaces.get(space), () -> "Space " + space + " is not open")
+                .as(caller);
+    }
+
+    WorkerApi.KeyPage read(Pipeline pipeline, Caller caller, WorkerApi.KeyQuery query)
+            throws InterruptedException, ExecutionException {
+        Input.Keys input = (Input.Keys) pipeline.source(query.source()).input();
+        KeyRange all = KeyRange.prefix(Bytes.utf8(input.prefix()));
+        Bytes from = query.from();
+        FeedStore.Page page = new LocalFeedStore(store(input.space(), caller))
+                .read(new FeedStore.Query(
+                        input.space(),
+                        from == null ? FeedStore.Kind.WATCH_ALL : FeedStore.Kind.BY_KEY,
+                        from == null || !all.contains(from) ? all : new KeyRange(from, all.end()),
+                        query.revision()));
+        return new WorkerApi.KeyPage(
+                page.changes().stream()
+                        .map(each -> new WorkerApi.KeyChange(each.key(), each.value(), each.revision()))
+                        .toList(),
+                page.revision(),
+                page.incomplete());
+    }
+
+    /** Returns why an entry can never be written, or an empty string. */
+    String write(Output output, Caller caller, List<WorkerApi.Entry> entries) {
+        if (entries.stream().anyMatch(entry -> entry.key().length() > KEY_LENGTH_MAX)) {
+            return "the key exceeds " + KEY_LENGTH_MAX + " characters";
+        }
+        if (output instanceof Output.Cache(String prefix, Optional<Duration> ttl)) {
+            node.use(CacheWriter.class)
+                    .write(
+                            caller,
+                            entries.stream()
+                                    .collect(Collectors.toMap(
+                                            entry -> prefix + entry.key(),
+                                            entry -> Optional.ofNullable(entry.value()))),
+                            ttl);
+            return "";
+        }
+        Output.Keys keys = (Output.Keys) output;
+        Store store = store(keys.space(), caller);
+        for (List<WorkerApi.Entry> batch :
+                entries.stream().gather(Gatherers.windowFixed(WRITES_IN_FLIGHT)).toList()) {
+            var replies = batch.stream()
+                    .map(entry -> store.transact(
+                            Transaction.of(operation(Bytes.utf8(keys.prefix() + entry.key()), entry.value()))))
+                    .toList();
+            // No write may still be pending when a newer value follows.
+            replies.forEach(CompletableFuture::join);
+            for (var reply : replies) {
+                if (reply.join() instanceof Reply.Refused<?>(StoreError.TooLarge error)) {
+                    return "the row exceeds " + error.max() + " bytes";
+                }
+                HttpException.unless(reply);
+            }
+        }
+        return "";
+    }
+
+    private static Operation operation(Bytes key, @Nullable String value) {
+        return value == null
+                ? new Operation.Delete(KeyRange.single(key), false)
+                : Operation.Put.of(key, Bytes.utf8(value));
+    }
+}

@@ -1,0 +1,245 @@
+package meridian.flow;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.access.AccessKey;
+import meridian.access.ApiToken;
+import meridian.base.Address;
+import meridian.base.Bytes;
+import meridian.base.Hashes;
+import meridian.component.Buckets;
+import meridian.component.CacheWriter;
+import meridian.component.Formats;
+import meridian.component.NodeContext;
+import meridian.component.NodeLocality;
+import meridian.component.ObjectSource;
+import meridian.component.Topics;
+import meridian.net.TransportSecurity;
+import meridian.pipeline.Connection;
+import meridian.pipeline.Input;
+import meridian.pipeline.Location;
+import meridian.pipeline.Names;
+import meridian.pipeline.Output;
+import meridian.pipeline.Pipeline;
+import meridian.pipeline.Progress;
+import meridian.pipeline.WorkerApi;
+import meridian.server.PortConfig;
+import meridian.server.Refusal;
+import meridian.server.TlsFiles;
+
+/** The topics, buckets, spaces and connections that pipelines use. */
+record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess keys) {
+    private static final int JAR_BYTES_MAX = 32 << 20;
+    private static final String MESSAGE_BYTES_MAX = Integer.toString(8 << 20);
+    private static final Map<String, String> INPUT = Map.of(
+            "retention.ms", Long.toString(Duration.ofDays(14).toMillis()), "max.message.bytes", MESSAGE_BYTES_MAX);
+    /** The worker deletes what it has delivered. */
+    private static final Map<String, String> OUTPUT = Map.of(
+            "retention.ms", "-1", "segment.bytes", Integer.toString(64 << 20), "max.message.bytes", MESSAGE_BYTES_MAX);
+
+    private static final Map<String, String> POSITION =
+            Map.of("cleanup.policy", "compact", "segment.bytes", Integer.toString(2 << 20));
+
+    static Location folder(String pipeline) {
+        return new Location(Buckets.SYSTEM, "flow/" + pipeline);
+    }
+
+    Topics topics() {
+        return node.find(Topics.class)
+                .orElseThrow(() -> new Refusal("Pipelines need Kafka on this node: see kafka.startup."));
+    }
+
+    Buckets buckets() {
+        return node.find(Buckets.class)
+                .orElseThrow(() -> new Refusal("Pipelines need object storage on this node: see files.startup."));
+    }
+
+    /** What the pipeline names but does not exist, by the key of the file. */
+    Map<String, String> missing(Pipeline pipeline, Set<String> topics) {
+        Map<String, String> missing = new LinkedHashMap<>();
+        for (Permissions.Need need : Permissions.of(pipeline)) {
+            String name = need.name().split("/", 2)[0];
+            if (need.is(Permissions.TOPIC) && !topics.contains(name)) {
+                missing.put(need.path(), "topic \"" + name + "\" does not exist");
+            } else if (need.is(Permissions.FILES)
+                    && (name.equals(Buckets.SYSTEM) || !buckets().exists(name))) {
+                missing.put(need.path(), "bucket \"" + name + "\" does not exist");
+            }
+        }
+        pipeline.sources()
+                .forEach((name, source) -> (switch (source.input()) {
+                            case Input.Keys input -> keys.error(input.space(), true);
+                            case Input.Http http -> connectionError(http.connection(), each -> !each.isDatabase());
+                            case Input.Jdbc jdbc -> connectionError(jdbc.connection(), Connection::isDatabase);
+                            case Input.Capture capture ->
+                                connectionError(
+                                        capture.connection(),
+                                        each -> each.isDatabase() && each.isPostgres() == capture.postgres());
+                            case Input.Topic _, Input.Webhook _, Input.Files _ -> Optional.<String>empty();
+                        })
+                        .ifPresent(error -> missing.put(Progress.source(name), error)));
+        pipeline.sinks()
+                .forEach((name, sink) -> (switch (sink.output()) {
+                            case Output.Keys output -> keys.error(output.space(), false);
+                            case Output.Cache _ ->
+                                Optional.of("this node runs no cache")
+                                        .filter(_ ->
+                                                node.find(CacheWriter.class).isEmpty());
+                            case Output.Jdbc jdbc -> connectionError(jdbc.connection(), Connection::isDatabase);
+                            case Output.Topic _, Output.Files _ -> Optional.<String>empty();
+                        })
+                        .ifPresent(error -> missing.put(Progress.sink(name), error)));
+        return missing;
+    }
+
+    private Optional<String> connectionError(String name, Predicate<Connection> fits) {
+        Optional<Connection> connection = state.connection(name).get();
+        return connection.filter(fits).isPresent()
+                ? Optional.empty()
+                : Optional.of("connection \"" + name + "\" "
+                        + (connection.isEmpty() ? "does not exist" : "is of another type"));
+    }
+
+    /** The topics that outlive the pipeline's state. */
+    void createPermanentTopics(Pipeline pipeline, Set<String> existing) {
+        Names names = Names.of(pipeline.name());
+        Stream.concat(
+                        Stream.of(names.rejects()),
+                        pipeline.sources().keySet().stream()
+                                .filter(name -> pipeline.source(name).input() instanceof Input.Webhook)
+                                .map(names::webhook))
+                .filter(topic -> !existing.contains(topic))
+                .forEach(topic -> topics().create(topic, INPUT));
+    }
+
+    /** Their settings, by name. */
+    static Map<String, Map<String, String>> stagingTopics(Pipeline pipeline, Names names) {
+        Map<String, Map<String, String>> topics = new HashMap<>();
+        pipeline.sources().forEach((name, source) -> {
+            if (source.input() instanceof Input.Staged input) {
+                topics.put(names.staging(name, input), INPUT);
+                topics.put(Names.position(names.staging(name, input)), POSITION);
+            }
+        });
+        pipeline.sinks().forEach((name, sink) -> {
+            if (sink.output() instanceof Output.Staged output) {
+                topics.put(names.staging(name, output), OUTPUT);
+            }
+        });
+        return topics;
+    }
+
+    /** The jars of its functions. */
+    List<byte[]> jars(Pipeline pipeline) {
+        return pipeline.functions().values().stream()
+                .map(Pipeline.Function::jar)
+                .distinct()
+                .map(jar -> {
+                    ObjectSource objects = node.use(ObjectSource.class);
+                    objects.catchUp();
+                    ObjectSource.StoredObject object = objects.find(jar.bucket(), jar.path())
+                            .filter(each -> each.size() <= JAR_BYTES_MAX)
+                            .orElseThrow(() -> new Refusal(
+                                    jar + " does not exist, or exceeds " + Formats.bytes(JAR_BYTES_MAX) + "."));
+                    return object.content().read(0, (int) object.size());
+                })
+                .toList();
+    }
+
+    static List<String> digests(List<byte[]> jars) {
+        return jars.stream()
+                .map(jar -> HexFormat.of().formatHex(Hashes.sha256().digest(jar)))
+                .toList();
+    }
+
+    Map<String, Connection> connections(Stream<String> names) {
+        Map<String, Connection> connections = new HashMap<>();
+        names.forEach(name -> state.connection(name).get().ifPresent(connection -> connections.put(name, connection)));
+        return connections;
+    }
+
+    /** Empty for Flink within the worker. */
+    Map<String, String> cluster(String name) {
+        return name.isEmpty()
+                ? Map.of()
+                : Optional.ofNullable(config.clusters().get(name))
+                        .orElseThrow(() -> new Refusal("There is no Flink cluster \"" + name + "\" in flow.clusters."));
+    }
+
+    WorkerApi.Environment environment(Pipeline pipeline, ApiToken.Issued login) {
+        String authorities = config.authorities()
+                .or(() -> node.use(TransportSecurity.class) instanceof TransportSecurity.Tls(TlsFiles files)
+                        ? files.authorities()
+                        : Optional.empty())
+                .map(file -> Refusal.unlessReadable(
+                        "flow.authorities",
+                        file,
+                        node.ports().disk(),
+                        pem -> Bytes.wrap(pem).toUtf8()))
+                .orElse("");
+        PortConfig broker = reachable(topics().loginPort());
+        Map<String, String> kafka = new HashMap<>(Map.of(
+                "bootstrap.servers", broker.listen().toString(),
+                "security.protocol", broker.tls().isPresent() ? "SASL_SSL" : "SASL_PLAINTEXT",
+                "sasl.mechanism", "PLAIN",
+                "sasl.jaas.config",
+                        "org.apache.kafka.common.security.plain.PlainLoginModule required username=\"%s\" password=\"%s\";"
+                                .formatted(login.token().user(), login.secret()),
+                "request.timeout.ms", "10000",
+                "enable.metrics.push", "false",
+                "metric.reporters", ""));
+        if (!authorities.isEmpty()) {
+            kafka.putAll(Map.of("ssl.truststore.type", "PEM", "ssl.truststore.certificates", authorities));
+        }
+        AccessKey key = buckets().accessKey(login.secret());
+        Map<String, String> s3 = Map.of(
+                "s3.endpoint",
+                reachable(buckets().port()).url(),
+                "s3.region",
+                "us-east-1",
+                "s3.path-style-access",
+                "true",
+                "s3.access-key",
+                key.id(),
+                "s3.secret-key",
+                key.secret(),
+                "s3.async.enabled",
+                "false",
+                "s3.retry.max-num-retries",
+                "8");
+        return new WorkerApi.Environment(
+                kafka, s3, authorities, connections(Permissions.connections(pipeline)), maskKey());
+    }
+
+    private PortConfig reachable(PortConfig port) {
+        return port.listen().isWildcard()
+                ? new PortConfig(
+                        new Address(
+                                node.use(NodeLocality.class).host(),
+                                port.listen().port()),
+                        port.tls())
+                : port;
+    }
+
+    private String maskKey() {
+        return node.state()
+                .transact(txn -> state.maskKey().get(txn).orElseGet(() -> {
+                    String key = Stream.generate(this::randomId).limit(4).collect(Collectors.joining());
+                    state.maskKey().put(txn, key);
+                    return key;
+                }));
+    }
+
+    String randomId() {
+        return HexFormat.of().toHexDigits(node.ports().randomness().nextLong());
+    }
+}

@@ -1,0 +1,81 @@
+package meridian.flow;
+
+import java.time.Duration;
+import java.util.Optional;
+import meridian.cluster.Job;
+import meridian.pipeline.Progress;
+import org.jspecify.annotations.Nullable;
+
+/** Brings one pipeline on this node to the goal of its deployment. */
+final class Runner implements AutoCloseable {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    final WorkerLog log;
+    private final String name;
+    private final Resources resources;
+    private final Workers workers;
+    private final Job job;
+    private volatile @Nullable Execution execution;
+    private Progress lastProgress = Progress.NONE;
+
+    /** @param revision of the deployment */
+    record Report(long revision, PipelineState state, String error, Progress progress) {
+        static final Report NONE = new Report(0, PipelineState.STARTING, "", Progress.NONE);
+    }
+
+    Runner(String name, Resources resources, Workers workers) {
+        this.name = name;
+        this.resources = resources;
+        this.workers = workers;
+        this.log = new WorkerLog(resources.node().ports().clock());
+        this.job = resources.node().jobs().every("pipeline", INTERVAL, this::reconcile);
+    }
+
+    void trigger() {
+        job.trigger();
+    }
+
+    private void reconcile() throws InterruptedException {
+        FlowState state = resources.state();
+        Optional<FlowState.Deployed> wanted = state.find(name)
+                .filter(each -> state.settled(each).isEmpty()
+                        && state.host(name)
+                                .get()
+                                .equals(Optional.of(
+                                        resources.node().links().self().name())));
+        Execution current = execution;
+        String stopError = "";
+        if (current != null && !wanted.map(FlowState.Deployed::deployment).equals(Optional.of(current.deployment()))) {
+            if (wanted.isPresent()) {
+                stopError = current.stop(wanted.get().deployment().goal() == Deployment.Goal.STOPPED);
+            }
+            lastProgress = current.report().progress();
+            current.close();
+            execution = null;
+        }
+        if (wanted.isEmpty() || execution != null) {
+            return;
+        }
+        switch (wanted.get().deployment().goal()) {
+            case RUNNING -> execution = new Execution(resources, workers, wanted.get(), log);
+            case PAUSED -> new Attempt(resources, workers, wanted.get()).settle(PipelineState.PAUSED, lastProgress, "");
+            case STOPPED -> {
+                Attempt last = new Attempt(resources, workers, wanted.get());
+                String lost =
+                        stopError.isEmpty() ? "" : "Its last results may not have been written: " + stopError + ". ";
+                last.settle(PipelineState.STOPPED, lastProgress, (lost + last.cleanUp()).strip());
+            }
+        }
+    }
+
+    /** Empty unless it has a worker, or is starting one. */
+    Optional<Report> report() {
+        return Optional.ofNullable(execution).map(Execution::report);
+    }
+
+    @Override
+    public void close() {
+        job.close();
+        Optional.ofNullable(execution).ifPresent(Execution::close);
+    }
+}

@@ -1,0 +1,196 @@
+package meridian.flow;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonToken;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import meridian.access.AuditEntry;
+import meridian.access.Authorizer;
+import meridian.access.Caller;
+import meridian.access.Permission;
+import meridian.base.Address;
+import meridian.base.Bytes;
+import meridian.base.Ticker;
+import meridian.cluster.SystemState;
+import meridian.command.Json;
+import meridian.component.HttpException;
+import meridian.component.NodeContext;
+import meridian.pipeline.Input;
+import meridian.pipeline.Names;
+import meridian.pipeline.Source;
+import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
+import meridian.server.ApiServer;
+import meridian.server.Refusal;
+import meridian.store.Reply;
+
+/** Appends the JSON of {@code POST /PIPELINE/SOURCE} to the source's topic, whether or not its worker runs. */
+final class Webhooks implements ApiServer.Handler {
+    static final int BODY_BYTES_MAX = 1 << 20;
+    private static final int RECORDS_MAX = 10_000;
+    private static final int PENDING_BYTES_MAX = 8 << 20;
+    /** What a request costs besides its body. */
+    private static final int REQUEST_BYTES = 16 << 10;
+
+    private static final int TOO_MANY_REQUESTS = 429;
+    private static final Duration BACKLOG_AGE_MAX = Duration.ofSeconds(1);
+    private static final Pattern PATH = Pattern.compile("/([\\w-]{1,63})/(\\w{1,63})");
+
+    final LongAdder accepted = new LongAdder();
+    final LongAdder throttled = new LongAdder();
+    private final Resources resources;
+    private final NodeContext node;
+    private final Semaphore pendingBytes = new Semaphore(PENDING_BYTES_MAX);
+    private final Map<String, Backlog> backlogs = new ConcurrentHashMap<>();
+
+    private record Backlog(long records, long nanos) {}
+
+    Webhooks(Resources resources) {
+        this.resources = resources;
+        this.node = resources.node();
+    }
+
+    @Override
+    public CompletableFuture<AdminResponse> handle(AdminRequest request, Runnable authenticated) {
+        Matcher path = PATH.matcher(request.path());
+        if (!request.method().equals("POST") || !path.matches()) {
+            return error(AdminResponse.NOT_FOUND, "Expected POST /PIPELINE/SOURCE.");
+        }
+        // Many senders can be given only a URL.
+        Optional<String> token =
+                request.header("authorization").map(AdminRequest::token).or(() -> request.parameter("token"));
+        boolean local = resources.config().port().isOpen() || new Address(request.from(), 0).isLoopback();
+        return node.callers()
+                .identify(token, Optional.empty(), local ? Caller.ANONYMOUS : Caller.UNAUTHENTICATED)
+                .thenCompose(reply -> {
+                    Caller caller = reply instanceof Reply.Done<Caller> done ? done.value() : Caller.UNAUTHENTICATED;
+                    Authorizer user = node.access().authorizer(caller);
+                    if (!Permissions.may(user, Permissions.FLOW, Permission.Action.WRITE, path.group(1))) {
+                        node.audit()
+                                .record(new AuditEntry(
+                                        Caller.nameOf(caller),
+                                        request.from(),
+                                        "Flow/webhook",
+                                        request.path(),
+                                        AuditEntry.Outcome.REFUSED,
+                                        "permission denied"));
+                        return user.login().isPresent()
+                                ? error(AdminResponse.UNAUTHORIZED, "A valid token is required.")
+                                : error(AdminResponse.FORBIDDEN, "Permission denied.");
+                    }
+                    authenticated.run();
+                    return admit(path.group(1), path.group(2), request.body());
+                });
+    }
+
+    private CompletableFuture<AdminResponse> admit(String pipeline, String source, Bytes body) {
+        int cost = body.length() + REQUEST_BYTES;
+        if (!pendingBytes.tryAcquire(cost)) {
+            return CompletableFuture.completedFuture(throttle("The node has too many pending requests."));
+        }
+        return CompletableFuture.supplyAsync(
+                () -> {
+                    try {
+                        return append(pipeline, source, body);
+                    } catch (HttpException e) {
+                        return e.response();
+                    } catch (Refusal | SystemState.Unavailable e) {
+                        return new HttpException(AdminResponse.UNAVAILABLE, String.valueOf(e.getMessage()))
+                                .response()
+                                .with("retry-after", "1");
+                    } finally {
+                        pendingBytes.release(cost);
+                    }
+                },
+                Thread::startVirtualThread);
+    }
+
+    private AdminResponse append(String pipeline, String source, Bytes body) {
+        Input.Webhook webhook = find(pipeline, source)
+                .or(() -> {
+                    node.state().catchUp();
+                    return find(pipeline, source);
+                })
+                .orElseThrow(() -> new HttpException(
+                        AdminResponse.NOT_FOUND, "There is no such webhook, or its pipeline is stopped."));
+        List<byte[]> records = split(body.toUtf8());
+        node.diskAlarm().refusal().ifPresent(reason -> {
+            throw new Refusal(reason);
+        });
+        Names names = Names.of(pipeline);
+        if (backlog(names, source) >= webhook.backlogMax()) {
+            return throttle("The pipeline has too many unprocessed records.");
+        }
+        resources.topics().append(names.webhook(source), records);
+        accepted.add(records.size());
+        return AdminResponse.json(AdminResponse.OK, Json.object().put("accepted", records.size()));
+    }
+
+    private Optional<Input.Webhook> find(String pipeline, String source) {
+        return resources
+                .state()
+                .find(pipeline)
+                .filter(each -> each.deployment().goal() != Deployment.Goal.STOPPED)
+                .map(each -> each.pipeline().sources().get(source))
+                .map(Source::input)
+                .filter(Input.Webhook.class::isInstance)
+                .map(Input.Webhook.class::cast);
+    }
+
+    /** One request measures it again, while the others use the last value. */
+    private long backlog(Names names, String source) {
+        String topic = names.webhook(source);
+        Ticker ticker = node.ports().ticker();
+        Backlog last = backlogs.get(topic);
+        if (last == null
+                || (ticker.since(last.nanos).compareTo(BACKLOG_AGE_MAX) > 0
+                        && backlogs.replace(topic, last, new Backlog(last.records, ticker.nanos())))) {
+            last = new Backlog(resources.topics().lag(names.group(source), topic), ticker.nanos());
+            backlogs.values().removeIf(old -> ticker.since(old.nanos).toHours() > 0);
+            backlogs.put(topic, last);
+        }
+        return last.records;
+    }
+
+    /** An object, an array of objects, or one object after the other. */
+    static List<byte[]> split(String body) {
+        List<byte[]> records = new ArrayList<>();
+        try (JsonParser json = new JsonFactory().createParser(body)) {
+            for (JsonToken token = json.nextToken(); token != null; token = json.nextToken()) {
+                if (token.isScalarValue() || (json.isExpectedStartObjectToken() && records.size() == RECORDS_MAX)) {
+                    throw new HttpException(
+                            AdminResponse.BAD_REQUEST, "Expected up to " + RECORDS_MAX + " JSON objects.");
+                }
+                if (json.isExpectedStartObjectToken()) {
+                    int start = (int) json.currentTokenLocation().getCharOffset();
+                    records.add(Bytes.utf8(body.substring(start, (int)
+                                    json.skipChildren().currentLocation().getCharOffset()))
+                            .array());
+                }
+            }
+        } catch (IOException _) {
+            throw new HttpException(AdminResponse.BAD_REQUEST, "The body is not JSON.");
+        }
+        return records;
+    }
+
+    private AdminResponse throttle(String reason) {
+        throttled.increment();
+        return new HttpException(TOO_MANY_REQUESTS, reason).response().with("retry-after", "1");
+    }
+
+    private static CompletableFuture<AdminResponse> error(int status, String message) {
+        return CompletableFuture.completedFuture(new HttpException(status, message).response());
+    }
+}

@@ -1,0 +1,139 @@
+package meridian.flow;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import meridian.base.Bytes;
+import meridian.base.Disk;
+import meridian.component.NodeContext;
+import meridian.pipeline.WorkerApi;
+import meridian.server.PipeRpc;
+import meridian.server.Refusal;
+
+/** Starts worker processes from their package. */
+final class Workers {
+    /** Direct and managed memory, classes, compiled code and stacks. */
+    private static final long OVERHEAD_BYTES_MAX = 1280L << 20;
+
+    private static final long SERIAL_HEAP_BYTES_MAX = 2L << 30;
+    private static final long CALL_SECONDS_MAX = 90;
+    private static final String CLASS_PATH = "class-path";
+
+    private final NodeContext node;
+    private final Disk disk;
+    private final Path home;
+    private final long heapBytes;
+
+    Workers(NodeContext node, FlowConfig config) {
+        this.node = node;
+        this.disk = node.ports().disk();
+        this.home = config.workers()
+                .orElseGet(() -> Path.of(System.getProperty("meridian.build", ""), "workers"))
+                .toAbsolutePath();
+        this.heapBytes = config.workerMemory();
+    }
+
+    boolean isInstalled() {
+        return disk.exists(home.resolve(CLASS_PATH));
+    }
+
+    void requireInstalled() {
+        if (!isInstalled()) {
+            throw new Refusal(
+                    "The workers are not installed on " + node.links().self()
+                            + ". Unpack the package meridian-flow into its installation. In a clone of the repository, restart the nodes.");
+        }
+    }
+
+    long memoryBytesMax() {
+        return heapBytes + heapBytes / 8 + OVERHEAD_BYTES_MAX;
+    }
+
+    private Path scratch(String name) {
+        return node.folder().resolve("flow").resolve(name).toAbsolutePath();
+    }
+
+    /** Creates the temporary folder of a worker, with the jars of its functions. */
+    WorkerApi.Definition prepare(String name, String text, List<byte[]> jars) {
+        clear(name);
+        disk.createFolders(scratch(name));
+        disk.hide(scratch(name));
+        List<Path> files = IntStream.range(0, jars.size())
+                .mapToObj(i -> scratch(name).resolve("functions-" + i + ".jar"))
+                .toList();
+        IntStream.range(0, jars.size()).forEach(i -> disk.replace(files.get(i), jars.get(i)));
+        return new WorkerApi.Definition(text, files.stream().map(Path::toString).toList());
+    }
+
+    void clear(String name) {
+        disk.delete(scratch(name));
+    }
+
+    List<String> command(String name, String... options) {
+        requireInstalled();
+        Path runtime = disk.exists(home.resolve("runtime"))
+                ? home.resolve("runtime")
+                : Path.of(System.getProperty("java.home"));
+        List<String> command = new ArrayList<>(List.of(
+                runtime.resolve("bin/java").toString(),
+                "@" + home.resolve("worker.options"),
+                "-Xms" + Math.min(heapBytes, 256 << 20),
+                "-Xmx" + heapBytes,
+                heapBytes > SERIAL_HEAP_BYTES_MAX ? "-XX:+UseG1GC" : "-XX:+UseSerialGC",
+                "-Djava.io.tmpdir=" + scratch(name)));
+        command.addAll(List.of(options));
+        if (disk.exists(home.resolve("worker.aot"))) {
+            command.add("-XX:AOTCache=" + home.resolve("worker.aot"));
+        }
+        String classPath = Bytes.wrap(disk.read(home.resolve(CLASS_PATH)))
+                .toUtf8()
+                .lines()
+                .map(entry -> home.resolve(entry).toString())
+                .collect(Collectors.joining(":"));
+        command.addAll(List.of("-cp", classPath, "meridian.worker.WorkerMain"));
+        return command;
+    }
+
+    static PipeRpc connect(Process process, Consumer<PipeRpc> handlers) {
+        PipeRpc rpc = new PipeRpc(process.getOutputStream());
+        handlers.accept(rpc);
+        Thread.ofPlatform().name("flow-pipe").daemon().start(() -> rpc.serve(process.getInputStream()));
+        return rpc;
+    }
+
+    /** Starts a worker for one call, after {@link #prepare}. */
+    <Q, R> R call(String name, PipeRpc.Method<Q, R> method, Q request, Consumer<PipeRpc> handlers)
+            throws InterruptedException {
+        try {
+            Process process = new ProcessBuilder(command(name, "-XX:TieredStopAtLevel=1"))
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            try {
+                return connect(process, handlers).call(method, request).get(CALL_SECONDS_MAX, TimeUnit.SECONDS);
+            } catch (ExecutionException e) {
+                throw new Refusal(
+                        process.waitFor(Duration.ofMillis(100))
+                                ? "The worker exited with code " + process.exitValue()
+                                        + "; code 3 means that it exceeded flow.worker-memory."
+                                : String.valueOf(
+                                        Objects.requireNonNull(e.getCause()).getMessage()));
+            } finally {
+                process.destroyForcibly().onExit().join();
+                clear(name);
+            }
+        } catch (IOException e) {
+            throw new Refusal("Failed to start a worker: " + e.getMessage());
+        } catch (TimeoutException _) {
+            throw new Refusal("The worker did not finish within " + CALL_SECONDS_MAX + " s.");
+        }
+    }
+}

@@ -1,0 +1,157 @@
+package meridian.flow.command;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import meridian.command.ClusterConnection;
+import meridian.command.CommandContext;
+import meridian.command.CommandEntry;
+import meridian.command.Screen;
+import meridian.flow.FlowApi;
+import meridian.pipeline.PipelineFile;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code meridian flow}, and its subcommands that take a file. */
+public final class FlowCommands {
+    private FlowCommands() {}
+
+    public static CommandEntry group(CommandContext context) {
+        return CommandEntry.group(
+                "flow",
+                "Runs data pipelines.",
+                () -> List.of(
+                        CommandEntry.of("check", () -> new Check(context)),
+                        CommandEntry.of("preview", () -> new Preview(context)),
+                        CommandEntry.of("run", () -> new Run(context)),
+                        CommandEntry.of("list", () -> new PipelineCommands.ListAll(context)),
+                        CommandEntry.of("status", () -> new PipelineCommands.Status(context)),
+                        CommandEntry.of("logs", () -> new PipelineCommands.Logs(context)),
+                        CommandEntry.of("versions", () -> new PipelineCommands.Versions(context)),
+                        CommandEntry.of("pause", () -> new PipelineCommands.Pause(context)),
+                        CommandEntry.of("resume", () -> new PipelineCommands.Resume(context)),
+                        CommandEntry.of("replay", () -> new PipelineCommands.Replay(context)),
+                        CommandEntry.of("stop", () -> new PipelineCommands.Stop(context)),
+                        CommandEntry.of("delete", () -> new PipelineCommands.Delete(context)),
+                        CommandEntry.of("schema", () -> new Schema(context.screen())),
+                        ConnectionCommands.group(context)));
+    }
+
+    private abstract static class FileCommand extends FlowCommand {
+        @Parameters(paramLabel = "FILE", description = "The pipeline file, or - for standard input.")
+        Path file = Path.of("");
+
+        FileCommand(CommandContext context) {
+            super(context);
+        }
+    }
+
+    @Command(
+            name = "check",
+            description = "Checks a pipeline file, and whether it keeps the running version's state.",
+            footer = {"", "Examples:", "  meridian flow check sales.yaml"})
+    private static final class Check extends FileCommand {
+        Check(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(ClusterConnection cluster) {
+            FlowApi.Checked checked = send(cluster, FlowApi.CHECK, new FlowApi.Deploy(read(file), "", false, false));
+            StatusText.print(checked, screen);
+            screen.print("The " + (checked.batch() ? "batch" : "streaming") + " pipeline \"" + checked.name()
+                    + "\" is valid.");
+        }
+    }
+
+    @Command(
+            name = "preview",
+            description = "Shows a pipeline's results for the first records, and writes nothing.",
+            footer = {"", "Examples:", "  meridian flow preview sales.yaml --sample clicks=clicks.json"})
+    private static final class Preview extends FileCommand {
+        @Option(names = "--records", paramLabel = "N", description = "Records to read from each source (default: 100).")
+        private int records = 100;
+
+        @Option(
+                names = "--sample",
+                paramLabel = "SOURCE=FILE",
+                description = "Read a source from a file with one JSON object per line.")
+        private Map<String, Path> files = new HashMap<>();
+
+        Preview(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(ClusterConnection cluster) {
+            Map<String, List<String>> samples = new HashMap<>();
+            files.forEach((source, sample) -> samples.put(
+                    source,
+                    read(sample)
+                            .lines()
+                            .filter(line -> !line.isBlank())
+                            .limit(Math.max(1, records))
+                            .toList()));
+            send(cluster, FlowApi.PREVIEW, new FlowApi.Sample(read(file), samples, records))
+                    .tables()
+                    .forEach((part, rows) -> {
+                        screen.print("-- " + part);
+                        screen.table(rows.size() > 1 ? rows : List.of(List.of("no rows")));
+                        screen.print("");
+                    });
+        }
+    }
+
+    @Command(
+            name = "run",
+            description = "Deploys a pipeline, or a new version of it.",
+            footer = {
+                "",
+                "Examples:",
+                "  meridian flow run sales.yaml",
+                "  meridian flow run sales.yaml --cluster analytics"
+            })
+    private static final class Run extends FileCommand {
+        @Option(
+                names = "--cluster",
+                paramLabel = "NAME",
+                description = "Run it on this Flink cluster of flow.clusters.")
+        private String flink = "";
+
+        @Option(names = "--discard-state", description = "Continue without the state that the change loses.")
+        private boolean discardState;
+
+        @Option(names = "--replay", description = "Discard all state, and read the sources again.")
+        private boolean replay;
+
+        @Mixin
+        private final FlowCommand.Wait wait = new FlowCommand.Wait();
+
+        Run(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(ClusterConnection cluster) {
+            FlowApi.Checked deployed =
+                    send(cluster, FlowApi.RUN, new FlowApi.Deploy(read(file), flink, discardState, replay));
+            StatusText.print(deployed, screen);
+            screen.print("Deployed version " + deployed.version() + " of pipeline \"" + deployed.name() + "\".");
+            wait.forPipeline(cluster, deployed.name(), screen);
+        }
+    }
+
+    @Command(
+            name = "schema",
+            description = "Prints the JSON schema of pipeline files.",
+            footer = {"", "Examples:", "  meridian flow schema > pipeline.schema.json"})
+    private record Schema(Screen screen) implements Runnable {
+        @Override
+        public void run() {
+            screen.json(PipelineFile.schema());
+        }
+    }
+}

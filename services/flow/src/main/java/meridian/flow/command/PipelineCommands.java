@@ -1,0 +1,246 @@
+package meridian.flow.command;
+
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.stream.Stream;
+import meridian.command.ClusterConnection;
+import meridian.command.CommandContext;
+import meridian.command.Failure;
+import meridian.command.OutputFormat;
+import meridian.command.Text;
+import meridian.flow.FlowApi;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** The subcommands of {@code meridian flow} for deployed pipelines. */
+final class PipelineCommands {
+    private PipelineCommands() {}
+
+    abstract static class Named extends FlowCommand {
+        @Parameters(index = "0", paramLabel = "NAME", description = "The pipeline.")
+        String name = "";
+
+        Named(CommandContext context) {
+            super(context);
+        }
+    }
+
+    abstract static class Change extends Named {
+        @Mixin
+        private final FlowCommand.Wait wait = new FlowCommand.Wait();
+
+        Change(CommandContext context) {
+            super(context);
+        }
+
+        <Q> void change(ClusterConnection cluster, FlowApi.Call<Q, Boolean> call, Q request) {
+            send(cluster, call, request);
+            wait.forPipeline(cluster, name, screen);
+        }
+    }
+
+    @Command(
+            name = "list",
+            description = "Lists the pipelines.",
+            footer = {"", "Examples:", "  meridian flow list"})
+    static final class ListAll extends FlowCommand {
+        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
+        private OutputFormat output = OutputFormat.text;
+
+        ListAll(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(ClusterConnection cluster) {
+            FlowApi.Status[] all = send(cluster, FlowApi.LIST, true);
+            if (output == OutputFormat.json) {
+                screen.json(FlowApi.JSON.valueToTree(all));
+            } else {
+                StatusText.table(
+                        screen,
+                        "NAME STATE VERSION NODE OWNER ID ERROR",
+                        Stream.of(all)
+                                .map(each -> List.of(
+                                        each.name(),
+                                        each.state().label(),
+                                        Integer.toString(each.version()),
+                                        each.node(),
+                                        each.owner(),
+                                        each.id(),
+                                        StatusText.reason(each))));
+            }
+        }
+    }
+
+    @Command(
+            name = "status",
+            description = "Shows a pipeline's state, rates, lag, rejects and errors.",
+            footer = {"", "Examples:", "  meridian flow status sales"})
+    static final class Status extends Named {
+        @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
+        private OutputFormat output = OutputFormat.text;
+
+        Status(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(ClusterConnection cluster) {
+            FlowApi.Status status = send(cluster, FlowApi.STATUS, name);
+            if (output == OutputFormat.json) {
+                screen.json(FlowApi.JSON.valueToTree(status));
+            } else {
+                StatusText.print(status, screen);
+            }
+        }
+    }
+
+    @Command(
+            name = "logs",
+            description = "Prints the newest log lines of a pipeline's workers.",
+            footer = {"", "Examples:", "  meridian flow logs sales"})
+    static final class Logs extends Named {
+        Logs(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(ClusterConnection cluster) {
+            Stream.of(send(cluster, FlowApi.LOGS, name)).map(Text::printable).forEach(screen::print);
+        }
+    }
+
+    @Command(
+            name = "versions",
+            description = "Lists a pipeline's versions, or prints the file of one.",
+            footer = {
+                "",
+                "Examples:",
+                "  meridian flow versions sales",
+                "  meridian flow versions sales 3 | meridian flow run -"
+            })
+    static final class Versions extends Named {
+        @Parameters(index = "1", arity = "0..1", paramLabel = "VERSION", description = "The version to print.")
+        private int number;
+
+        Versions(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(ClusterConnection cluster) {
+            Stream<FlowApi.VersionText> all = Stream.of(send(cluster, FlowApi.VERSIONS, name));
+            if (number == 0) {
+                StatusText.table(
+                        screen,
+                        "VERSION DEPLOYED OWNER",
+                        all.map(each -> List.of(
+                                Integer.toString(each.number()), StatusText.time(each.millis()), each.owner())));
+            } else {
+                // YAML allows no control characters.
+                screen.print(all.filter(each -> each.number() == number)
+                        .findFirst()
+                        .orElseThrow(() -> new Failure("There is no version " + number + "."))
+                        .text()
+                        .stripTrailing());
+            }
+        }
+    }
+
+    @Command(
+            name = "pause",
+            description = "Stops a pipeline's worker, and keeps its state.",
+            footer = {"", "Examples:", "  meridian flow pause sales"})
+    static final class Pause extends Change {
+        Pause(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(ClusterConnection cluster) {
+            change(cluster, FlowApi.PAUSE, name);
+        }
+    }
+
+    @Command(
+            name = "resume",
+            description = "Continues a pipeline from its last checkpoint.",
+            footer = {"", "Examples:", "  meridian flow resume sales"})
+    static final class Resume extends Change {
+        Resume(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(ClusterConnection cluster) {
+            change(cluster, FlowApi.RESUME, name);
+        }
+    }
+
+    @Command(
+            name = "replay",
+            description = "Discards a pipeline's state, and reads its sources again.",
+            footer = {
+                "",
+                "Results that it has written are written again.",
+                "",
+                "Examples:",
+                "  meridian flow replay sales --from 2027-01-31T08:00:00Z"
+            })
+    static final class Replay extends Change {
+        @Option(names = "--from", paramLabel = "TIME", description = "Begin at this time in topics and webhooks.")
+        private String from = "";
+
+        Replay(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(ClusterConnection cluster) {
+            try {
+                change(
+                        cluster,
+                        FlowApi.REPLAY,
+                        new FlowApi.Replay(
+                                name, from.isEmpty() ? -1 : Instant.parse(from).toEpochMilli()));
+            } catch (DateTimeParseException e) {
+                throw new Failure("--from '" + from + "' is not a time such as 2027-01-31T08:00:00Z.", e);
+            }
+        }
+    }
+
+    @Command(
+            name = "stop",
+            description = "Emits a pipeline's open windows, ends it, and discards its state.",
+            footer = {"", "Examples:", "  meridian flow stop sales"})
+    static final class Stop extends Change {
+        Stop(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(ClusterConnection cluster) {
+            change(cluster, FlowApi.STOP, name);
+        }
+    }
+
+    @Command(
+            name = "delete",
+            description = "Deletes a stopped pipeline with its versions, webhook data and rejects.",
+            footer = {"", "Examples:", "  meridian flow delete sales"})
+    static final class Delete extends Named {
+        Delete(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        void run(ClusterConnection cluster) {
+            send(cluster, FlowApi.DELETE, name);
+            screen.print("Deleted pipeline \"" + name + "\".");
+        }
+    }
+}

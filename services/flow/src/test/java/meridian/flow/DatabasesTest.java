@@ -1,0 +1,123 @@
+package meridian.flow;
+
+import static meridian.testcluster.Await.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.util.List;
+import meridian.terminal.ClusterCommands;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("conformance")
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class DatabasesTest {
+    private static final String COLUMNS =
+            "(id INT PRIMARY KEY, price DECIMAL(9,2), paid BOOLEAN, placed TIMESTAMP(3) NULL)";
+    private static final String DIGITS =
+            "(SELECT 0 n UNION SELECT 1 UNION SELECT 2 UNION SELECT 3 UNION SELECT 4 UNION SELECT 5 UNION SELECT 6 UNION SELECT 7 UNION SELECT 8 UNION SELECT 9)";
+    private static final String TOTALS =
+            "SELECT CONCAT(COUNT(*), ' ', SUM(id), ' ', SUM(price), ' ', MAX(placed), ' ', COUNT(CASE WHEN paid THEN 1 END)) FROM ";
+
+    @AutoClose
+    private final Pipelines flow = new Pipelines("");
+
+    private final ClusterCommands commands = flow.commands;
+
+    @AfterEach
+    void pause() {
+        flow.pauseAll();
+    }
+
+    private static String insertThousand(int first) {
+        return "INSERT INTO orders SELECT %d + a.n * 100 + b.n * 10 + c.n, 1.25, true, '2026-01-02 03:04:05.678' FROM %s a, %<s b, %<s c"
+                .formatted(first, DIGITS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgres", "mariadb", "mysql"})
+    void each_change_is_captured_once_until_the_log_position_is_lost(String kind) throws IOException {
+        boolean postgres = kind.equals("postgres");
+        try (TestDatabase database = TestDatabase.start(kind)) {
+            database.execute(
+                    "CREATE TABLE orders " + COLUMNS,
+                    "CREATE TABLE copy " + COLUMNS,
+                    insertThousand(0),
+                    postgres ? "ALTER TABLE orders REPLICA IDENTITY FULL" : "SELECT 1");
+            commands.done("flow connection set " + kind + " " + database.url());
+            flow.run("""
+                name: %s
+                checkpoint: 1s
+                sources:
+                  orders:
+                    %s: {connection: %1$s, table: orders}
+                    columns: {id: int, price: "decimal(9,2)", paid: boolean, placed: timestamp}
+                    key: id
+                sinks: {copy: {from: orders, jdbc: {connection: %1$s, table: copy}, key: id}}
+                """.formatted(kind, postgres ? kind : "mysql"));
+            flow.awaitStatus(kind, "sources.orders +1000 ");
+            database.execute(insertThousand(1000));
+            flow.awaitStatus(kind, "sources.orders +2000 ");
+            database.execute("UPDATE orders SET price = 2.5, paid = false WHERE id < 1500");
+            flow.killWorker(kind);
+            database.execute("DELETE FROM orders WHERE id < 10", "UPDATE orders SET id = 5000 WHERE id = 10");
+            await(database.execute(TOTALS + "orders"), () -> database.execute(TOTALS + "copy"));
+            flow.awaitStatus(kind, "sources.orders +3512 ");
+
+            commands.done("flow pause " + kind);
+            database.execute(
+                    "DELETE FROM orders WHERE id = 11",
+                    switch (kind) {
+                        case "postgres" -> "SELECT pg_drop_replication_slot(slot_name) FROM pg_replication_slots";
+                        case "mariadb" -> "RESET MASTER TO 100";
+                        default -> "RESET BINARY LOGS AND GTIDS TO 100";
+                    });
+            commands.done("flow resume --detach " + kind);
+            flow.awaitStatus(kind, "has failed.*records would be missed.*flow replay");
+        }
+    }
+
+    @Test
+    void wrong_credentials_a_changed_schema_and_a_rejected_row_lose_nothing() throws IOException {
+        try (TestDatabase database = TestDatabase.start("postgres")) {
+            flow.topics("polled");
+            database.execute(
+                    "CREATE TABLE notes (id INT PRIMARY KEY, note TEXT)",
+                    "CREATE TABLE copy (id INT PRIMARY KEY, note VARCHAR(5))",
+                    "INSERT INTO notes VALUES (1, 'a'), (2, 'too long'), (3, 'c')");
+            commands.pipe("wrong\n", "flow", "connection", "set", "shop", database.url());
+            assertThat(commands.fails("flow run " + flow.file("""
+                name: notes
+                checkpoint: 1s
+                sources:
+                  captured: {postgres: {connection: shop, table: notes, take: inserts}, columns: {id: int, note: string}}
+                  polled: {jdbc: {connection: shop, table: notes, cursor: id}, every: 1s, columns: {id: int}}
+                sinks:
+                  copy: {from: captured, jdbc: {connection: shop, table: copy}, key: id}
+                  polled: {from: polled, topic: polled}
+                """)))
+                    .contains("degraded", "password authentication failed");
+            commands.done("flow connection set shop " + database.url());
+            assertThat(flow.awaitMessages("meridian-flow.notes.rejects", 1).getFirst())
+                    .contains("value too long");
+
+            database.execute("ALTER TABLE notes DROP COLUMN note", "INSERT INTO notes VALUES (4)");
+            flow.awaitStatus("notes", "degraded.*has no column note");
+            database.execute("ALTER TABLE notes ADD COLUMN note TEXT", "INSERT INTO notes VALUES (5, 'e')");
+            await(
+                    List.of("1a", "3c", "4", "5e"),
+                    () -> database.execute("SELECT CONCAT(id, note) FROM copy ORDER BY id"));
+            assertThat(flow.awaitMessages("polled", 5)).hasSize(5).doesNotHaveDuplicates();
+
+            commands.done("flow stop notes");
+            assertThat(database.execute(
+                            "SELECT slot_name FROM pg_replication_slots UNION SELECT pubname FROM pg_publication"))
+                    .isEmpty();
+        }
+    }
+}

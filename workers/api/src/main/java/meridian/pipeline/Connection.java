@@ -1,0 +1,55 @@
+package meridian.pipeline;
+
+import java.net.URI;
+import java.util.Map;
+
+/**
+ * A database or an HTTP API.
+ *
+ * @param secret the user's password, or the value of the header; may be empty
+ * @param header the HTTP header that carries the secret
+ */
+public record Connection(URI url, String secret, String header) {
+    private static final Map<String, Integer> DATABASE_PORTS =
+            Map.of("postgres", 5432, "postgresql", 5432, "mysql", 3306, "mariadb", 3306);
+
+    public Connection {
+        String scheme = String.valueOf(url.getScheme());
+        boolean isDatabase = DATABASE_PORTS.containsKey(scheme);
+        Syntax.require(
+                url.getHost() != null
+                        && (isDatabase
+                                ? url.getUserInfo() != null && url.getPath().length() > 1
+                                : scheme.matches("https?") && url.getUserInfo() == null),
+                "Expected postgres://USER@HOST/DATABASE, the same with mysql or mariadb, or an http or https URL.");
+        Syntax.require(
+                !String.valueOf(url.getUserInfo()).contains(":")
+                        && !String.valueOf(url.getQuery()).contains("password="),
+                "The URL must not contain a password.");
+        Syntax.require(
+                header.matches("[\\w-]*") && secret.matches("\\P{Cc}*"),
+                "The header or the secret contains invalid characters.");
+    }
+
+    public boolean isDatabase() {
+        return DATABASE_PORTS.containsKey(url.getScheme());
+    }
+
+    public boolean isPostgres() {
+        return url.getScheme().startsWith("postgres");
+    }
+
+    public int port() {
+        return url.getPort() < 0 ? DATABASE_PORTS.getOrDefault(url.getScheme(), 0) : url.getPort();
+    }
+
+    public String database() {
+        return url.getPath().substring(1);
+    }
+
+    /** Without the secret. */
+    @Override
+    public String toString() {
+        return url.toString();
+    }
+}

@@ -1,0 +1,217 @@
+package meridian.pipeline;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import java.io.StringReader;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import meridian.base.Spelling;
+import meridian.server.config.ConfigFile;
+import meridian.server.config.Description;
+import meridian.server.config.RawSettings;
+import org.yaml.snakeyaml.LoaderOptions;
+import org.yaml.snakeyaml.Yaml;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+import org.yaml.snakeyaml.error.YAMLException;
+import org.yaml.snakeyaml.events.AliasEvent;
+import org.yaml.snakeyaml.events.Event;
+
+/** Parses a pipeline file, and finds the errors that need neither SQL nor the cluster. */
+public final class PipelineFile {
+    private static final int LENGTH_MAX = 64 << 10;
+    private static final int TABLES_MAX = 64;
+
+    private final Pipeline pipeline;
+    private final Map<String, RawSettings> values;
+    private final List<String> lines;
+    private final List<String> errors = new ArrayList<>();
+
+    private PipelineFile(String text) {
+        this.pipeline = ConfigFile.read(text, Path.of(""), Pipeline::read);
+        this.values = RawSettings.in(text);
+        this.lines = text.lines().toList();
+    }
+
+    /** @throws IllegalArgumentException with a line for each error */
+    public static PipelineFile parse(String text) {
+        Syntax.require(text.length() <= LENGTH_MAX, "line 1: a pipeline file has at most 64 KiB");
+        try {
+            rejectAliases(text);
+            PipelineFile file = new PipelineFile(text);
+            file.validate();
+            Syntax.require(file.errors.isEmpty(), String.join("\n", file.errors));
+            return file;
+        } catch (MarkedYAMLException e) {
+            throw new IllegalArgumentException(
+                    "line " + (e.getProblemMark().getLine() + 1) + ": this is not YAML: " + e.getProblem(), e);
+        } catch (YAMLException e) {
+            throw new IllegalArgumentException("line 1: this is not YAML: " + e.getMessage(), e);
+        }
+    }
+
+    /** They can expand a small file to gigabytes. */
+    private static void rejectAliases(String text) {
+        for (Event event : new Yaml(new LoaderOptions()).parse(new StringReader(text))) {
+            Syntax.require(
+                    !(event instanceof AliasEvent),
+                    "line " + (event.getStartMark().getLine() + 1) + ": YAML aliases are not supported");
+        }
+    }
+
+    public static ObjectNode schema() {
+        return Description.of(Pipeline::read, "Meridian pipeline");
+    }
+
+    public Pipeline pipeline() {
+        return pipeline;
+    }
+
+    /** @param path of a key, such as {@code steps.totals} */
+    public String error(String path, String message) {
+        return error(path, 0, message);
+    }
+
+    /** @param lineInValue from 1; 0 if it is unknown */
+    public String error(String path, int lineInValue, String message) {
+        int line = lineOf(path);
+        boolean isBlock = lines.get(line - 1).matches(".*: +\\|[-+]? *(#.*)?");
+        return "line " + (line + (isBlock ? lineInValue : 0)) + ": " + path + ": " + message;
+    }
+
+    private int lineOf(String path) {
+        RawSettings value = values.get(path);
+        return value != null ? value.line() : path.contains(".") ? lineOf(path.substring(0, path.lastIndexOf('.'))) : 1;
+    }
+
+    private void require(boolean condition, String path, String message) {
+        if (!condition) {
+            errors.add(error(path, message));
+        }
+    }
+
+    private void validate() {
+        require(!pipeline.sources().isEmpty(), "sources", "at least one is required");
+        require(!pipeline.sinks().isEmpty(), "sinks", "at least one is required");
+        require(
+                pipeline.sources().size()
+                                + pipeline.steps().size()
+                                + pipeline.sinks().size()
+                        <= TABLES_MAX,
+                "name",
+                "a pipeline has at most " + TABLES_MAX + " sources, steps and sinks");
+        require(
+                pipeline.schedule().isEmpty() || pipeline.isBatch(),
+                "schedule",
+                "requires that all sources are bounded");
+        requireIdentifiers("sources", pipeline.sources());
+        requireIdentifiers("steps", pipeline.steps());
+        requireIdentifiers("sinks", pipeline.sinks());
+        requireIdentifiers("functions", pipeline.functions());
+        pipeline.steps()
+                .keySet()
+                .forEach(name ->
+                        require(!pipeline.sources().containsKey(name), "steps." + name, "a source has this name"));
+        pipeline.sources().forEach((name, source) -> {
+            validateInput("sources." + name + ".", source);
+            validateColumns("sources." + name + ".", source);
+        });
+        pipeline.sinks().forEach((name, sink) -> validateSink("sinks." + name + ".", sink));
+    }
+
+    private void requireIdentifiers(String path, Map<String, ?> named) {
+        named.keySet()
+                .forEach(name -> require(
+                        name.matches(Syntax.IDENTIFIER), path + "." + name, "is not " + Syntax.COLUMN.expects()));
+    }
+
+    private void onlyFor(boolean applies, String what, String at, String... keys) {
+        Stream.of(keys)
+                .forEach(key -> require(applies || !values.containsKey(at + key), at + key, "applies only to " + what));
+    }
+
+    private void validateInput(String at, Source source) {
+        Input input = source.input();
+        onlyFor(input instanceof Input.Files, "files", at, "format");
+        onlyFor(source.isPolled(), "files, http and jdbc", at, "every");
+        onlyFor(input instanceof Input.Topic || input instanceof Input.Keys, "a topic and keys", at, "bounded");
+        onlyFor(input instanceof Input.Topic, "a topic", at, "start");
+        onlyFor(input instanceof Input.Capture && source.isUpdating(), "take: changes", at, "key");
+        onlyFor(!source.isUpdating(), "sources without updates", at, "unique");
+        require(
+                !(input instanceof Input.Files) || source.format().isPresent(),
+                at + "format",
+                "is missing; expected parquet, json or csv");
+        require(
+                !source.isUpdating() || !source.key().isEmpty(),
+                at + "key",
+                "is missing; name the primary key, or set take: inserts");
+        require(
+                !(input instanceof Input.Jdbc jdbc)
+                        || jdbc.cursor().isPresent() == source.every().isPresent(),
+                at + "jdbc",
+                "set both cursor and every, or neither");
+    }
+
+    private void validateColumns(String at, Source source) {
+        Set<String> columns = source.columns().keySet();
+        List<String> unique = source.unique().map(Source.Unique::key).orElse(List.of());
+        require(!columns.isEmpty(), at + "columns", "at least one is required");
+        require(source.unique().isEmpty() || !unique.isEmpty(), at + "unique.key", "is missing");
+        requireIdentifiers(at + "columns", source.columns());
+        requireKnown(at + "key", "column", source.key(), columns);
+        requireKnown(at + "unique.key", "column", unique, columns);
+        requireKnown(at + "defaults", "column", source.defaults().keySet(), columns);
+        source.time().ifPresent(time -> requireType(at + "time.column", source, time.column(), "timestamp"));
+        source.mask().forEach((column, mask) -> {
+            requireType(at + "mask", source, column, "string");
+            require(
+                    mask == Source.Mask.HASH
+                            || !(unique.contains(column) || source.key().contains(column)),
+                    at + "mask." + column,
+                    "a key can only be masked with hash");
+        });
+    }
+
+    private void requireType(String path, Source source, String column, String type) {
+        requireKnown(path, "column", List.of(column), source.columns().keySet());
+        require(
+                source.columns().getOrDefault(column, type).equalsIgnoreCase(type),
+                path,
+                "column " + column + " must have the type " + type);
+    }
+
+    private void validateSink(String at, Sink sink) {
+        boolean toFiles = sink.output() instanceof Output.Files;
+        requireKnown(
+                at + "from",
+                "source or step",
+                List.of(sink.from()),
+                Stream.concat(pipeline.sources().keySet().stream(), pipeline.steps().keySet().stream())
+                        .toList());
+        onlyFor(toFiles, "files", at, "format", "partition-by", "retention");
+        onlyFor(toFiles && sink.fileFormat() == Format.PARQUET, "Parquet files", at, "compact");
+        onlyFor(!toFiles, "a topic, keys, cache and jdbc", at, "key");
+        require(sink.fileFormat() != Format.CSV, at + "format", "csv can only be read");
+        require(
+                !(sink.output() instanceof Output.Staged) || !sink.key().isEmpty(),
+                at + "key",
+                "is missing; name the columns that identify a row");
+    }
+
+    private void requireKnown(String path, String what, Collection<String> names, Collection<String> known) {
+        names.stream()
+                .filter(name -> !known.contains(name))
+                .forEach(name -> errors.add(error(path, unknown(what, name, known))));
+    }
+
+    public static String unknown(String what, String name, Collection<String> known) {
+        return "there is no " + what + " " + name
+                + Spelling.closest(name, known)
+                        .map(meant -> "; did you mean " + meant + "?")
+                        .orElse("");
+    }
+}

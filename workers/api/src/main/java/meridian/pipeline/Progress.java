@@ -1,0 +1,41 @@
+package meridian.pipeline;
+
+import java.util.Map;
+
+/**
+ * What a worker reports. A <i>part</i> is a source or a sink, named as in {@code sources.orders}.
+ *
+ * @param running whether the job runs and, unless it is a batch job, has completed a checkpoint
+ * @param values by part, then by one of the names below
+ * @param errors the last one of each part
+ */
+public record Progress(boolean running, Map<String, Map<String, Long>> values, Map<String, PartError> errors) {
+    public static final Progress NONE = new Progress(false, Map.of(), Map.of());
+
+    public static final String RECORDS = "records";
+    public static final String RATE = "rate";
+    public static final String LAG = "lag";
+    public static final String WATERMARK = "watermark";
+    /** In percent of the time. */
+    public static final String BACK_PRESSURE = "backPressure";
+
+    public static final String LATE = "late";
+    public static final String DUPLICATES = "duplicates";
+    /** Followed by the rule. */
+    public static final String REJECTED = "rejected ";
+
+    /** @param current whether the part still fails */
+    public record PartError(String message, long millis, boolean current) {}
+
+    public boolean isDegraded() {
+        return errors.values().stream().anyMatch(PartError::current);
+    }
+
+    public static String source(String name) {
+        return "sources." + name;
+    }
+
+    public static String sink(String name) {
+        return "sinks." + name;
+    }
+}

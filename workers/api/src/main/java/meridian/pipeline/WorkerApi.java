@@ -1,0 +1,142 @@
+package meridian.pipeline;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import meridian.base.Bytes;
+import meridian.server.PipeRpc.Method;
+import org.jspecify.annotations.Nullable;
+
+/** The calls between a node and a worker, over the worker's standard input and output. */
+public final class WorkerApi {
+    // From the node to the worker.
+    public static final Method<Definition, Plan> CHECK = new Method<>("check", Definition.class, Plan.class);
+    public static final Method<PreviewRequest, Preview> PREVIEW =
+            new Method<>("preview", PreviewRequest.class, Preview.class);
+    /** Returns when the attempt has ended. */
+    public static final Method<Launch, Outcome> RUN = new Method<>("run", Launch.class, Outcome.class);
+
+    public static final Method<Boolean, Progress> PROGRESS = new Method<>("progress", Boolean.class, Progress.class);
+    /** Ends {@link #RUN} after a last checkpoint. With true it first emits the open windows, and cannot be resumed. */
+    public static final Method<Boolean, Boolean> STOP = new Method<>("stop", Boolean.class, Boolean.class);
+    /** Deletes checkpoints and replication slots. */
+    public static final Method<Launch, Boolean> CLEAN_UP = new Method<>("clean-up", Launch.class, Boolean.class);
+
+    // From the worker to the node. All but READ_KEYS fail once a newer attempt has begun.
+    public static final Method<Boolean, Boolean> CHECK_FENCE =
+            new Method<>("check-fence", Boolean.class, Boolean.class);
+    public static final Method<Checkpoint, Boolean> SAVE_CHECKPOINT =
+            new Method<>("save-checkpoint", Checkpoint.class, Boolean.class);
+    public static final Method<Entry, Boolean> SAVE_MARK = new Method<>("save-mark", Entry.class, Boolean.class);
+    public static final Method<KeyQuery, KeyPage> READ_KEYS = new Method<>("read-keys", KeyQuery.class, KeyPage.class);
+    /** Returns why an entry can never be written, or an empty string. */
+    public static final Method<Entries, String> WRITE_KEYS = new Method<>("write-keys", Entries.class, String.class);
+
+    private WorkerApi() {}
+
+    /** @param jars local files with the pipeline's functions */
+    public record Definition(String text, List<String> jars) {}
+
+    /**
+     * Addresses and credentials.
+     *
+     * @param authorities the CAs of the nodes, in PEM; empty without TLS
+     * @param maskKey of the HMAC that masks columns
+     */
+    public record Environment(
+            Map<String, String> kafka,
+            Map<String, String> s3,
+            String authorities,
+            Map<String, Connection> connections,
+            String maskKey) {
+        /** For planning, which creates clients but sends no request. */
+        public static final Environment NONE = new Environment(
+                Map.of("bootstrap.servers", "127.0.0.1:1"),
+                Map.of(
+                        "s3.endpoint",
+                        "http://127.0.0.1:1",
+                        "s3.region",
+                        "none",
+                        "s3.access-key",
+                        "none",
+                        "s3.secret-key",
+                        "none"),
+                "",
+                Map.of(),
+                "none");
+
+        public Connection connection(String name) {
+            return Objects.requireNonNull(connections.get(name), name);
+        }
+    }
+
+    /**
+     * One start of a worker.
+     *
+     * @param pipelineId unique among clusters too
+     * @param number the fencing token: greater than that of all earlier attempts
+     * @param folder in a bucket; it has a subfolder for each attempt
+     * @param startMillis by source: the timestamp at which it begins in its topic if it has no position
+     */
+    public record Attempt(
+            String pipelineId,
+            long number,
+            long epoch,
+            String folder,
+            Map<String, Long> startMillis,
+            long transactionTimeoutMillis) {
+        public static final Attempt NONE = new Attempt("", 0, 0, "s3://none/none", Map.of(), 1);
+    }
+
+    /**
+     * @param plan as it was when the version was deployed
+     * @param checkpoint to restore; empty for none
+     * @param marks what earlier attempts of this epoch have saved
+     * @param cluster the client settings of an external Flink cluster; empty to run Flink in the worker
+     * @param captured the PostgreSQL databases in which the pipeline may have replication slots
+     */
+    public record Launch(
+            Definition definition,
+            Plan plan,
+            Environment environment,
+            Attempt attempt,
+            String checkpoint,
+            Map<String, String> marks,
+            Map<String, String> cluster,
+            List<Connection> captured) {}
+
+    /** @param openSinceMillis its Kafka transactions began no earlier */
+    public record Checkpoint(String pointer, long attempt, long millis, long openSinceMillis) {}
+
+    public record Outcome(Ending ending, String error, Progress progress) {}
+
+    public enum Ending {
+        FINISHED,
+        STOPPED,
+        /** Another attempt may succeed. */
+        CRASHED,
+        /** Another attempt would fail too, or lose data. */
+        FAILED
+    }
+
+    /** @param samples by source: JSON objects that replace its input */
+    public record PreviewRequest(
+            Definition definition, Environment environment, Map<String, List<String>> samples, int records) {}
+
+    /** @param tables rows by part, beginning with the names of the columns */
+    public record Preview(Map<String, List<List<String>>> tables) {}
+
+    /** @param from the first key of a snapshot's page; null for the changes after the revision */
+    public record KeyQuery(
+            String source, long revision, @Nullable Bytes from) {}
+
+    /** @param incomplete whether the snapshot has more keys, or the changes have been compacted */
+    public record KeyPage(List<KeyChange> changes, long revision, boolean incomplete) {}
+
+    public record KeyChange(Bytes key, @Nullable Bytes value, long revision) {}
+
+    /** @param value null to delete the key */
+    public record Entry(String key, @Nullable String value) {}
+
+    public record Entries(String sink, List<Entry> entries) {}
+}

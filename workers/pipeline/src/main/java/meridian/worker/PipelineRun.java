@@ -1,0 +1,301 @@
+package meridian.worker;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
+import meridian.base.Machine;
+import meridian.pipeline.Pipeline;
+import meridian.pipeline.PipelineFile;
+import meridian.pipeline.Sink;
+import meridian.pipeline.WorkerApi;
+import meridian.worker.common.Folders;
+import meridian.worker.common.NodeClient;
+import meridian.worker.common.PipelineException;
+import meridian.worker.connect.Connectors;
+import meridian.worker.connect.ReplicationSlot;
+import meridian.worker.engine.EmbeddedFlink;
+import meridian.worker.engine.ExternalFlink;
+import meridian.worker.engine.RunningJob;
+import meridian.worker.job.Compiler;
+import meridian.worker.job.Sinks;
+import org.apache.flink.client.program.ClusterClient;
+import org.apache.flink.core.execution.RecoveryClaimMode;
+import org.apache.flink.core.fs.FileStatus;
+import org.apache.flink.core.fs.Path;
+import org.apache.flink.runtime.jobgraph.JobGraph;
+import org.apache.flink.runtime.jobgraph.SavepointRestoreSettings;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One attempt to run a pipeline. Flink never restarts a job: after a failure the node starts a new worker. */
+final class PipelineRun {
+    private static final Logger LOG = LoggerFactory.getLogger(PipelineRun.class);
+    private static final String RESULTS = "results";
+    private static final String WRITTEN = "written";
+    private static final Duration FIRST_CHECKPOINT = Duration.ofMillis(250);
+    private static final Duration CHECKPOINT_TIMEOUT = Duration.ofMinutes(5);
+    /** Sinks commit a moment after a checkpoint. What they have not committed by then is committed at the next start. */
+    private static final Duration COMMIT_DELAY = Duration.ofSeconds(2);
+
+    private static final Duration CLEANUP_INTERVAL = Duration.ofMinutes(10);
+    private static final long CANCEL_SECONDS = 10;
+
+    private final WorkerApi.Launch launch;
+    private final WorkerApi.Attempt attempt;
+    private final Pipeline pipeline;
+    private final NodeClient node;
+    private final ExternalFlink external;
+    private final Monitor monitor;
+    private final Connectors connectors;
+    private final String results;
+    /** Completes with whether to drain, or with the failure of another thread. */
+    private final CompletableFuture<Boolean> stop;
+
+    private volatile long transactionsOpenSince = Machine.clock().unixMillis();
+
+    private @Nullable RunningJob job;
+
+    PipelineRun(WorkerApi.Launch launch, NodeClient node, Monitor monitor, CompletableFuture<Boolean> stop) {
+        this.launch = launch;
+        this.attempt = launch.attempt();
+        this.pipeline = PipelineFile.parse(launch.definition().text()).pipeline();
+        this.node = node;
+        this.external = new ExternalFlink(node, attempt);
+        this.monitor = monitor;
+        this.stop = stop;
+        this.connectors = new Connectors(pipeline, launch, node, monitor, stop::completeExceptionally);
+        this.results = launch.marks().getOrDefault(RESULTS, attempt.folder() + "/" + attempt.number() + "/" + RESULTS);
+    }
+
+    WorkerApi.Outcome run() {
+        try {
+            return new WorkerApi.Outcome(
+                    execute() ? WorkerApi.Ending.FINISHED : WorkerApi.Ending.STOPPED, "", monitor.progress());
+        } catch (Exception e) {
+            LOG.error("Attempt {} failed", attempt.number(), e);
+            return new WorkerApi.Outcome(
+                    PipelineException.isPermanent(e) ? WorkerApi.Ending.FAILED : WorkerApi.Ending.CRASHED,
+                    PipelineException.describe(e),
+                    monitor.progress());
+        } finally {
+            if (job != null) {
+                // Aborts the transactions that are in no checkpoint.
+                job.cancel()
+                        .completeOnTimeout(null, CANCEL_SECONDS, TimeUnit.SECONDS)
+                        .join();
+            }
+        }
+    }
+
+    /** Returns whether the pipeline has finished. */
+    private boolean execute() throws Exception {
+        ExternalFlink.Predecessor predecessor = external.takeOver(launch.marks());
+        CompletableFuture<ClusterClient<?>> cluster = launch.cluster().isEmpty()
+                ? EmbeddedFlink.start(pipeline.parallelism(), this::saveOrHalt)
+                : CompletableFuture.completedFuture(external.connect(launch.cluster()));
+        CompletableFuture<?> sourcesReady = connectors.start();
+        Compiler.Jobs jobs = new Compiler(launch.definition(), launch.environment(), attempt)
+                .compile(external.jobName(pipeline.name()), results);
+        if (!launch.plan().stateNotIn(jobs.plan()).isEmpty()) {
+            throw PipelineException.permanent(
+                    "This version of Meridian plans the SQL differently. `meridian flow check` shows which state would be lost.");
+        }
+        if (!await(sourcesReady)) {
+            return false;
+        }
+        if (jobs.batch().isPresent() && !launch.marks().containsKey(RESULTS)) {
+            RunningJob batch = submit(cluster.join(), jobs.batch().get());
+            monitor.setRunning();
+            if (!await(batch.result())) {
+                return false;
+            }
+            monitor.update(batch.awaitSuccess());
+            node.mark(RESULTS, results);
+        }
+        if (!(predecessor.finished() && pipeline.isBatch()) && !launch.marks().containsKey(WRITTEN)) {
+            if (!stream(
+                    cluster.join(), jobs.streaming(), predecessor.checkpoint().orElse(launch.checkpoint()))) {
+                return false;
+            }
+            node.mark(WRITTEN, "");
+        }
+        expire();
+        deleteCheckpoints();
+        return await(connectors.finishDeliveries());
+    }
+
+    private RunningJob submit(ClusterClient<?> cluster, JobGraph graph) {
+        RunningJob submitted = RunningJob.submit(cluster, graph);
+        job = submitted;
+        monitor.follow(() -> cluster.getAccumulators(submitted.id()));
+        LOG.info("Submitted job {}", submitted.id());
+        return submitted;
+    }
+
+    /** Returns whether the job has reached the end of its sources. */
+    private boolean stream(ClusterClient<?> cluster, JobGraph graph, String checkpoint) throws Exception {
+        if (!checkpoint.isEmpty()) {
+            LOG.info("Restoring {}", checkpoint);
+            graph.setSavepointRestoreSettings(
+                    SavepointRestoreSettings.forPath(checkpoint, true, RecoveryClaimMode.NO_CLAIM));
+        }
+        transactionsOpenSince = Machine.clock().unixMillis();
+        RunningJob running = submit(cluster, graph);
+        if (!launch.cluster().isEmpty()) {
+            external.markSubmitted(running.id(), transactionsOpenSince, launch.cluster());
+        }
+        // The first checkpoints come sooner, because results are not visible before one.
+        Duration pause = FIRST_CHECKPOINT;
+        while (await(running.result().copy().completeOnTimeout(null, pause.toMillis(), TimeUnit.MILLISECONDS))) {
+            if (running.result().isDone()) {
+                monitor.update(running.awaitSuccess());
+                if (!pipeline.isBatch()) {
+                    throw PipelineException.positionLost(
+                            "The job was stopped on the Flink cluster, which deletes its checkpoint");
+                }
+                return true;
+            }
+            if (checkpoint(running)) {
+                pause = Collections.min(List.of(pause.multipliedBy(2), pipeline.checkpoint()));
+                if (monitor.setRunning()) {
+                    LOG.info("Completed the first checkpoint");
+                    Thread.ofVirtual().name("cleanup").start(this::cleanUpPeriodically);
+                }
+            }
+        }
+        if (monitor.isRunning()) {
+            shutDown(running);
+        }
+        return false;
+    }
+
+    private void shutDown(RunningJob running) throws Exception {
+        if (stop.join()) {
+            running.drain(attempt.folder() + "/" + attempt.number());
+            monitor.update(running.awaitSuccess());
+            connectors.finishDeliveries().get(CANCEL_SECONDS, TimeUnit.SECONDS);
+        } else if (checkpoint(running)) {
+            Thread.sleep(COMMIT_DELAY);
+        }
+        LOG.info("Stopped the job");
+    }
+
+    /** Returns whether it has succeeded. */
+    private boolean checkpoint(RunningJob running) {
+        long triggered = Machine.clock().unixMillis();
+        CompletableFuture<Long> checkpoint =
+                running.checkpoint().orTimeout(CHECKPOINT_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        CompletableFuture.anyOf(checkpoint, running.result())
+                .exceptionally(_ -> false)
+                .join();
+        if (checkpoint.state() != Future.State.SUCCESS) {
+            if (!running.result().isDone()
+                    && Machine.clock().unixMillis() - transactionsOpenSince
+                            > CHECKPOINT_TIMEOUT.plus(pipeline.checkpoint()).toMillis()) {
+                throw new PipelineException(
+                        "No checkpoint has completed for " + CHECKPOINT_TIMEOUT.toMinutes() + " minutes",
+                        checkpoint.exceptionNow());
+            }
+            return false;
+        }
+        if (!launch.cluster().isEmpty()) {
+            save(external.pointer(attempt.number(), checkpoint.join()));
+        }
+        transactionsOpenSince = triggered;
+        return true;
+    }
+
+    private void save(String pointer) {
+        node.call(
+                WorkerApi.SAVE_CHECKPOINT,
+                new WorkerApi.Checkpoint(
+                        pointer, attempt.number(), Machine.clock().unixMillis(), transactionsOpenSince));
+    }
+
+    /** After an exception Flink would delete the checkpoint, although the node may have saved it. */
+    private void saveOrHalt(String pointer) {
+        try {
+            save(pointer);
+        } catch (RuntimeException e) {
+            LOG.error("Failed to save a checkpoint: {}", PipelineException.describe(e));
+            Runtime.getRuntime().halt(1);
+        }
+    }
+
+    /** Returns false if the pipeline is stopped first. */
+    private boolean await(CompletableFuture<?> event) {
+        CompletableFuture.anyOf(stop, event).join();
+        return !stop.isDone();
+    }
+
+    private void cleanUpPeriodically() {
+        Duration interval = Stream.concat(
+                        Stream.of(CLEANUP_INTERVAL),
+                        pipeline.sinks().values().stream().flatMap(sink -> sink.retention().stream()))
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+        while (!stop.isDone()) {
+            try {
+                deleteCheckpoints();
+                expire();
+                connectors.dropUnusedSlots();
+            } catch (IOException | RuntimeException e) {
+                LOG.warn(
+                        "Failed to clean up; retrying in {} s: {}",
+                        interval.toSeconds(),
+                        PipelineException.describe(e));
+            }
+            LockSupport.parkNanos(interval.toNanos());
+        }
+    }
+
+    /** Those of earlier attempts. */
+    private void deleteCheckpoints() throws IOException {
+        Folders.delete(new Path(attempt.folder()), object -> {
+            String path = object.getPath().toString();
+            return !path.startsWith(results)
+                    && Long.parseLong(path.substring(attempt.folder().length() + 1)
+                                    .split("/", 2)[0])
+                            < attempt.number();
+        });
+    }
+
+    /** A restore commits the files of its checkpoint again, and fails if one has been deleted. So those are kept. */
+    private void expire() throws IOException {
+        for (Map.Entry<String, Sink> sink : pipeline.sinks().entrySet()) {
+            if (sink.getValue().retention().isPresent()) {
+                Sinks.expire(
+                        pipeline,
+                        sink.getKey(),
+                        transactionsOpenSince
+                                - sink.getValue().retention().get().toMillis());
+            }
+        }
+    }
+
+    /** Removes what a stopped pipeline has outside the node's reach. */
+    static void cleanUp(WorkerApi.Launch launch, NodeClient node) throws Exception {
+        Path folder = new Path(launch.attempt().folder());
+        List<FileStatus> objects = Folders.objects(folder, _ -> true);
+        node.checkFence();
+        for (FileStatus object : objects) {
+            folder.getFileSystem().delete(object.getPath(), false);
+        }
+        launch.captured()
+                .forEach(database ->
+                        ReplicationSlot.dropAllExcept(database, launch.attempt().pipelineId(), Set.of(), node));
+        if (!launch.cluster().isEmpty()) {
+            new ExternalFlink(node, launch.attempt()).connect(launch.cluster()).close();
+        }
+    }
+}

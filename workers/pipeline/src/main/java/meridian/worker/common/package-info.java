@@ -1,0 +1,5 @@
+/** What the worker's other packages share. */
+@NullMarked
+package meridian.worker.common;
+
+import org.jspecify.annotations.NullMarked;

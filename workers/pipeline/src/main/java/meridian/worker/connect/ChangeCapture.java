@@ -1,0 +1,208 @@
+package meridian.worker.connect;
+
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.debezium.embedded.Connect;
+import io.debezium.engine.DebeziumEngine;
+import io.debezium.engine.RecordChangeEvent;
+import io.debezium.engine.format.ChangeEventFormat;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.LocalTime;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import meridian.pipeline.Connection;
+import meridian.pipeline.Input;
+import meridian.pipeline.Source;
+import meridian.worker.common.PipelineException;
+import org.apache.flink.util.IOUtils;
+import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Struct;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Change data capture with the Debezium Engine. It commits only after the snapshot and between the database's transactions, so an
+ * interrupted snapshot or transaction leaves nothing behind. The position is Debezium's offset.
+ */
+final class ChangeCapture implements Extractor {
+    private static final long VERIFY_SECONDS = 10;
+    private static final Pattern LOST = Pattern.compile(
+            "no longer available|Could not find first log file|purged|Could not find GTID state|can no longer (get changes|access)");
+
+    private final Connection connection;
+    private final Input.Capture input;
+    private final Source source;
+    private final String slot;
+    private boolean inTransaction;
+    private @Nullable Object verifiedSchema;
+
+    ChangeCapture(Connection connection, Input.Capture input, Source source, String slot) {
+        this.connection = connection;
+        this.input = input;
+        this.source = source;
+        this.slot = slot;
+    }
+
+    @Override
+    public void run(Staging staging) throws Exception {
+        try (Database database = Database.open(connection)) {
+            requireColumns(database);
+            if (connection.isPostgres() && staging.position().isPresent()) {
+                ReplicationSlot.resume(database, slot);
+            } else if (connection.isPostgres()) {
+                ReplicationSlot.reset(database, slot, input);
+            }
+        }
+        verify();
+        CompletableFuture<Throwable> failure = new CompletableFuture<>();
+        DebeziumEngine<RecordChangeEvent<SourceRecord>> engine = DebeziumEngine.create(
+                        ChangeEventFormat.of(Connect.class))
+                .using(DebeziumSettings.of(connection, input, slot, staging))
+                .notifying((batch, committer) -> copy(batch, committer, staging))
+                .using((_, message, error) -> failure.complete(error == null ? new PipelineException(message) : error))
+                .build();
+        Thread.ofPlatform()
+                .name(slot)
+                .daemon()
+                .uncaughtExceptionHandler((_, e) -> failure.complete(e))
+                .start(engine);
+        try {
+            while (failure.thenApply(_ -> false)
+                    .completeOnTimeout(true, VERIFY_SECONDS, TimeUnit.SECONDS)
+                    .join()) {
+                verify();
+            }
+        } finally {
+            IOUtils.closeQuietly(engine);
+        }
+        if (LOST.matcher(PipelineException.causes(failure.join()).toString()).find()) {
+            throw PipelineException.positionLost(
+                    "The database has deleted its log at the position of " + input.table());
+        }
+        throw new CompletionException(failure.join());
+    }
+
+    private void verify() {
+        try (Database database = Database.open(connection)) {
+            requireColumns(database);
+            if (connection.isPostgres()) {
+                ReplicationSlot.verify(database, slot, input);
+            }
+        } catch (SQLException e) {
+            throw new CompletionException(e);
+        }
+    }
+
+    private void requireColumns(Database database) throws SQLException {
+        ResultSetMetaData table = database.jdbc()
+                .createStatement()
+                .executeQuery("SELECT * FROM " + database.table(input.table()) + " LIMIT 0")
+                .getMetaData();
+        Set<String> missing = new LinkedHashSet<>(source.columns().keySet());
+        for (int i = 1; i <= table.getColumnCount(); i++) {
+            missing.remove(table.getColumnName(i));
+        }
+        if (!missing.isEmpty()) {
+            throw new PipelineException("Table " + input.table() + " has no column " + String.join(", ", missing)
+                    + ". Change the pipeline or the table");
+        }
+    }
+
+    private void copy(
+            List<RecordChangeEvent<SourceRecord>> batch,
+            DebeziumEngine.RecordCommitter<RecordChangeEvent<SourceRecord>> committer,
+            Staging staging)
+            throws InterruptedException {
+        int lastBoundary = -1;
+        for (int i = 0; i < batch.size(); i++) {
+            lastBoundary = isBoundary(batch.get(i).record()) ? i : lastBoundary;
+        }
+        for (int i = 0; i < batch.size(); i++) {
+            SourceRecord record = batch.get(i).record();
+            if (record.value() instanceof Struct change && change.schema().field("op") != null) {
+                stage(change, staging);
+            }
+            if (i == lastBoundary) {
+                staging.commit(JSON.valueToTree(record.sourceOffset()).toString());
+                // Only now may the database discard its log.
+                committer.markProcessed(batch.get(i));
+                committer.markBatchFinished();
+            }
+        }
+    }
+
+    private boolean isBoundary(SourceRecord record) {
+        if (record.value() instanceof Struct marker && marker.schema().field("status") != null) {
+            inTransaction = marker.getString("status").equals("BEGIN");
+        }
+        Map<String, ?> offset = record.sourceOffset();
+        return !inTransaction
+                && (!offset.containsKey("snapshot") || Objects.equals(offset.get("snapshot_completed"), true));
+    }
+
+    private void stage(Struct change, Staging staging) {
+        switch (change.getString("op")) {
+            case "r", "c" -> staging.add(row(change.getStruct("after")), false);
+            case "d" -> staging.add(row(change.getStruct("before")), true);
+            case "u" -> {
+                ObjectNode before = row(change.getStruct("before"));
+                ObjectNode after = row(change.getStruct("after"));
+                if (!source.key().stream()
+                        .allMatch(column -> before.path(column).equals(after.path(column)))) {
+                    staging.add(before, true);
+                }
+                staging.add(after, false);
+            }
+            case "t" ->
+                throw PipelineException.positionLost(
+                        "Table " + input.table() + " was truncated, which logs no deletes");
+            default -> {
+                // Logical decoding messages belong to no table.
+            }
+        }
+    }
+
+    /** A row may be older than a column. If it lacks one because that was dropped, the source stops. */
+    private ObjectNode row(Struct values) {
+        if (!values.schema().equals(verifiedSchema)) {
+            verify();
+            verifiedSchema = values.schema();
+        }
+        ObjectNode row = JSON.createObjectNode();
+        for (String column : source.columns().keySet()) {
+            Field field = values.schema().field(column);
+            Object value = field == null ? null : values.getWithoutDefault(column);
+            if (field != null && value != null) {
+                row.putPOJO(
+                        column,
+                        switch (String.valueOf(field.schema().name())) {
+                            case "io.debezium.time.Date" ->
+                                LocalDate.ofEpochDay((Integer) value).toString();
+                            case "io.debezium.time.Timestamp" ->
+                                Instant.ofEpochMilli((Long) value).toString();
+                            case "io.debezium.time.MicroTimestamp" ->
+                                Instant.EPOCH
+                                        .plus((Long) value, ChronoUnit.MICROS)
+                                        .toString();
+                            case "io.debezium.time.MicroTime" ->
+                                LocalTime.MIDNIGHT
+                                        .plus((Long) value, ChronoUnit.MICROS)
+                                        .format(DateTimeFormatter.ISO_LOCAL_TIME);
+                            default -> value instanceof Struct ? value.toString() : value;
+                        });
+            }
+        }
+        return row;
+    }
+}

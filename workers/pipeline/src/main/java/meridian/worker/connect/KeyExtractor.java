@@ -1,0 +1,59 @@
+package meridian.worker.connect;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import meridian.base.Bytes;
+import meridian.pipeline.Source;
+import meridian.pipeline.WorkerApi;
+import meridian.worker.common.NodeClient;
+import meridian.worker.common.PipelineException;
+import org.jspecify.annotations.Nullable;
+
+/** Reads keys of the store at one revision, and then their changes. The position is the revision. */
+record KeyExtractor(String name, Source source, NodeClient node) implements Extractor {
+    @Override
+    public void run(Staging staging) {
+        long revision = staging.position().map(Long::valueOf).orElseGet(() -> snapshot(staging));
+        staging.commit(Long.toString(revision));
+        while (!source.isBounded()) {
+            WorkerApi.KeyPage page = copy(staging, revision, null);
+            if (page.incomplete()) {
+                throw PipelineException.positionLost("The changes after revision " + revision + " have been compacted");
+            }
+            revision = page.revision();
+            staging.commit(Long.toString(revision));
+        }
+    }
+
+    private long snapshot(Staging staging) {
+        WorkerApi.KeyPage page = copy(staging, 0, Bytes.EMPTY);
+        while (page.incomplete()) {
+            page = copy(staging, page.revision(), page.changes().getLast().key().successor());
+        }
+        return page.revision();
+    }
+
+    private WorkerApi.KeyPage copy(Staging staging, long revision, @Nullable Bytes from) {
+        WorkerApi.KeyPage page = node.call(WorkerApi.READ_KEYS, new WorkerApi.KeyQuery(name, revision, from));
+        for (WorkerApi.KeyChange change : page.changes()) {
+            ObjectNode record = change.value() == null
+                    ? JSON.createObjectNode()
+                    : fields(change.value().toUtf8());
+            staging.add(
+                    record.put("key", change.key().toUtf8())
+                            .put("revision", change.revision())
+                            .retain(source.columns().keySet()),
+                    change.value() == null);
+        }
+        return page;
+    }
+
+    private static ObjectNode fields(String value) {
+        ObjectNode record = JSON.createObjectNode().put("value", value);
+        try {
+            return JSON.readTree(value) instanceof ObjectNode fields ? record.setAll(fields) : record;
+        } catch (JsonProcessingException _) {
+            return record;
+        }
+    }
+}

@@ -1,0 +1,337 @@
+package meridian.worker.job;
+
+import java.io.File;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import meridian.base.Bytes;
+import meridian.pipeline.Format;
+import meridian.pipeline.Input;
+import meridian.pipeline.Location;
+import meridian.pipeline.Names;
+import meridian.pipeline.Pipeline;
+import meridian.pipeline.PipelineFile;
+import meridian.pipeline.Plan;
+import meridian.pipeline.Progress;
+import meridian.pipeline.Source;
+import meridian.pipeline.WorkerApi;
+import meridian.worker.common.Folders;
+import meridian.worker.common.PipelineException;
+import org.apache.flink.api.common.eventtime.WatermarkStrategy;
+import org.apache.flink.api.common.typeinfo.Types;
+import org.apache.flink.connector.kafka.source.KafkaSourceBuilder;
+import org.apache.flink.connector.kafka.source.enumerator.initializer.OffsetsInitializer;
+import org.apache.flink.core.fs.FileStatus;
+import org.apache.flink.core.fs.Path;
+import org.apache.flink.runtime.jobgraph.JobGraph;
+import org.apache.flink.streaming.api.datastream.DataStream;
+import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
+import org.apache.flink.table.api.ApiExpression;
+import org.apache.flink.table.api.DataTypes;
+import org.apache.flink.table.api.Expressions;
+import org.apache.flink.table.api.Schema;
+import org.apache.flink.table.api.Table;
+import org.apache.flink.table.connector.ChangelogMode;
+import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.data.StringData;
+import org.apache.flink.table.functions.UserDefinedFunction;
+import org.apache.flink.table.runtime.typeutils.InternalTypeInfo;
+import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.types.Row;
+import org.apache.flink.util.function.FunctionUtils;
+
+/**
+ * Compiles a pipeline. Sources and steps become views, and a user's text is only ever planned as a query or an expression
+ * over them. The job itself connects to nothing but the cluster's topics and buckets.
+ */
+public final class Compiler {
+    private static final Pattern POSITION =
+            Pattern.compile("(?:From|[Aa]t) line (\\d+), column \\d+(?: to line \\d+, column \\d+)?[:.]? ?");
+
+    private final PipelineFile file;
+    private final Pipeline pipeline;
+    private final List<String> jars;
+    private final ClassLoader functions;
+    private final WorkerApi.Environment environment;
+    private final WorkerApi.Attempt attempt;
+    private final Names names;
+    private final Map<String, Plan.Table> tables = new LinkedHashMap<>();
+    /** By part. */
+    private final Map<String, Table> views = new LinkedHashMap<>();
+    /** By source. */
+    private final Map<String, DataStream<RowData>> rejects = new LinkedHashMap<>();
+
+    /**
+     * Flink's batch mode has no checkpoints, so a failure while it commits would repeat results. A batch pipeline therefore
+     * first computes its results into files, and a streaming job then writes them to the sinks.
+     */
+    public record Jobs(Optional<JobGraph> batch, JobGraph streaming, Plan plan) {}
+
+    /** The records of a source for a preview, as JSON; empty for files that are to be read. */
+    public interface Samples {
+        Optional<List<byte[]>> of(String name, Source source) throws Exception;
+    }
+
+    private interface Inputs {
+        DataStream<RowData> read(String name, Source source, RecordParser parser) throws Exception;
+    }
+
+    public Compiler(WorkerApi.Definition definition, WorkerApi.Environment environment, WorkerApi.Attempt attempt) {
+        this.file = PipelineFile.parse(definition.text());
+        this.pipeline = file.pipeline();
+        this.jars = definition.jars();
+        this.functions = new URLClassLoader(
+                jars.stream()
+                        .map(FunctionUtils.uncheckedFunction(
+                                jar -> new File(jar).toURI().toURL()))
+                        .toArray(URL[]::new),
+                getClass().getClassLoader());
+        this.environment = environment;
+        this.attempt = attempt;
+        this.names = new Names(pipeline.name(), attempt.epoch());
+        Thread.currentThread().setContextClassLoader(functions);
+    }
+
+    /** @param results the folder for the results of a batch job */
+    public Jobs compile(String jobName, String results) {
+        JobBuilder streaming =
+                new JobBuilder(pipeline, false, Optional.of(attempt.folder() + "/" + attempt.number()), functions);
+        JobBuilder computing =
+                pipeline.isBatch() ? new JobBuilder(pipeline, true, Optional.empty(), functions) : streaming;
+        define(computing, (name, source, parser) -> read(computing, name, source, parser));
+        Sinks sinks = new Sinks(streaming, pipeline, environment, attempt);
+        BatchResults batch = new BatchResults(streaming, results);
+        Map<List<?>, DataStream<RowData>> planned = new HashMap<>();
+        pipeline.sinks()
+                .forEach((name, sink) -> at(Progress.sink(name), () -> {
+                    String part = Progress.sink(name);
+                    Table table = Objects.requireNonNull(views.get(part));
+                    RowType type = Rows.typeOf(table);
+                    Rows.indexes(type, sink.key());
+                    DataStream<RowData> rows = planned.computeIfAbsent(
+                            List.of(sink.from(), sink.where(), sink.key()),
+                            _ -> sink.key().isEmpty()
+                                    ? computing.inserts(table)
+                                    : computing.changes(table, sink.key()));
+                    computing.assignStateIds(rows.getTransformation(), part);
+                    return sinks.write(
+                            name,
+                            sink,
+                            pipeline.isBatch() ? batch.transfer(part, rows, InternalTypeInfo.of(type)) : rows,
+                            type);
+                }));
+        rejects.forEach((name, rows) -> sinks.writeRejects(
+                name, pipeline.isBatch() ? batch.transfer(Progress.source(name), rows, rows.getType()) : rows));
+        return pipeline.isBatch()
+                ? new Jobs(
+                        Optional.of(computing.build(jobName, jars)),
+                        streaming.build(jobName, jars),
+                        new Plan(tables, Map.of()))
+                : new Jobs(Optional.empty(), streaming.build(jobName, jars), new Plan(tables, streaming.state));
+    }
+
+    /** A job that writes nothing, and collects the rows of each part in {@link PreviewRows}. */
+    public JobGraph preview(Samples samples, int records) {
+        JobBuilder job = new JobBuilder(pipeline, pipeline.isBatch(), Optional.empty(), functions);
+        job.streams.setParallelism(1);
+        define(job, (name, source, parser) -> {
+            Optional<List<byte[]>> sample = samples.of(name, source);
+            List<RowData> rows = new ArrayList<>();
+            if (sample.isPresent()) {
+                sample.get()
+                        .forEach(json ->
+                                rows.add(parser.parse(json, StringData.fromString("sample"), rows.size() + 1L, false)));
+            } else {
+                for (FileStatus object :
+                        Folders.dataObjects(new Path(source.input().describe()))) {
+                    if (rows.size() < records) {
+                        try (ObjectReader.Cursor reader =
+                                ObjectReader.open(source.format().orElseThrow(), parser, object.getPath())) {
+                            rows.addAll(ObjectReader.take(reader, records - rows.size()));
+                        }
+                    }
+                }
+            }
+            // Flink's source needs at least one element.
+            boolean any = !rows.isEmpty();
+            return job.streams
+                    .fromData(
+                            any ? rows : List.of(parser.unreadable("", StringData.fromString(""), 0, "")),
+                            parser.producedType())
+                    .filter(_ -> any)
+                    .assignTimestampsAndWatermarks(WatermarkStrategy.<RowData>noWatermarks()
+                            .withTimestampAssigner((row, _) -> parser.timestamp(row)));
+        });
+        views.forEach((part, table) -> at(part, () -> PreviewRows.collect(part, job.changes(table, List.of()))));
+        rejects.values().forEach(rows -> PreviewRows.collect("rejects", rows));
+        return job.build("preview", jars);
+    }
+
+    private void define(JobBuilder job, Inputs inputs) {
+        pipeline.functions()
+                .forEach((name, function) -> at("functions." + name, () -> {
+                    job.tables.createTemporarySystemFunction(
+                            name, functions.loadClass(function.className()).asSubclass(UserDefinedFunction.class));
+                    return name;
+                }));
+        pipeline.sources().forEach((name, source) -> {
+            String part = Progress.source(name);
+            RecordParser parser = new RecordParser(
+                    source,
+                    source.columns().entrySet().stream()
+                            .map(each -> at(
+                                    part + ".columns." + each.getKey(),
+                                    () -> Column.of(
+                                            each.getKey(),
+                                            each.getValue(),
+                                            source.defaults().get(each.getKey()))))
+                            .toList());
+            DataStream<RowData> parsed = at(part, () -> inputs.read(name, source, parser));
+            DataStream<RowData> checked = at(part + ".require", () -> require(job, source, parsed));
+            register(job, part, name, at(part, () -> prepare(job, name, source, parser, checked)), List.of());
+        });
+        pipeline.steps().forEach((name, sql) -> {
+            String part = "steps." + name;
+            SqlText text = at(part, () -> SqlText.query(sql));
+            register(job, part, name, at(part, () -> job.tables.sqlQuery(sql)), text.inputs(tables.keySet()));
+        });
+        pipeline.sinks().forEach((name, sink) -> {
+            Table from = job.tables.from(quote(sink.from()));
+            views.put(
+                    Progress.sink(name),
+                    at(
+                            Progress.sink(name) + ".where",
+                            () -> sink.where()
+                                    .map(sql -> from.where(Expressions.callSql(SqlText.expression(sql))))
+                                    .orElse(from)));
+        });
+    }
+
+    private void register(JobBuilder job, String part, String name, Table table, List<String> inputs) {
+        job.tables.createTemporaryView(quote(name), table);
+        views.put(part, table);
+        Map<String, String> columns = new LinkedHashMap<>();
+        Rows.typeOf(table)
+                .getFields()
+                .forEach(field ->
+                        columns.put(field.getName(), field.getType().copy(true).asSummaryString()));
+        tables.put(name, new Plan.Table(inputs, columns));
+    }
+
+    private static String quote(String name) {
+        return "`" + name + "`";
+    }
+
+    private DataStream<RowData> read(JobBuilder job, String name, Source source, RecordParser parser) {
+        String part = Progress.source(name);
+        WatermarkStrategy<RowData> watermarks = source.time()
+                .map(time -> WatermarkStrategy.<RowData>forBoundedOutOfOrderness(time.late())
+                        .withTimestampAssigner((row, _) -> parser.timestamp(row))
+                        .withIdleness(time.idle()))
+                .orElseGet(WatermarkStrategy::noWatermarks);
+        String id = job.stateId("position of " + part + " in " + source.input().describe(), source.isBounded());
+        if (source.input() instanceof Input.Files(Location location)) {
+            Format format = source.format().orElseThrow();
+            return job.streams
+                    .fromSource(
+                            new ObjectSource(object -> ObjectReader.open(format, parser, object), parser.producedType())
+                                    .of(location.toString(), source.every()),
+                            watermarks,
+                            part)
+                    .uid(id);
+        }
+        KafkaSourceBuilder<RowData> topic = TopicSource.builder(
+                        names.topic(name, source.input()).orElseThrow(),
+                        environment.kafka(),
+                        attempt.startMillis().getOrDefault(name, 0L),
+                        parser,
+                        source.isUpdating())
+                .setGroupId(names.group(name));
+        if (source.isBounded()) {
+            topic.setBounded(OffsetsInitializer.latest()).setProperty("partition.discovery.interval.ms", "-1");
+        }
+        return job.streams.fromSource(topic.build(), watermarks, part).uid(id);
+    }
+
+    /** Sets the rule of rows that fail a condition. The table has no name, so no step can read the unmasked columns. */
+    private static DataStream<RowData> require(JobBuilder job, Source source, DataStream<RowData> rows) {
+        if (source.require().isEmpty()) {
+            return rows;
+        }
+        ApiExpression broken = Expressions.nullOf(DataTypes.STRING());
+        for (String condition : source.require().reversed()) {
+            broken = Expressions.ifThenElse(
+                    Expressions.callSql(SqlText.expression(condition)).isTrue(),
+                    broken,
+                    Expressions.lit(condition).cast(DataTypes.STRING()));
+        }
+        ApiExpression rule = Expressions.$("$rule");
+        // Watermarks pass only through a table that declares them.
+        Schema schema = Schema.newBuilder()
+                .columnByMetadata("$time", DataTypes.TIMESTAMP_LTZ(3), "rowtime")
+                .watermark("$time", Expressions.sourceWatermark())
+                .build();
+        return job.inserts(job.tables
+                .fromDataStream(rows, schema)
+                .dropColumns(Expressions.$("$time"))
+                .addOrReplaceColumns(Expressions.ifThenElse(
+                                rule.isNull().and(Expressions.$("$deleted").isFalse()), broken, rule)
+                        .as("$rule")));
+    }
+
+    @SuppressWarnings("unchecked") // fromChangelogStream declares Row, and also accepts internal rows.
+    private Table prepare(
+            JobBuilder job, String name, Source source, RecordParser parser, DataStream<RowData> checked) {
+        String part = Progress.source(name);
+        RowType type = Rows.withKey(parser.columnType(), source.key());
+        SingleOutputStreamOperator<RowData> rows = checked.transform(
+                        "prepare",
+                        InternalTypeInfo.of(type),
+                        new Prepare.Operator(new Prepare(part, source, parser, environment.maskKey())))
+                .uid(part);
+        rejects.put(name, rows.getSideOutput(Prepare.REJECTS));
+        if (source.unique().isPresent()) {
+            Source.Unique unique = source.unique().get();
+            Rows.Json key = new Rows.Json(type, unique.key());
+            rows = rows.keyBy(row -> Bytes.wrap(key.serialize(row)).toUtf8(), Types.STRING)
+                    .filter(new CountingFilter.FirstOfKey(part, unique.within()))
+                    .uid(job.stateId("unique keys of " + part, unique.key()));
+        }
+        Schema.Builder schema = Schema.newBuilder();
+        source.time().ifPresent(time -> schema.watermark(time.column(), Expressions.sourceWatermark()));
+        return source.isUpdating()
+                ? job.tables.fromChangelogStream(
+                        (DataStream<Row>) (DataStream<?>) rows,
+                        schema.primaryKey(source.key()).build(),
+                        ChangelogMode.upsert())
+                : job.tables.fromDataStream(rows, schema.build());
+    }
+
+    /** Reports a failure as an error at this key of the file. */
+    private <T> T at(String path, Callable<T> work) {
+        try {
+            return work.call();
+        } catch (Exception | AssertionError | StackOverflowError | LinkageError e) {
+            Matcher position = POSITION.matcher(PipelineException.causes(e).toString());
+            String message = (e instanceof ClassNotFoundException ? "the jar has no class " : "")
+                    + PipelineException.describe(e)
+                            .replaceFirst("Was expecting.*", "")
+                            .replaceFirst(
+                                    "^Table sink .* doesn't support consuming .* produced by node (\\w+).*",
+                                    "its rows are updated by $1, so it needs a key, and cannot write files");
+            throw PipelineException.permanent(file.error(
+                    path,
+                    position.find() ? Integer.parseInt(position.group(1)) : 0,
+                    POSITION.matcher(message).replaceAll("").strip()));
+        }
+    }
+}

@@ -1,0 +1,187 @@
+package meridian.worker.job;
+
+import java.time.Duration;
+import java.util.IdentityHashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import meridian.pipeline.Names;
+import meridian.pipeline.Pipeline;
+import org.apache.flink.api.common.JobID;
+import org.apache.flink.api.dag.Transformation;
+import org.apache.flink.configuration.Configuration;
+import org.apache.flink.core.fs.Path;
+import org.apache.flink.runtime.jobgraph.JobGraph;
+import org.apache.flink.streaming.api.datastream.DataStream;
+import org.apache.flink.streaming.api.datastream.SingleOutputStreamOperator;
+import org.apache.flink.streaming.api.environment.StreamExecutionEnvironment;
+import org.apache.flink.streaming.api.graph.StreamGraph;
+import org.apache.flink.streaming.api.transformations.KeyedMultipleInputTransformation;
+import org.apache.flink.streaming.api.transformations.OneInputTransformation;
+import org.apache.flink.streaming.api.transformations.TwoInputTransformation;
+import org.apache.flink.table.api.ApiExpression;
+import org.apache.flink.table.api.EnvironmentSettings;
+import org.apache.flink.table.api.Expressions;
+import org.apache.flink.table.api.Schema;
+import org.apache.flink.table.api.Table;
+import org.apache.flink.table.api.bridge.java.StreamTableEnvironment;
+import org.apache.flink.table.connector.ChangelogMode;
+import org.apache.flink.table.data.GenericRowData;
+import org.apache.flink.table.data.RowData;
+import org.apache.flink.table.runtime.typeutils.InternalTypeInfo;
+import org.apache.flink.table.types.logical.LogicalTypeFamily;
+import org.apache.flink.table.types.logical.RowType;
+import org.apache.flink.table.types.logical.utils.LogicalTypeChecks;
+import org.apache.flink.table.types.utils.DataTypeUtils;
+import org.apache.flink.types.Row;
+
+/** One Flink job while it is built, and the ids of its stateful operators. */
+final class JobBuilder {
+    /** The worker triggers checkpoints itself, once it has passed the fence. */
+    private static final String NO_PERIODIC_CHECKPOINTS = "36500 d";
+
+    final StreamExecutionEnvironment streams;
+    final StreamTableEnvironment tables;
+    final Map<String, String> state = new LinkedHashMap<>();
+    private final IdentityHashMap<Transformation<?>, String> lineages = new IdentityHashMap<>();
+    private final ClassLoader functions;
+
+    /** @param checkpoints their folder, if the job has any */
+    JobBuilder(Pipeline pipeline, boolean batch, Optional<String> checkpoints, ClassLoader functions) {
+        Configuration settings = Configuration.fromMap(Map.of(
+                "execution.runtime-mode", batch ? "BATCH" : "STREAMING",
+                "parallelism.default", Integer.toString(pipeline.parallelism()),
+                "pipeline.max-parallelism", "128",
+                "pipeline.object-reuse", "true",
+                "restart-strategy.type", "none",
+                "state.backend.type", "hashmap",
+                "table.local-time-zone", "UTC",
+                "table.dynamic-table-options.enabled", "false",
+                "table.exec.sink.require-on-conflict", "false",
+                "table.exec.state.ttl",
+                        pipeline.stateTtl().orElse(Duration.ZERO).toMillis() + " ms"));
+        // These are planned on the JobManager, which gets a finished job graph here.
+        Stream.of("adaptive-broadcast-join", "skewed-join-optimization")
+                .forEach(name -> settings.setString("table.optimizer." + name + ".strategy", "none"));
+        checkpoints.ifPresent(folder -> Map.of(
+                        "dir", folder,
+                        "create-subdir", "false",
+                        "interval", NO_PERIODIC_CHECKPOINTS,
+                        "data-inline-threshold", "1 mb",
+                        "externalized-checkpoint-retention", "RETAIN_ON_CANCELLATION")
+                .forEach((name, value) -> settings.setString("execution.checkpointing." + name, value)));
+        this.functions = functions;
+        streams = new StreamExecutionEnvironment(settings, functions);
+        tables = StreamTableEnvironment.create(
+                streams,
+                EnvironmentSettings.newInstance()
+                        .withConfiguration(settings)
+                        .withClassLoader(functions)
+                        .build());
+    }
+
+    /** Fails if the table has updates. */
+    DataStream<RowData> inserts(Table table) {
+        return tables.toDataStream(withOneEventTime(table), DataTypeUtils.toInternalDataType(Rows.typeOf(table)));
+    }
+
+    /** Upserts and deletes by the key; without a key, retractions. */
+    DataStream<RowData> changes(Table result, List<String> key) {
+        Table table = withOneEventTime(result);
+        RowType type = Rows.withKey(Rows.typeOf(table), key);
+        Schema.Builder schema = Schema.newBuilder().fromRowDataType(DataTypeUtils.toInternalDataType(type));
+        DataStream<Row> rows = key.isEmpty()
+                ? tables.toChangelogStream(table, schema.build(), ChangelogMode.all())
+                : tables.toChangelogStream(table, schema.primaryKey(key).build(), ChangelogMode.upsert());
+        return chained(
+                rows,
+                rows.map(
+                        row -> GenericRowData.ofKind(
+                                row.getKind(),
+                                IntStream.range(0, row.getArity())
+                                        .mapToObj(row::getField)
+                                        .toArray()),
+                        InternalTypeInfo.of(type)));
+    }
+
+    /** A stream has one timestamp, while an interval join may select the event times of both sides. */
+    private static Table withOneEventTime(Table table) {
+        ApiExpression[] casts = table.getResolvedSchema().getColumns().stream()
+                .filter(column -> column.getDataType().getLogicalType().is(LogicalTypeFamily.TIMESTAMP)
+                        && LogicalTypeChecks.isRowtimeAttribute(
+                                column.getDataType().getLogicalType()))
+                .skip(1)
+                .map(column -> Expressions.callSql("CAST(`" + column.getName() + "` AS TIMESTAMP(3))")
+                        .as(column.getName()))
+                .toArray(ApiExpression[]::new);
+        return casts.length == 0 ? table : table.addOrReplaceColumns(casts);
+    }
+
+    /** With another parallelism than its input, an operator would get the updates of a key out of order. */
+    static <T> SingleOutputStreamOperator<T> chained(DataStream<?> input, SingleOutputStreamOperator<T> operator) {
+        return input.getParallelism() > 0 ? operator.setParallelism(input.getParallelism()) : operator;
+    }
+
+    /** Registers state, and returns its id. The state is restored as long as both arguments stay the same. */
+    String stateId(String description, Object layout) {
+        String id = Names.digest(description + " " + layout);
+        while (state.putIfAbsent(id, description) != null) {
+            id = Names.digest(id);
+        }
+        return id;
+    }
+
+    /**
+     * Gives the planner's keyed operators ids that depend on their definitions, types and stateful inputs. Flink's own ids depend on
+     * the shape of the job: after a change they would lose state, or restore that of another operator.
+     */
+    String assignStateIds(Transformation<?> operator, String part) {
+        String known = lineages.get(operator);
+        if (known != null) {
+            return known;
+        }
+        String lineage = operator.getInputs().isEmpty()
+                ? String.valueOf(operator.getUid())
+                : operator.getInputs().stream()
+                        .map(input -> assignStateIds(input, part))
+                        .collect(Collectors.joining(","));
+        if (operator.getUid() == null && isKeyed(operator)) {
+            List<String> types = Stream.concat(Stream.of(operator), operator.getInputs().stream())
+                    .map(each -> each.getOutputType().toString())
+                    .toList();
+            lineage = stateId(
+                    withoutNumber(operator.getName()) + " for " + part,
+                    List.of(
+                            withoutNumber(String.valueOf(operator.getDescription())),
+                            types,
+                            lineage,
+                            tables.getConfig().getIdleStateRetention().isZero()));
+            operator.setUid(lineage);
+        }
+        lineages.put(operator, lineage);
+        return lineage;
+    }
+
+    private static boolean isKeyed(Transformation<?> operator) {
+        return (operator instanceof OneInputTransformation<?, ?> one && one.getStateKeySelector() != null)
+                || (operator instanceof TwoInputTransformation<?, ?, ?> two && two.getStateKeySelector1() != null)
+                || operator instanceof KeyedMultipleInputTransformation<?>;
+    }
+
+    /** The planner numbers its operators. */
+    private static String withoutNumber(String text) {
+        return text.replaceAll("^\\[\\d+]:|\\[\\d+]$", "");
+    }
+
+    JobGraph build(String name, List<String> jars) {
+        StreamGraph graph = streams.getStreamGraph();
+        graph.setJobName(name);
+        JobGraph job = graph.getJobGraph(functions, new JobID());
+        jars.forEach(jar -> job.addJar(new Path("file://" + jar)));
+        return job;
+    }
+}
