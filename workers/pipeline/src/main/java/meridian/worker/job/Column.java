@@ -3,6 +3,7 @@ package meridian.worker.job;
 import java.io.IOException;
 import java.io.Serializable;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.format.DateTimeFormatter;
@@ -116,7 +117,8 @@ record Column(
 
     private Object parse(String text) {
         return switch (type.getTypeRoot()) {
-            case VARCHAR -> StringData.fromString(text);
+            // The JDK encodes faster than Flink does later, when it hashes or stores the text.
+            case VARCHAR -> StringData.fromBytes(text.getBytes(StandardCharsets.UTF_8));
             case BOOLEAN -> BinaryStringDataUtil.toBoolean(BinaryStringData.fromString(text));
             case INTEGER -> number(text).intValueExact();
             case BIGINT -> number(text).longValueExact();

@@ -12,6 +12,7 @@ import meridian.pipeline.Source;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.core.JsonParser;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.core.JsonProcessingException;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.core.JsonToken;
+import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.core.io.SerializedString;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.DeserializationFeature;
 import org.apache.flink.shaded.jackson2.com.fasterxml.jackson.databind.ObjectMapper;
 import org.apache.flink.table.data.GenericRowData;
@@ -52,6 +53,7 @@ final class RecordParser implements Serializable {
 
     private final Column[] columns;
     private final Map<String, Integer> indexes = new HashMap<>();
+    private final SerializedString[] names;
     private final int[] key;
     private final int time;
     private final long aheadMillis;
@@ -61,6 +63,9 @@ final class RecordParser implements Serializable {
     RecordParser(Source source, List<Column> columns) {
         this.columns = columns.toArray(Column[]::new);
         columns.forEach(column -> indexes.put(column.name(), indexes.size()));
+        this.names = columns.stream()
+                .map(column -> new SerializedString(column.name()))
+                .toArray(SerializedString[]::new);
         this.key = source.unique().map(Source.Unique::key).orElse(source.key()).stream()
                 .mapToInt(source::indexOf)
                 .toArray();
@@ -135,21 +140,28 @@ final class RecordParser implements Serializable {
         return reject(newRow(Bytes.utf8(record).array(), origin, offset, false), FORMAT_RULE, reason);
     }
 
+    /** Fields usually come in the order of the columns, and comparing a name is faster than looking it up. */
     private void readFields(JsonParser json, GenericRowData row) throws IOException {
-        for (String name = json.nextFieldName(); name != null; name = json.nextFieldName()) {
+        for (int expected = 0; ; ) {
+            boolean isExpected = json.nextFieldName(names[expected]);
+            if (!json.hasToken(JsonToken.FIELD_NAME)) {
+                return;
+            }
+            int index = isExpected ? expected : indexes.getOrDefault(json.currentName(), -1);
             json.nextToken();
-            Integer index = indexes.get(name);
-            if (index == null) {
+            if (index < 0) {
                 json.skipChildren();
                 continue;
             }
+            expected = Math.min(index + 1, names.length - 1);
+            Column column = columns[index];
             try {
-                row.setField(index, columns[index].read(json));
+                row.setField(index, column.read(json));
             } catch (RuntimeException _) {
                 reject(
                         row,
-                        TYPE_RULE + name,
-                        name + " is not a valid " + columns[index].type().asSummaryString());
+                        TYPE_RULE + column.name(),
+                        column.name() + " is not a valid " + column.type().asSummaryString());
             }
         }
     }
