@@ -4,7 +4,9 @@ import type { PageOf } from "@console/pages";
 import { Summary } from "@console/pieces/summary";
 import { Command, Empty, Mark, Section } from "@console/pieces/pieces";
 import { type Column, Table } from "@console/pieces/table";
+import { place } from "@console/place";
 import { bytes, count, several } from "@console/text";
+import { Keys } from "./keys";
 
 /** A node's cache status. Each shard has one primary and its replicas. */
 interface CacheDetails {
@@ -106,6 +108,7 @@ function Cache() {
       </Empty>
     );
   }
+  if (place.value.query.get("show") === "keys") return <Keys />;
   return (
     <>
       <State rows={rows} />
@@ -117,4 +120,13 @@ function Cache() {
   );
 }
 
-export const page: PageOf = { name: "cache", title: "Cache", group: "Data", view: Cache };
+export const page: PageOf = {
+  name: "cache",
+  title: "Cache",
+  group: "Data",
+  view: Cache,
+  tabs: [
+    ["", "Nodes"],
+    ["keys", "Keys"],
+  ],
+};

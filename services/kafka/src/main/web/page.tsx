@@ -3,9 +3,10 @@ import type { PageOf } from "@console/pages";
 import { Problems } from "@console/pieces/summary";
 import { Command, Empty, Facts, Mark, Section, ErrorNotice } from "@console/pieces/pieces";
 import { type Column, Listing, Table } from "@console/pieces/table";
-import { place } from "@console/place";
+import { link, place } from "@console/place";
 import { count, shell } from "@console/text";
 import { Groups } from "./groups";
+import { Messages } from "./messages";
 
 const REFRESH = 5000;
 
@@ -40,7 +41,7 @@ const COLUMNS: Column<Topic>[] = [
     cell: (topic) => (
       <>
         <Mark state={topic.underReplicated ? "look" : "well"} />
-        {topic.name}
+        <a href={link("kafka", { topic: topic.name })}>{topic.name}</a>
       </>
     ),
   },
@@ -93,10 +94,11 @@ function Details({ topic }: { topic: Topic }) {
 }
 
 function Topics() {
+  const topic = place.value.query.get("topic");
   return (
     <>
       <Problems />
-      {place.value.query.get("show") === "groups" ? <Groups /> : <AllTopics />}
+      {place.value.query.get("show") === "groups" ? <Groups /> : topic ? <Messages key={topic} topic={topic} /> : <AllTopics />}
     </>
   );
 }

@@ -53,7 +53,7 @@ export function get<T>(path: string, query: Query = {}, signal?: AbortSignal): P
 }
 
 /** The header protects against cross-site request forgery. */
-export function send<T>(method: "POST" | "PUT" | "DELETE", path: string, body: object = {}): Promise<T> {
+export function send<T>(method: "POST" | "PUT" | "DELETE", path: string, body: unknown = {}): Promise<T> {
   return answer(path, {
     method,
     headers: { "Content-Type": "application/json", "X-Meridian-Console": "1" },

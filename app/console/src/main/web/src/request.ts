@@ -18,9 +18,14 @@ export interface Requested<T> {
 
 /** @param every the polling interval in milliseconds; 0 requests it once */
 export function useRequest<T>(path: string | undefined, query: Query = {}, every = 0): Requested<T> {
+  const url = path === undefined ? undefined : path + written(query);
+  return usePolled(url, (signal) => get<T>(url as string, {}, signal), every);
+}
+
+/** As {@link useRequest} for any request. It starts again when `question` changes, and pauses while that is undefined. */
+export function usePolled<T>(question: string | undefined, load: (signal: AbortSignal) => Promise<T>, every = 0): Requested<T> {
   const [state, setState] = useState<Omit<Requested<T>, "again">>({ at: 0, slow: false });
   const [turn, setTurn] = useState(0);
-  const question = path === undefined ? undefined : path + written(query);
 
   useEffect(() => {
     if (question === undefined) return setState({ at: 0, slow: false });
@@ -35,7 +40,8 @@ export function useRequest<T>(path: string | undefined, query: Query = {}, every
         return;
       }
       try {
-        const value = await get<T>(question as string, {}, leaving.signal);
+        const value = await load(leaving.signal);
+        if (leaving.signal.aborted) return;
         setState({ value, at: Date.now(), slow: false });
       } catch (e) {
         if (leaving.signal.aborted) return;

@@ -20,7 +20,6 @@ import meridian.console.cluster.NodeDetails;
 import meridian.console.cluster.NodeQueries;
 import meridian.console.data.AccessPage;
 import meridian.console.data.AuditPage;
-import meridian.console.data.KeyEvents;
 import meridian.console.data.KeysPage;
 import meridian.console.data.SettingsPage;
 import meridian.console.history.History;
@@ -120,9 +119,10 @@ final class Console implements RunningComponent {
     }
 
     private static void addKeys(Map<String, AdminHandler> pages, NodeContext node, AdminAuth guard) {
-        KeysPage keys = new KeysPage(node.store(), node.audit());
+        KeysPage keys = new KeysPage(node);
+        pages.put("GET /api/keys/spaces", guard.forUsers(keys::spaces));
         pages.put("GET /api/keys", guard.forUsers(keys::list));
-        pages.put("GET /api/keys/watch", guard.forUsers(new KeyEvents(node.store())::watch));
+        pages.put("GET /api/keys/watch", guard.forUsers(keys::watch));
         pages.put("GET /api/key", guard.forUsers(keys::show));
         pages.put("GET /api/key/history", guard.forUsers(keys::history));
         pages.put("PUT /api/key", guard.forUsers(keys::put));

@@ -14,7 +14,6 @@ import java.util.TreeSet;
 import meridian.access.AuditEntry;
 import meridian.access.AuditTrail;
 import meridian.access.Caller;
-import meridian.access.Permission;
 import meridian.component.AccessControl;
 import meridian.component.AdminAuth;
 import meridian.component.ConsolePage;
@@ -23,6 +22,7 @@ import meridian.component.NodeContext;
 import meridian.console.cluster.NodeQueries;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.spaces.Spaces;
 import meridian.store.Accounts;
 import meridian.store.Reply;
 import meridian.store.Store;
@@ -116,7 +116,7 @@ final class SessionPage {
         Set<String> kinds = new HashSet<>();
         boolean root = !requiresLogin || collect(user, kinds);
         Set<String> may = new TreeSet<>(root ? Set.of("access", "audit", "config") : Set.of());
-        if (root || kinds.contains(Permission.KEYS)) {
+        if (root || kinds.stream().anyMatch(Spaces::isKindOfKeys)) {
             may.add("keys");
         }
         declared.stream()

@@ -127,6 +127,33 @@ export function Choice<T extends string>({ name, options, chosen, choose }: Choi
   );
 }
 
+/** For more options than fit into a {@link Choice}. */
+export function Select(props: { name: string; options: readonly string[]; chosen: string; choose: (value: string) => void }) {
+  return (
+    <label>
+      {props.name}{" "}
+      <select class="field" value={props.chosen} onChange={(event) => props.choose(event.currentTarget.value)}>
+        {[...new Set([props.chosen, ...props.options])].toSorted().map((option) => (
+          <option key={option}>{option}</option>
+        ))}
+      </select>
+    </label>
+  );
+}
+
+export function Search(props: { name: string; hint: string; value: string; change: (value: string) => void }) {
+  return (
+    <input
+      class="field"
+      type="search"
+      aria-label={props.name}
+      placeholder={props.hint}
+      value={props.value}
+      onInput={(event) => props.change(event.currentTarget.value)}
+    />
+  );
+}
+
 export function Facts({ facts }: { facts: readonly (readonly [name: string, value: ComponentChildren])[] }) {
   return (
     <dl class="facts">

@@ -60,6 +60,21 @@ final class ArchitectureRules {
                     "registry",
                     List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
             Map.entry("pipeline", List.of("base", "server")),
+            Map.entry("analysis", List.of("server", "pipeline")),
+            Map.entry(
+                    "query",
+                    List.of(
+                            "base",
+                            "server",
+                            "access",
+                            "net",
+                            "store",
+                            "command",
+                            "cluster",
+                            "component",
+                            "spaces",
+                            "pipeline",
+                            "analysis")),
             Map.entry(
                     "flow",
                     List.of(
@@ -149,7 +164,17 @@ final class ArchitectureRules {
                             "coordination")),
             Map.entry(
                     "console",
-                    List.of("base", "server", "access", "net", "raft", "store", "command", "cluster", "component")),
+                    List.of(
+                            "base",
+                            "server",
+                            "access",
+                            "net",
+                            "raft",
+                            "store",
+                            "command",
+                            "cluster",
+                            "component",
+                            "spaces")),
             Map.entry("node", List.of("base", "server", "access", "net", "raft", "store", "cluster", "component")),
             Map.entry(
                     "main",
@@ -168,6 +193,7 @@ final class ArchitectureRules {
                             "files",
                             "registry",
                             "flow",
+                            "query",
                             "backup",
                             "etcd",
                             "console")),

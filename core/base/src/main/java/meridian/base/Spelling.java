@@ -18,6 +18,14 @@ public final class Spelling {
                 .filter(other -> distance(word, other) <= Math.min(SLIPS_MAX, word.length() / 2));
     }
 
+    /** An error message, with a suggestion if there is one. */
+    public static String unknown(String what, String name, Collection<String> known) {
+        return "There is no " + what + " \"" + name + "\"."
+                + closest(name, known)
+                        .map(meant -> " Did you mean \"" + meant + "\"?")
+                        .orElse("");
+    }
+
     /** The Levenshtein distance. */
     static int distance(String one, String other) {
         int[] previous = new int[other.length() + 1];

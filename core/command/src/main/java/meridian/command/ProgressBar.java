@@ -8,7 +8,7 @@ public final class ProgressBar implements AutoCloseable {
 
     private final PrintWriter terminal;
     private final boolean watched;
-    private long shown = -1;
+    private String shown = "";
 
     public ProgressBar(PrintWriter terminal, boolean watched) {
         this.terminal = terminal;
@@ -16,18 +16,32 @@ public final class ProgressBar implements AutoCloseable {
     }
 
     public void show(long done, long total) {
+        show(done, total, "");
+    }
+
+    public void show(long done, long total, String activity) {
         long percent = total == 0 ? 100 : done * 100 / total;
-        if (watched && percent != shown) {
-            shown = percent;
-            int full = (int) (percent * WIDTH / 100);
-            terminal.print("\r  [" + "#".repeat(full) + " ".repeat(WIDTH - full) + "] " + percent + " %");
+        int full = Math.clamp(percent * WIDTH / 100, 0, WIDTH);
+        draw(("  [" + "#".repeat(full) + " ".repeat(WIDTH - full) + "] " + percent + " % " + Text.printable(activity))
+                .stripTrailing());
+    }
+
+    /** Leaves the line to what is printed next. */
+    public void erase() {
+        draw("");
+    }
+
+    private void draw(String line) {
+        if (watched && !line.equals(shown)) {
+            terminal.print((line.length() < shown.length() ? "\r" + " ".repeat(shown.length()) : "") + "\r" + line);
             terminal.flush();
+            shown = line;
         }
     }
 
     @Override
     public void close() {
-        if (watched && shown >= 0) {
+        if (!shown.isEmpty()) {
             terminal.println();
             terminal.flush();
         }

@@ -5,6 +5,7 @@ import java.io.Console;
 import java.io.PrintWriter;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * A command's output: results go to stdout, diagnostics to stderr.
@@ -39,6 +40,14 @@ public record Screen(PrintWriter out, PrintWriter err, String command) {
 
     public void json(JsonNode json) {
         print(Json.write(json));
+    }
+
+    /** @param header the titles, separated by spaces */
+    public void table(String header, Stream<? extends List<?>> rows) {
+        table(Stream.concat(
+                        Stream.of(List.of(header.split(" "))),
+                        rows.map(row -> row.stream().map(String::valueOf).toList()))
+                .toList());
     }
 
     /** Prints aligned columns; the first row is the header. */

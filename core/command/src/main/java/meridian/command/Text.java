@@ -6,6 +6,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.ResponseHeader;
 import java.util.Base64;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** How keys, values and headers are shown. */
 public final class Text {
@@ -19,6 +20,11 @@ public final class Text {
      */
     public static String printable(String text) {
         return UNPRINTABLE.matcher(text).replaceAll("?");
+    }
+
+    /** As above, but keeps line breaks. */
+    public static String printableLines(String text) {
+        return text.lines().map(Text::printable).collect(Collectors.joining("\n"));
     }
 
     public static ByteString bytes(String text) {

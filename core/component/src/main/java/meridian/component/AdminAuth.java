@@ -9,6 +9,7 @@ import meridian.base.Address;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.server.Refusal;
 import meridian.store.NotPermitted;
 import meridian.store.Store;
 
@@ -118,6 +119,8 @@ public final class AdminAuth {
             return refused(question, e);
         } catch (NotPermitted e) {
             return refused(question, HttpException.of(e.error()));
+        } catch (Refusal e) {
+            return refused(question, new HttpException(AdminResponse.UNAVAILABLE, String.valueOf(e.getMessage())));
         } catch (IllegalArgumentException e) {
             return refused(question, new HttpException(AdminResponse.BAD_REQUEST, String.valueOf(e.getMessage())));
         }

@@ -1,9 +1,11 @@
 package meridian.component;
 
+import java.io.InputStream;
+import java.util.List;
 import meridian.access.AccessKey;
 import meridian.server.PortConfig;
 
-/** What another component needs to let a process use the S3 API. It checks no permissions, and methods may block. */
+/** The buckets, for other components and their processes. It checks no permissions, and methods may block. */
 public interface Buckets {
     /** For the state of components. Permissions on all buckets do not include it. */
     String SYSTEM = "meridian-system";
@@ -18,4 +20,14 @@ public interface Buckets {
 
     /** An existing bucket is left unchanged. */
     void create(String bucket);
+
+    /** Does not start the storage. */
+    List<String> names();
+
+    /** The keys with this prefix, in order. With a delimiter, those that have it after the prefix end there. */
+    List<String> list(String bucket, String prefix, String delimiter, int limit);
+
+    void put(String bucket, String key, InputStream content, long size);
+
+    void delete(String bucket, String key);
 }

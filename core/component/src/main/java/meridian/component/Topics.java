@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import meridian.server.PortConfig;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The cluster's Kafka topics, for other components. It checks no permissions. Methods block, start the brokers if they are
@@ -16,6 +17,9 @@ public interface Topics {
 
     /** Starts the brokers without waiting for them. Returns whether this node's broker runs. */
     boolean start();
+
+    /** Whether this node's broker runs. Does not start it. */
+    boolean isRunning();
 
     /** The ids of all topics, by name. A topic that was deleted and created again has a new id. */
     Map<String, String> list();
@@ -33,4 +37,36 @@ public interface Topics {
 
     /** Aborts the open transactions whose transactional ids match. */
     void abortTransactions(Predicate<String> ids);
+
+    /**
+     * The ranges of committed messages, by partition.
+     *
+     * @param sinceMillis skips the messages before the first one with this timestamp
+     */
+    Map<Integer, Range> ranges(String topic, long sinceMillis);
+
+    /** Reads for a limited time, and about a megabyte. */
+    Page read(Read request);
+
+    /** Offsets; {@code end} is exclusive. */
+    record Range(long start, long end) {}
+
+    /**
+     * @param search text that the key or the value must contain, in either case
+     * @param lengthMax of a message's key, value and headers together; the rest is truncated
+     */
+    record Read(String topic, Map<Integer, Range> ranges, String search, int lengthMax) {}
+
+    /** @param remaining empty at the end */
+    record Page(List<Message> messages, Map<Integer, Range> remaining) {}
+
+    /** With its bytes decoded as UTF-8. */
+    record Message(
+            int partition,
+            long offset,
+            long timestamp,
+            @Nullable String key,
+            @Nullable String value,
+            Map<String, String> headers,
+            boolean truncated) {}
 }

@@ -87,6 +87,11 @@ public final class PipeRpc {
                 .thenApply(json -> JSON.convertValue(json, method.response));
     }
 
+    /** Whether the other process has closed its end. */
+    public boolean hasEnded() {
+        return ended;
+    }
+
     /** Serves requests and delivers responses, until the other process closes its end. */
     public void serve(InputStream in) {
         try (BufferedReader lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {

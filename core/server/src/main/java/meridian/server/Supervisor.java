@@ -67,6 +67,11 @@ public final class Supervisor implements AutoCloseable {
         default boolean log(String line) {
             return true;
         }
+
+        /** Called after the process has exited or was killed. Returns whether it is started again. */
+        default boolean failed(String error) {
+            return true;
+        }
     }
 
     /** A process that has become ready. */
@@ -124,6 +129,10 @@ public final class Supervisor implements AutoCloseable {
                     error = runOnce();
                 }
                 status = new Status(State.FAILED, error);
+                if (!program.failed(error)) {
+                    LOG.warn("Process {} failed: {}", settings.name, error);
+                    return;
+                }
                 delay = backoff.pause(++failures);
                 LOG.warn("Process {} failed: {}; restarting in {} ms", settings.name, error, delay.toMillis());
             } while (!closed.await(delay.toNanos(), TimeUnit.NANOSECONDS));

@@ -18,6 +18,10 @@ public interface Spaces {
         return space.equals(DEFAULT) ? Permission.KEYS : Space.KIND_PREFIX + space;
     }
 
+    static boolean isKindOfKeys(String kind) {
+        return kind.equals(Permission.KEYS) || kind.startsWith(Space.KIND_PREFIX);
+    }
+
     /** Name prefix of components' own spaces. Clients cannot create, use or delete these. */
     String INTERNAL = "meridian-";
 

@@ -274,7 +274,7 @@ public final class RegisterStore implements Store {
 
     @Override
     public KeyBrowser browser() {
-        throw new LogRequiredException("history to browse");
+        return new RegisterKeyBrowser(this);
     }
 
     @Override

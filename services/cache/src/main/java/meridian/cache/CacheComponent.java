@@ -1,6 +1,7 @@
 package meridian.cache;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
@@ -11,6 +12,7 @@ import meridian.cache.command.RequiredPermission;
 import meridian.cache.durable.DurableKeys;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
+import meridian.component.AdminAuth;
 import meridian.component.CacheWriter;
 import meridian.component.Chart;
 import meridian.component.ClientProtocol;
@@ -24,6 +26,7 @@ import meridian.component.NodeLocality;
 import meridian.component.PortSpec;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
+import meridian.server.AdminHandler;
 import meridian.server.PortConfig;
 import meridian.server.Refusal;
 import meridian.server.config.Fields;
@@ -134,13 +137,19 @@ public final class CacheComponent implements Component<CacheConfig> {
         if (config.startup() == Startup.ALWAYS) {
             server.cluster().use();
         }
-        node.offer(CacheWriter.class, new LocalWriter(server.cluster(), server.loop()));
+        LocalClient client = new LocalClient(server.cluster(), server.loop());
+        node.offer(CacheWriter.class, client);
         node.watchdog().watch(name(), "commands", server.loop(), new LeaderHandover(node));
         CacheMetrics.register(node.metrics(), server.cluster());
-        return new Running(server, libraries, config.memory());
+        return new Running(
+                server,
+                libraries,
+                config.memory(),
+                Map.of("GET /keys", new AdminAuth(node).forUsers(new CacheKeysPage(client))));
     }
 
-    record Running(CacheServer server, ReplicatedLibraries libraries, long memory) implements RunningComponent {
+    record Running(CacheServer server, ReplicatedLibraries libraries, long memory, Map<String, AdminHandler> pages)
+            implements RunningComponent {
         @Override
         public Optional<ComponentStatus> status() {
             return Optional.of(CacheStatus.of(server, memory));

@@ -1,16 +1,23 @@
 package meridian.files;
 
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.List;
 import java.util.Map;
 import meridian.access.AccessKey;
 import meridian.component.Buckets;
 import meridian.files.meta.Bucket;
+import meridian.files.meta.Listings;
+import meridian.files.meta.ObjectMetadata;
 import meridian.files.meta.ObjectStore;
+import meridian.files.s3.HashedPayload;
 import meridian.files.s3.S3Access;
+import meridian.s3.ObjectName;
 import meridian.s3.S3Error;
 import meridian.server.PortConfig;
 import meridian.server.Refusal;
 
-/** Finds and creates buckets within the node, which needs no access key. */
+/** Uses buckets within the node, which needs no access key. */
 record LocalBuckets(ObjectStore objects, MetadataSpace metadata, S3Access access, PortConfig port) implements Buckets {
     @Override
     public AccessKey accessKey(String apiToken) {
@@ -19,24 +26,71 @@ record LocalBuckets(ObjectStore objects, MetadataSpace metadata, S3Access access
 
     @Override
     public boolean exists(String name) {
-        try {
-            metadata.open();
-            objects.meta().catchUp();
-            return objects.buckets().find(name).isPresent();
-        } catch (S3Error.Raised e) {
-            throw new Refusal("Failed to read bucket \"" + name + "\": " + e.getMessage());
-        }
+        return request(
+                "read bucket \"" + name + "\"",
+                () -> objects.buckets().find(name).isPresent());
     }
 
     @Override
     public void create(String name) {
-        try {
-            if (!exists(name)) {
+        if (!exists(name)) {
+            request("create bucket \"" + name + "\"", () -> {
                 objects.buckets()
                         .create(new Bucket(name, "", access.clock().unixMillis(), "", Map.of(), Bucket.Usage.NONE));
-            }
-        } catch (S3Error.Raised e) {
-            throw new Refusal("Failed to create bucket \"" + name + "\": " + e.getMessage());
+                return name;
+            });
+        }
+    }
+
+    @Override
+    public List<String> names() {
+        return metadata.exists()
+                ? request(
+                        "list the buckets",
+                        () -> objects.buckets().all().stream().map(Bucket::name).toList())
+                : List.of();
+    }
+
+    @Override
+    public List<String> list(String bucket, String prefix, String delimiter, int limit) {
+        Listings.Query query = new Listings.Query(new ObjectName(bucket, prefix), delimiter, "");
+        return metadata.exists()
+                ? request(
+                        "list bucket \"" + bucket + "\"",
+                        () -> objects.listings()
+                                .objects(query)
+                                .map(Listings.Item::key)
+                                .limit(limit)
+                                .toList())
+                : List.of();
+    }
+
+    @Override
+    public void put(String bucket, String key, InputStream content, long size) {
+        ObjectName name = new ObjectName(bucket, key);
+        request(
+                "write " + name,
+                () -> objects.put(
+                        name, HashedPayload.of(content, size), ObjectMetadata.NONE, ObjectStore.Precondition.NONE));
+    }
+
+    @Override
+    public void delete(String bucket, String key) {
+        ObjectName name = new ObjectName(bucket, key);
+        request("delete " + name, () -> objects.delete(name, "", ObjectStore.Precondition.NONE));
+    }
+
+    private interface Request<T> {
+        T run() throws IOException;
+    }
+
+    private <T> T request(String action, Request<T> request) {
+        try {
+            metadata.open();
+            objects.meta().catchUp();
+            return request.run();
+        } catch (S3Error.Raised | IOException e) {
+            throw new Refusal("Failed to " + action + ": " + e.getMessage());
         }
     }
 }

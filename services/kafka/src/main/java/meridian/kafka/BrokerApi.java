@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import meridian.access.AuditEntry;
 import meridian.base.Bytes;
+import meridian.component.Topics;
 import meridian.kafka.feed.Feeds;
 import meridian.server.PipeRpc;
 import meridian.server.PipeRpc.Method;
@@ -23,6 +24,8 @@ final class BrokerApi {
     static final Method<Heartbeat, Boolean> HEARTBEAT = new Method<>("heartbeat", Heartbeat.class, Boolean.class);
     static final Method<Feeds.Wanted, Boolean> SET_FEEDS = new Method<>("set-feeds", Feeds.Wanted.class, Boolean.class);
     static final Method<Boolean, Broker.Load> LOAD = new Method<>("load", Boolean.class, Broker.Load.class);
+    static final Method<Topics.Read, Topics.Page> READ_MESSAGES =
+            new Method<>("read-messages", Topics.Read.class, Topics.Page.class);
     static final Method<Boolean, Boolean> STOP = new Method<>("stop", Boolean.class, Boolean.class);
 
     static final Method<SimulatedLinks.Shapes, Boolean> SET_LINKS =

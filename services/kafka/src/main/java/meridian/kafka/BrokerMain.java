@@ -112,6 +112,7 @@ public final class BrokerMain implements BrokerContext {
                 guard,
                 Optional.of(links).filter(_ -> launch.shapingAllowed()));
         broker = started;
+        node.handle(BrokerApi.READ_MESSAGES, new MessageReader(launch.client())::read);
         feeds = new Feeds(new BrokerApi.RemoteFeedStore(node), launch.client());
         Thread.ofPlatform().daemon().name("broker-watch").start(() -> watch(started, launch));
     }

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import meridian.access.Access;
@@ -16,6 +17,7 @@ import meridian.base.Bytes;
 import meridian.base.Machine;
 import meridian.base.SerialTask;
 import meridian.component.NodeContext;
+import meridian.component.Topics;
 import meridian.kafka.feed.Feeds;
 import meridian.server.PipeRpc;
 import org.slf4j.Logger;
@@ -156,6 +158,10 @@ final class BrokerProcess implements AutoCloseable {
                 sentAccessRevision = access.revision();
             }
         }
+    }
+
+    Future<Topics.Page> read(Topics.Read request) {
+        return broker.call(BrokerApi.READ_MESSAGES, request);
     }
 
     void setFeeds(Feeds.Wanted feeds) throws InterruptedException, ExecutionException {

@@ -21,6 +21,7 @@ import meridian.access.Permission;
 import meridian.base.Bytes;
 import meridian.component.AdminAuth;
 import meridian.component.HttpException;
+import meridian.component.Topics;
 import meridian.kafka.feed.Feeds;
 import meridian.server.AdminHandler;
 import meridian.server.AdminRequest;
@@ -56,10 +57,12 @@ final class KafkaPages implements AutoCloseable {
     private final Store store;
     private final AdminAuth guard;
     private final Supplier<Optional<Map<String, Object>>> connection;
+    private final MessagesPage messages;
     private @Nullable Admin admin;
 
     /** @param connection the node's client settings for its broker; empty while none runs */
-    KafkaPages(Store store, AdminAuth guard, Supplier<Optional<Map<String, Object>>> connection) {
+    KafkaPages(Store store, AdminAuth guard, Supplier<Optional<Map<String, Object>>> connection, Topics topics) {
+        this.messages = new MessagesPage(topics);
         this.store = store;
         this.guard = guard;
         this.connection = connection;
@@ -67,10 +70,16 @@ final class KafkaPages implements AutoCloseable {
 
     Map<String, AdminHandler> all() {
         return Map.of(
-                "GET /topics", guard.forUsers((_, caller) -> topics(caller)),
-                "GET /topic", guard.forUsers(this::topic),
-                "GET /groups", guard.forUsers((_, caller) -> groups(caller)),
-                "GET /group", guard.forUsers(this::group));
+                "GET /topics",
+                guard.forUsers((_, caller) -> topics(caller)),
+                "GET /topic",
+                guard.forUsers(this::topic),
+                "GET /messages",
+                guard.forUsers(this::browse),
+                "GET /groups",
+                guard.forUsers((_, caller) -> groups(caller)),
+                "GET /group",
+                guard.forUsers(this::group));
     }
 
     /** The first request connects, and later ones reuse the connection. */
@@ -220,6 +229,13 @@ final class KafkaPages implements AutoCloseable {
                 .sorted(Comparator.comparing(ConfigEntry::name))
                 .forEach(entry -> settings.addObject().put("key", entry.name()).put("value", entry.value()));
         return AdminResponse.json(AdminResponse.OK, page);
+    }
+
+    private AdminResponse browse(AdminRequest question, Caller caller) {
+        requireRead(caller, "topic", name(question));
+        // It fails unless Kafka runs already.
+        admin();
+        return messages.respond(name(question), question);
     }
 
     private AdminResponse groups(Caller caller) {

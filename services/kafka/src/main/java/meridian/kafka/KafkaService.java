@@ -86,11 +86,10 @@ final class KafkaService implements RunningComponent, Supervisor.Program {
         this.links = node.use(NettyTransport.class);
         this.firstUse = new FirstUse(node, config.port(), used, earlyResponses);
         this.feeds = new FeedRegistry(node, used::countDown);
-        this.topics =
-                new LocalTopics(config.port(), used::countDown, () -> running().map(RunningBroker::client));
+        this.topics = new LocalTopics(config.port(), used::countDown, this::running);
         this.unwatch = node.state().watch("", () -> stateChanged(node.state()));
         this.pages = new KafkaPages(
-                node.store(), new AdminAuth(node), () -> running().map(RunningBroker::client));
+                node.store(), new AdminAuth(node), () -> running().map(RunningBroker::client), topics);
     }
 
     private Optional<RunningBroker> running() {

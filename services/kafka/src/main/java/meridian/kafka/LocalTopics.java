@@ -51,15 +51,14 @@ final class LocalTopics implements Topics, AutoCloseable {
 
     private final PortConfig firstPort;
     private final Runnable onUse;
-    private final Supplier<Optional<Map<String, Object>>> client;
+    private final Supplier<Optional<RunningBroker>> broker;
     private @Nullable Admin admin;
     private @Nullable KafkaProducer<byte[], byte[]> producer;
 
-    /** @param client the settings of a superuser client, while the broker runs */
-    LocalTopics(PortConfig firstPort, Runnable onUse, Supplier<Optional<Map<String, Object>>> client) {
+    LocalTopics(PortConfig firstPort, Runnable onUse, Supplier<Optional<RunningBroker>> broker) {
         this.firstPort = firstPort;
         this.onUse = onUse;
-        this.client = client;
+        this.broker = broker;
     }
 
     @Override
@@ -71,7 +70,12 @@ final class LocalTopics implements Topics, AutoCloseable {
     @Override
     public boolean start() {
         onUse.run();
-        return client.get().isPresent();
+        return isRunning();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return broker.get().isPresent();
     }
 
     @Override
@@ -115,12 +119,33 @@ final class LocalTopics implements Topics, AutoCloseable {
     }
 
     @Override
+    public Map<Integer, Range> ranges(String topic, long sinceMillis) {
+        List<TopicPartition> partitions = partitions(topic);
+        Map<TopicPartition, Long> starts =
+                offsets(partitions, sinceMillis > 0 ? OffsetSpec.forTimestamp(sinceMillis) : OffsetSpec.earliest());
+        Map<Integer, Range> ranges = new HashMap<>();
+        offsets(partitions, OffsetSpec.latest()).forEach((partition, end) -> {
+            long start = starts.getOrDefault(partition, end);
+            ranges.put(partition.partition(), new Range(start < 0 ? end : Math.min(start, end), end));
+        });
+        return ranges;
+    }
+
+    @Override
+    public Page read(Read request) {
+        return await(running().read(request));
+    }
+
+    private List<TopicPartition> partitions(String topic) {
+        return await(admin().describeTopics(List.of(topic)).allTopicNames()).values().stream()
+                .flatMap(each -> each.partitions().stream())
+                .map(each -> new TopicPartition(topic, each.partition()))
+                .toList();
+    }
+
+    @Override
     public long lag(String group, String topic) {
-        List<TopicPartition> partitions =
-                await(admin().describeTopics(List.of(topic)).allTopicNames()).values().stream()
-                        .flatMap(each -> each.partitions().stream())
-                        .map(each -> new TopicPartition(topic, each.partition()))
-                        .toList();
+        List<TopicPartition> partitions = partitions(topic);
         Map<TopicPartition, Long> positions = offsets(partitions, OffsetSpec.earliest());
         await(admin().listConsumerGroupOffsets(group).partitionsToOffsetAndMetadata())
                 .forEach((partition, committed) ->
@@ -171,9 +196,12 @@ final class LocalTopics implements Topics, AutoCloseable {
         return producer;
     }
 
+    private RunningBroker running() {
+        return broker.get().orElseThrow(() -> new Refusal("The Kafka broker of this node is not ready."));
+    }
+
     private Map<String, Object> settings(Map<String, Object> more) {
-        Map<String, Object> settings = new HashMap<>(
-                client.get().orElseThrow(() -> new Refusal("The Kafka broker of this node is not ready.")));
+        Map<String, Object> settings = new HashMap<>(running().client());
         settings.putAll(more);
         return settings;
     }

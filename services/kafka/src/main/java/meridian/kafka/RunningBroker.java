@@ -4,8 +4,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import meridian.cluster.Job;
 import meridian.component.NodeContext;
+import meridian.component.Topics;
 import meridian.kafka.feed.Feeds;
 import meridian.raft.Role;
 import meridian.server.Supervisor;
@@ -91,6 +93,10 @@ final class RunningBroker implements Supervisor.Instance {
 
     Map<String, Object> client() {
         return client;
+    }
+
+    Future<Topics.Page> read(Topics.Read request) {
+        return process.read(request);
     }
 
     Decommission decommission() {

@@ -11,10 +11,23 @@ public final class Http {
 
     /** @param headers names and values, alternating */
     public static HttpResponse<String> post(int port, String path, String body, String... headers) {
-        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
-                .version(HttpClient.Version.HTTP_1_1)
-                .header("Content-Type", "application/json")
-                .POST(HttpRequest.BodyPublishers.ofString(body));
+        return send(
+                request(port, path)
+                        .header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofString(body)),
+                headers);
+    }
+
+    public static HttpResponse<String> get(int port, String path, String... headers) {
+        return send(request(port, path), headers);
+    }
+
+    private static HttpRequest.Builder request(int port, String path) {
+        return HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + path))
+                .version(HttpClient.Version.HTTP_1_1);
+    }
+
+    private static HttpResponse<String> send(HttpRequest.Builder request, String... headers) {
         try (HttpClient client = HttpClient.newHttpClient()) {
             return client.sendAsync(
                             (headers.length == 0 ? request : request.headers(headers)).build(),

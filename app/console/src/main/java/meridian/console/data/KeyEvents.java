@@ -6,16 +6,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import meridian.access.Caller;
-import meridian.access.Permission;
-import meridian.base.Bytes;
 import meridian.base.KeyRange;
-import meridian.component.HttpException;
 import meridian.component.KeyJson;
 import meridian.console.Json;
 import meridian.console.ServerEvent;
-import meridian.server.AdminRequest;
-import meridian.server.AdminResponse;
 import meridian.server.HttpStream;
 import meridian.store.KeyValue;
 import meridian.store.Store;
@@ -24,20 +18,14 @@ import meridian.store.WatchQuery;
 import meridian.store.Watcher;
 
 /** Streams key events to a page while it is open. */
-public record KeyEvents(Store store) {
+record KeyEvents(Store store, KeyRange range) {
     private static final Duration TICK = Duration.ofSeconds(15);
     private static final int BATCH_BYTES = 256 << 10;
 
     /** More events per batch would be unreadable; the page gets only a count of the rest. */
     private static final int BATCH_SHOWN_MAX = 50;
 
-    public AdminResponse watch(AdminRequest question, Caller caller) {
-        KeyRange range = KeyRange.prefix(Bytes.utf8(question.parameter("prefix").orElse("")));
-        HttpException.unless(store.as(caller).accounts().mayUse(Permission.Action.READ, range, 0));
-        return AdminResponse.events(reader -> report(reader, store.as(caller), range));
-    }
-
-    private static void report(HttpStream.Reader reader, Store store, KeyRange range) throws InterruptedException {
+    void report(HttpStream.Reader reader) throws InterruptedException {
         Semaphore news = new Semaphore(0);
         try (Watcher watcher = store.watch(new WatchQuery(range, 0, true, true, false), _ -> news.release())) {
             reader.send(ServerEvent.TICK);

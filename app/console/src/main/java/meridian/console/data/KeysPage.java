@@ -18,9 +18,12 @@ import meridian.base.KeyRange;
 import meridian.base.Timestamp;
 import meridian.component.HttpException;
 import meridian.component.KeyJson;
+import meridian.component.NodeContext;
 import meridian.console.Json;
 import meridian.server.AdminRequest;
 import meridian.server.AdminResponse;
+import meridian.spaces.OpenSpaces;
+import meridian.spaces.Spaces;
 import meridian.store.Accounts;
 import meridian.store.Comparison;
 import meridian.store.KeyBrowser;
@@ -37,12 +40,54 @@ import meridian.store.Transaction;
 public final class KeysPage {
     private static final int VERSIONS_MAX = 200;
 
-    private final Store store;
+    private final NodeContext node;
+    private final OpenSpaces spaces;
     private final AuditTrail audit;
 
-    public KeysPage(Store store, AuditTrail audit) {
-        this.store = store;
-        this.audit = audit;
+    public KeysPage(NodeContext node) {
+        this.node = node;
+        this.spaces = new OpenSpaces(node);
+        this.audit = node.audit();
+    }
+
+    public AdminResponse spaces(AdminRequest question, Caller caller) {
+        ObjectNode page = Json.object();
+        ArrayNode rows = page.putArray("spaces");
+        spaces.names(node.access().authorizer(caller))
+                .forEach(name -> rows.addObject()
+                        .put("name", name)
+                        .put("log", spaces.find(name).filter(Store::hasLog).isPresent()));
+        return AdminResponse.json(AdminResponse.OK, page);
+    }
+
+    private static String space(AdminRequest question) {
+        return question.parameter("space").orElse(Spaces.DEFAULT);
+    }
+
+    /** Permissions come first, so that the error does not tell which spaces exist. */
+    private Store store(AdminRequest question, Caller caller) {
+        String name = space(question);
+        if (!node.access().authorizer(caller).hasAny(Spaces.kindOf(name))) {
+            throw HttpException.of(new StoreError.AccessRefused(AccessProblem.PERMISSION_DENIED));
+        }
+        return spaces.find(name)
+                .orElseThrow(() -> new HttpException(AdminResponse.NOT_FOUND, "There is no such space."))
+                .as(caller);
+    }
+
+    public AdminResponse watch(AdminRequest question, Caller caller) {
+        Store store = store(question, caller);
+        KeyRange range = KeyRange.prefix(Bytes.utf8(question.parameter("prefix").orElse("")));
+        node.access()
+                .authorizer(caller)
+                .use(Spaces.kindOf(space(question)), Permission.Action.READ, range)
+                .ifPresent(problem -> {
+                    throw HttpException.of(new StoreError.AccessRefused(problem));
+                });
+        if (!store.hasLog()) {
+            throw new HttpException(AdminResponse.BAD_REQUEST, "A Paxos space has no watches.");
+        }
+        return AdminResponse.events(new KeyEvents(store, range)::report);
     }
 
     public AdminResponse list(AdminRequest question, Caller caller) {
@@ -53,10 +98,11 @@ public final class KeysPage {
         KeyBrowser.ListQuery sample =
                 new KeyBrowser.ListQuery(prefix, KeyJson.after(question), delimiter, KeyJson.limit(question));
         Reply<KeyBrowser.Listing> reply =
-                store.as(caller).browser().list(sample).join();
+                store(question, caller).browser().list(sample).join();
         if (reply instanceof Reply.Refused<?>(StoreError.AccessRefused(AccessProblem problem))
                 && problem == AccessProblem.PERMISSION_DENIED) {
-            return AdminResponse.json(AdminResponse.OK, permitted(Caller.nameOf(caller), prefix));
+            return AdminResponse.json(
+                    AdminResponse.OK, permitted(Caller.nameOf(caller), Spaces.kindOf(space(question)), prefix));
         }
         Reply.Done<KeyBrowser.Listing> done = HttpException.unless(CompletableFuture.completedFuture(reply));
         return AdminResponse.json(
@@ -100,13 +146,13 @@ public final class KeysPage {
     }
 
     /** A user without access to the whole folder can still navigate to the permitted keys. */
-    private ObjectNode permitted(String user, Bytes prefix) {
-        Accounts accounts = store.accounts();
+    private ObjectNode permitted(String user, String kind, Bytes prefix) {
+        Accounts accounts = node.store().accounts();
         List<Bytes> begins = new ArrayList<>();
         for (String role : HttpException.unless(accounts.rolesOf(user)).value()) {
             for (Permission each :
                     HttpException.unless(accounts.permissionsOf(role)).value()) {
-                if (each.kind().equals(Permission.KEYS)
+                if (each.kind().equals(kind)
                         && each.action() != Permission.Action.WRITE
                         && each.name().startsWith(prefix)
                         && !each.name().equals(prefix)) {
@@ -128,7 +174,7 @@ public final class KeysPage {
         Bytes key = KeyJson.key(question);
         long revision = revision(question.parameter("revision").orElse(""));
         Reply.Done<Result.Read> done = HttpException.unless(
-                store.as(caller).read(RangeQuery.of(KeyRange.single(key)).at(revision)));
+                store(question, caller).read(RangeQuery.of(KeyRange.single(key)).at(revision)));
         KeyValue found = done.value().keyValues().stream()
                 .findFirst()
                 .orElseThrow(() -> new HttpException(AdminResponse.NOT_FOUND, "There is no such key."));
@@ -136,7 +182,7 @@ public final class KeysPage {
                 .put("size", found.value().length());
         if (found.lease() != 0) {
             ObjectNode lease = json.putObject("lease").put("id", Long.toHexString(found.lease()));
-            if (store.leaseStatus(found.lease(), false).join()
+            if (store(question, Caller.NODE).leaseStatus(found.lease(), false).join()
                     instanceof Reply.Done<Store.LeaseStatus>(var now, var _)) {
                 lease.put("ttl", now.granted().toMillis())
                         .put("left", now.remaining().toMillis());
@@ -148,7 +194,7 @@ public final class KeysPage {
     public AdminResponse history(AdminRequest question, Caller caller) {
         int limit = Math.min(KeyJson.limit(question), VERSIONS_MAX);
         KeyBrowser.History history = HttpException.unless(
-                        store.as(caller).browser().history(KeyJson.key(question), limit))
+                        store(question, caller).browser().history(KeyJson.key(question), limit))
                 .value();
         ObjectNode page = Json.object().put("complete", history.isWhole());
         ArrayNode versions = page.putArray("versions");
@@ -179,7 +225,13 @@ public final class KeysPage {
         Bytes key = KeyJson.key(request);
         long before = expected(request);
         // Keeps the key's lease.
-        Operation put = new Operation.Put(key, KeyJson.value(request), 0, false, false, before != 0);
+        Operation put = new Operation.Put(
+                key,
+                KeyJson.value(request),
+                0,
+                false,
+                false,
+                before != 0 && store(question, caller).hasLog());
         return change(question, caller, "KV/Put", key, before, put);
     }
 
@@ -217,7 +269,7 @@ public final class KeysPage {
         Comparison unchanged = new Comparison(
                 KeyRange.single(key), Comparison.Target.MOD_REVISION, Comparison.Relation.EQUAL, before, Bytes.EMPTY);
         Reply.Done<Store.TransactionResult> done = HttpException.unless(
-                store.as(caller).transact(new Transaction(List.of(unchanged), List.of(operation), List.of())));
+                store(question, caller).transact(new Transaction(List.of(unchanged), List.of(operation), List.of())));
         if (!done.value().succeeded()) {
             throw new HttpException(AdminResponse.CONFLICT, "The key was modified concurrently.");
         }

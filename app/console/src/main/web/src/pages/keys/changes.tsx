@@ -2,8 +2,9 @@ import { useEffect, useState } from "preact/hooks";
 import { follow } from "../../live";
 import { Command, Section } from "../../pieces/pieces";
 import { type Column, Table } from "../../pieces/table";
-import { link } from "../../place";
+import { link, written } from "../../place";
 import { bytes, clock, exactly, several, shell } from "../../text";
+import { kv, space } from "./space";
 import { type KeyChange, shownKey, writtenAt } from "./types";
 
 const KEPT = 50;
@@ -12,7 +13,7 @@ const COLUMNS: Column<KeyChange>[] = [
   {
     title: "Key",
     class: "name",
-    cell: (change) => <a href={link("keys", { key: change.key, keyText: change.keyText })}>{shownKey(change)}</a>,
+    cell: (change) => <a href={link("keys", { space: space(), key: change.key, keyText: change.keyText })}>{shownKey(change)}</a>,
   },
   {
     title: "Time",
@@ -34,7 +35,7 @@ export function Changes({ prefix }: { prefix: string }) {
   const [skipped, setSkipped] = useState(0);
   useEffect(() => {
     if (!following) return;
-    return follow(`keys/watch?prefix=${encodeURIComponent(prefix)}`, {
+    return follow(`keys/watch${written({ space: space(), prefix })}`, {
       change: (change) => setChanges((earlier) => [change as KeyChange, ...earlier].slice(0, KEPT)),
       skipped: (more) => setSkipped((earlier) => earlier + (more as { count: number }).count),
     });
@@ -62,7 +63,7 @@ export function Changes({ prefix }: { prefix: string }) {
         />
       )}
       {skipped > 0 && <p class="note">{several(skipped, "change")} more changes were skipped.</p>}
-      <Command text={`meridian kv watch ${prefix ? shell(prefix) : '""'} --prefix`} />
+      <Command text={`${kv("watch")} ${prefix ? shell(prefix) : '""'} --prefix`} />
     </Section>
   );
 }

@@ -2,8 +2,9 @@ import { useState } from "preact/hooks";
 import { send } from "../../node";
 import { focus, Notice, Section } from "../../pieces/pieces";
 import { request } from "../../pieces/confirm";
-import { go, link } from "../../place";
+import { go, link, written } from "../../place";
 import { shell } from "../../text";
+import { kv, space } from "./space";
 import { type KeyName, type KeyValue, shownKey } from "./types";
 import { compare, Differences, jsonOf, summary } from "./content";
 
@@ -14,13 +15,13 @@ const SHORT = 80;
 export function onlyIf(name: KeyName, revision: string, step: string): string | undefined {
   const simple =
     name.keyText !== false && /^[\w./:@-]+$/.test(name.key) && /^[^'"\n]*$/.test(step) && step.length < SHORT;
-  return simple ? `meridian kv txn --if 'mod(${name.key}) = ${revision}' --then '${step}'` : undefined;
+  return simple ? `${kv("txn")} --if 'mod(${name.key}) = ${revision}' --then '${step}'` : undefined;
 }
 
 function putCommand(name: KeyName, revision: string, value: string): string {
   const oneWord = value !== "" && !/\s/.test(value);
   const short = oneWord ? onlyIf(name, revision, `put ${name.key} ${value}`) : undefined;
-  return short ?? `meridian kv put ${shell(shownKey(name))} - < FILE`;
+  return short ?? `${kv("put")} ${shell(shownKey(name))} - < FILE`;
 }
 
 interface AreaProps {
@@ -66,7 +67,7 @@ export function Editor({ name, latest, close, saved }: EditorProps) {
       command: putCommand(name, base.modRevision, draft),
       act: "Write",
       run: async () => {
-        await send("PUT", "key", { ...name, value: draft, text: true, ifModRevision: base.modRevision });
+        await send("PUT", `key${written({ space: space() })}`, { ...name, value: draft, text: true, ifModRevision: base.modRevision });
         close();
         saved();
         return `${shown} was written`;
@@ -114,8 +115,8 @@ export function NewKey({ folder }: { folder: string }) {
       command: putCommand({ key }, NEVER_WRITTEN, value),
       act: "Write",
       run: async () => {
-        await send("PUT", "key", { key, value, text: true, ifModRevision: NEVER_WRITTEN });
-        go("keys", { key });
+        await send("PUT", `key${written({ space: space() })}`, { key, value, text: true, ifModRevision: NEVER_WRITTEN });
+        go("keys", { space: space(), key });
         return `${key} was written`;
       },
     });
@@ -131,7 +132,7 @@ export function NewKey({ folder }: { folder: string }) {
         <button type="button" class="btn go" disabled={key === "" || key === folder} onClick={write}>
           Save…
         </button>
-        <a class="btn" href={link("keys", { prefix: folder })}>
+        <a class="btn" href={link("keys", { space: space(), prefix: folder })}>
           Cancel
         </a>
       </div>

@@ -4,8 +4,9 @@ import { now } from "../../live";
 import { may, send } from "../../node";
 import { Choice, Command, Empty, Facts, Section, ErrorNotice } from "../../pieces/pieces";
 import { request } from "../../pieces/confirm";
-import { go, link } from "../../place";
+import { go, link, written } from "../../place";
 import { bytes, duration, exactly, shell, when } from "../../text";
+import { kv, space } from "./space";
 import { type KeyHistory, type KeyName, type KeyValue, type KeyVersion, shownKey, writtenAt } from "./types";
 import { compare, Differences, Hex, jsonOf, summary, Text } from "./content";
 import { Editor, onlyIf } from "./editor";
@@ -18,7 +19,7 @@ type View = "text" | "json" | "hex" | "changes";
 /** One key: its value, history and editor. */
 export function Entry({ name, prefix }: { name: KeyName; prefix: string }) {
   const [editing, setEditing] = useState(false);
-  const requested = useRequest<KeyValue>("key", { ...name }, REFRESH);
+  const requested = useRequest<KeyValue>("key", { space: space(), ...name }, REFRESH);
   const { value } = requested;
   const shown = shownKey(name);
   const title = <code>{shown}</code>;
@@ -34,11 +35,11 @@ export function Entry({ name, prefix }: { name: KeyName; prefix: string }) {
     request({
       title: `Delete ${shown}?`,
       children: `It is deleted only if it is still version ${latest.version}. Until the history is compacted, its earlier revisions can still be read.`,
-      command: onlyIf(name, latest.modRevision, `del ${name.key}`) ?? `meridian kv del ${shell(shown)}`,
+      command: onlyIf(name, latest.modRevision, `del ${name.key}`) ?? `${kv("del")} ${shell(shown)}`,
       act: "Delete",
       run: async () => {
-        await send("DELETE", "key", { ...name, ifModRevision: latest.modRevision });
-        go("keys", { prefix });
+        await send("DELETE", `key${written({ space: space() })}`, { ...name, ifModRevision: latest.modRevision });
+        go("keys", { space: space(), prefix });
         return `${shown} was deleted`;
       },
     });
@@ -57,7 +58,7 @@ export function Entry({ name, prefix }: { name: KeyName; prefix: string }) {
   );
   return (
     <Section title={title} end={actions}>
-      <a class="back" href={link("keys", { prefix })}>
+      <a class="back" href={link("keys", { space: space(), prefix })}>
         Back to {prefix || "all keys"}
       </a>
       {requested.error?.status === 404 ? <Empty title="The key has been deleted" /> : <ErrorNotice requested={requested} />}
@@ -88,7 +89,7 @@ function viewsOf(shown: KeyVersion, json: string | undefined, comparable: boolea
 }
 
 function Versions({ name, value }: { name: KeyName; value: KeyValue }) {
-  const history = useRequest<KeyHistory>("key/history", { ...name, limit: VERSIONS });
+  const history = useRequest<KeyHistory>("key/history", { space: space(), ...name, limit: VERSIONS });
   const [view, setView] = useState<View>(jsonOf(value.value) ? "json" : value.text ? "text" : "hex");
   const [[newer, older], choose] = useState<[newer: string, older?: string]>([value.modRevision]);
 
@@ -98,7 +99,7 @@ function Versions({ name, value }: { name: KeyName; value: KeyValue }) {
     versions.findIndex((each) => each.modRevision === newer),
   );
   const listed: KeyVersion = versions[at] ?? value;
-  const large = useRequest<KeyValue>(listed.deleted || isWhole(listed) ? undefined : "key", { ...name, revision: newer });
+  const large = useRequest<KeyValue>(listed.deleted || isWhole(listed) ? undefined : "key", { space: space(), ...name, revision: newer });
   const shown: KeyVersion = large.value ?? listed;
   const before = versions.find((each) => each.modRevision === older) ?? versions[at + 1];
   const json = isWhole(shown) && shown.text ? jsonOf(shown.value) : undefined;
@@ -120,7 +121,7 @@ function Versions({ name, value }: { name: KeyName; value: KeyValue }) {
         {seen === "changes" && <Differences lines={lines} />}
         {seen !== "changes" && isWhole(shown) && <Content view={seen} version={shown} json={json} />}
         {name.keyText !== false && (
-          <Command text={`meridian kv get ${shell(name.key)}${at === 0 ? "" : ` --rev ${shown.modRevision}`}`} />
+          <Command text={`${kv("get")} ${shell(name.key)}${at === 0 ? "" : ` --rev ${shown.modRevision}`}`} />
         )}
       </div>
       <div>

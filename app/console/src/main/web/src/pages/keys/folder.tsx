@@ -2,10 +2,11 @@ import { useState } from "preact/hooks";
 import { ROWS, usePages, useDebounced } from "../../request";
 import { now } from "../../live";
 import { may } from "../../node";
-import { Empty, Section } from "../../pieces/pieces";
+import { Empty, Search, Section } from "../../pieces/pieces";
 import { type Column, Listing, Pager } from "../../pieces/table";
 import { link } from "../../place";
 import { bytes, exactly, several, shell, when } from "../../text";
+import { kv, space } from "./space";
 import { type KeyEntry, type KeyList, type KeyName, shownKey, writtenAt } from "./types";
 
 const REFRESH = 10_000;
@@ -17,14 +18,14 @@ function Way({ prefix }: { prefix: string }) {
   const steps = prefix.match(/[^/]*\//g) ?? [];
   return (
     <>
-      {prefix ? <a href={link("keys")}>keys</a> : "keys"}
+      {prefix ? <a href={link("keys", { space: space() })}>keys</a> : "keys"}
       {steps.map((step, index) => {
         const name = step.slice(0, -1) || "/";
         const to = steps.slice(0, index + 1).join("");
         return (
           <span key={to}>
             {" / "}
-            {to === prefix ? name : <a href={link("keys", { prefix: to })}>{name}</a>}
+            {to === prefix ? name : <a href={link("keys", { space: space(), prefix: to })}>{name}</a>}
           </span>
         );
       })}
@@ -52,7 +53,7 @@ export function Folder({ prefix, chosen, beside }: FolderProps) {
   const folder = prefix.slice(0, prefix.lastIndexOf("/") + 1);
   const [typed, setTyped] = useState(prefix.slice(folder.length));
   const start = folder + useDebounced(typed);
-  const pages = usePages<KeyList>("keys", { prefix: start, depth: "/" }, REFRESH);
+  const pages = usePages<KeyList>("keys", { space: space(), prefix: start, depth: "/" }, REFRESH);
   const list = pages.value;
 
   const columns: Column<Row>[] = [
@@ -61,11 +62,11 @@ export function Folder({ prefix, chosen, beside }: FolderProps) {
       class: "name",
       cell: (row) =>
         "folder" in row ? (
-          <a href={link("keys", { prefix: row.folder.name })}>
+          <a href={link("keys", { space: space(), prefix: row.folder.name })}>
             <b>{row.folder.name.slice(folder.length)}</b>
           </a>
         ) : (
-          <a href={link("keys", { prefix: folder, key: row.entry.key, keyText: row.entry.keyText })}>
+          <a href={link("keys", { space: space(), prefix: folder, key: row.entry.key, keyText: row.entry.keyText })}>
             {shownKey(row.entry).slice(row.entry.keyText === false ? 0 : folder.length) || "(empty name)"}
           </a>
         ),
@@ -93,23 +94,16 @@ export function Folder({ prefix, chosen, beside }: FolderProps) {
   const empty = typed ? (
     <Empty title="No keys with this prefix" />
   ) : (
-    <Empty title="No keys yet" command={`meridian kv put ${shell(`${folder}greeting`)} hello`}>
+    <Empty title="No keys yet" command={`${kv("put")} ${shell(`${folder}greeting`)} hello`}>
       Write the first one:
     </Empty>
   );
   return (
     <Section class={beside ? "mid" : ""} title={<Way prefix={folder} />}>
       <div class="bar">
-        <input
-          class="field"
-          type="search"
-          aria-label="Key starts with"
-          placeholder="Starts with…"
-          value={typed}
-          onInput={(event) => setTyped(event.currentTarget.value)}
-        />
+        <Search name="Key starts with" hint="Starts with…" value={typed} change={setTyped} />
         {may("keys") && (
-          <a class="btn" href={link("keys", { prefix: folder, new: true })}>
+          <a class="btn" href={link("keys", { space: space(), prefix: folder, new: true })}>
             New key
           </a>
         )}

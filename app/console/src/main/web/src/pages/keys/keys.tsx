@@ -1,6 +1,8 @@
 import { Problems } from "../../pieces/summary";
-import { Empty } from "../../pieces/pieces";
-import { place } from "../../place";
+import { Empty, Select } from "../../pieces/pieces";
+import { go, place } from "../../place";
+import { useRequest } from "../../request";
+import { space } from "./space";
 import type { KeyName } from "./types";
 import { Changes } from "./changes";
 import { NewKey } from "./editor";
@@ -22,10 +24,17 @@ export function Keys() {
   const { query } = place.value;
   const key = chosen(query);
   const prefix = query.get("prefix") ?? folderOf(key);
+  const spaces = useRequest<{ spaces: { name: string; log: boolean }[] }>("keys/spaces").value?.spaces ?? [];
+  const current = space() ?? "default";
   return (
     <>
       <Problems />
-      <div class="grid side">
+      {spaces.some(({ name }) => name !== current) && (
+        <div class="bar">
+          <Select name="Space" options={spaces.map(({ name }) => name)} chosen={current} choose={(name) => go("keys", { space: name })} />
+        </div>
+      )}
+      <div class="grid side" key={current}>
         <Folder key={prefix} prefix={prefix} chosen={key} beside={key !== undefined || query.has("new")} />
         {query.has("new") ? (
           <NewKey folder={prefix} />
@@ -37,7 +46,7 @@ export function Keys() {
             <Empty title="No key selected">Choose one on the left, or press / and type a prefix.</Empty>
           </section>
         )}
-        <Changes key={`changes ${prefix}`} prefix={prefix} />
+        {spaces.find(({ name }) => name === current)?.log !== false && <Changes key={`changes ${prefix}`} prefix={prefix} />}
       </div>
     </>
   );

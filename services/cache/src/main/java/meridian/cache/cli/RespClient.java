@@ -57,25 +57,31 @@ public final class RespClient implements AutoCloseable {
 
     public void send(String... args) {
         try {
-            StringBuilder request = new StringBuilder("*" + args.length + "\r\n");
-            for (String word : args) {
-                request.append('$')
-                        .append(word.length())
-                        .append("\r\n")
-                        .append(word)
-                        .append("\r\n");
-            }
-            out.write(request.toString().getBytes(StandardCharsets.ISO_8859_1));
+            out.write(encode(List.of(args)));
             out.flush();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
     }
 
+    public static byte[] encode(List<String> command) {
+        StringBuilder request = new StringBuilder("*" + command.size() + "\r\n");
+        command.forEach(word -> request.append('$')
+                .append(word.length())
+                .append("\r\n")
+                .append(word)
+                .append("\r\n"));
+        return request.toString().getBytes(StandardCharsets.ISO_8859_1);
+    }
+
     public Object read() {
+        return read(in);
+    }
+
+    public static Object read(InputStream in) {
         try {
             int kind = in.read();
-            String line = line();
+            String line = line(in);
             return switch (kind) {
                 case '$', '=' -> {
                     int length = Integer.parseInt(line);
@@ -83,11 +89,11 @@ public final class RespClient implements AutoCloseable {
                         yield NOTHING;
                     }
                     String text = new String(in.readNBytes(length), StandardCharsets.ISO_8859_1);
-                    line();
+                    line(in);
                     yield "$" + text;
                 }
-                case '*', '~', '>' -> list(Integer.parseInt(line));
-                case '%' -> list(Integer.parseInt(line) * 2);
+                case '*', '~', '>' -> list(in, Integer.parseInt(line));
+                case '%' -> list(in, Integer.parseInt(line) * 2);
                 case '_' -> NOTHING;
                 case -1 -> throw new IOException("the connection was closed");
                 default -> (char) kind + line;
@@ -97,18 +103,18 @@ public final class RespClient implements AutoCloseable {
         }
     }
 
-    private Object list(int size) {
+    private static Object list(InputStream in, int size) {
         if (size < 0) {
             return NOTHING;
         }
         List<Object> list = new ArrayList<>();
         for (int i = 0; i < size; i++) {
-            list.add(read());
+            list.add(read(in));
         }
         return list;
     }
 
-    private String line() throws IOException {
+    private static String line(InputStream in) throws IOException {
         StringBuilder line = new StringBuilder();
         for (int c = in.read(); c != '\r' && c >= 0; c = in.read()) {
             line.append((char) c);

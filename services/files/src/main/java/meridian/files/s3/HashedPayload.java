@@ -80,7 +80,11 @@ public final class HashedPayload extends BulkInput implements Payload {
     }
 
     public static Payload of(byte[] body) {
-        return new HashedPayload(new ByteArrayInputStream(body), body.length, Optional.empty(), (_, _) -> {});
+        return of(new ByteArrayInputStream(body), body.length);
+    }
+
+    public static Payload of(InputStream body, long size) {
+        return new HashedPayload(body, size, Optional.empty(), (_, _) -> {});
     }
 
     private static InputStream decode(S3Request request, String form, Map<String, String> trailers) {

@@ -1,8 +1,14 @@
 package meridian.cache;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.EventLoop;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,49 +19,65 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import meridian.access.Caller;
 import meridian.base.Bytes;
+import meridian.cache.cli.RespClient;
 import meridian.cache.cluster.CacheCluster;
 import meridian.cache.cluster.Session;
 import meridian.component.CacheWriter;
+import meridian.component.Formats;
 import meridian.server.Refusal;
 
-/** Sends {@code SET} and {@code DEL} through a session within the node, which routes and authorizes them as a client's. */
-record LocalWriter(CacheCluster cluster, EventLoop loop) implements CacheWriter {
+/** Sends commands through a session within the node, which routes and authorizes them as a client's. */
+record LocalClient(CacheCluster cluster, EventLoop loop) implements CacheWriter {
     private static final long TIMEOUT_SECONDS = 10;
     private static final long RETRY_MILLIS = 50;
+    private static final int REPLY_BYTES_MAX = 4 << 20;
 
     @Override
     public void write(Caller caller, Map<String, Optional<String>> values, Optional<Duration> timeToLive) {
-        StringBuilder commands = new StringBuilder();
+        List<List<String>> commands = new ArrayList<>();
         values.forEach((key, value) -> {
-            List<String> words = new ArrayList<>(List.of(value.isPresent() ? "SET" : "DEL", key));
-            value.ifPresent(words::add);
+            List<String> words = new ArrayList<>(List.of(value.isPresent() ? "SET" : "DEL", word(key)));
+            value.map(LocalClient::word).ifPresent(words::add);
             value.flatMap(_ -> timeToLive).ifPresent(ttl -> words.addAll(List.of("PX", Long.toString(ttl.toMillis()))));
-            commands.append('*').append(words.size()).append("\r\n");
-            words.forEach(word -> commands.append('$')
-                    .append(Bytes.utf8(word).length())
-                    .append("\r\n")
-                    .append(word)
-                    .append("\r\n"));
+            commands.add(words);
         });
-        Batch batch = new Batch(values.size());
-        loop.execute(() -> batch.open(caller, Bytes.utf8(commands.toString())));
+        for (Object reply : execute(caller, commands)) {
+            if (reply instanceof String text && text.startsWith("-")) {
+                throw new Refusal("Failed to write to the cache: " + text.substring(1));
+            }
+        }
+    }
+
+    /** With one character per byte. */
+    static String word(String text) {
+        return new String(Bytes.utf8(text).array(), StandardCharsets.ISO_8859_1);
+    }
+
+    /** Commands and replies are those of {@link RespClient}. */
+    List<Object> execute(Caller caller, List<List<String>> commands) {
+        ByteArrayOutputStream request = new ByteArrayOutputStream();
+        commands.forEach(command -> request.writeBytes(RespClient.encode(command)));
+        request.writeBytes(RespClient.encode(List.of("QUIT")));
+        Batch batch = new Batch();
+        loop.execute(() -> batch.open(caller, Bytes.wrap(request.toByteArray())));
         String error = batch.error
                 .completeOnTimeout("timeout", TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .join();
         if (!error.isEmpty()) {
-            throw new Refusal("Failed to write to the cache: " + error);
+            throw new Refusal("A request to the cache failed: " + error);
+        }
+        try {
+            InputStream replies = new ByteArrayInputStream(batch.received.toByteArray());
+            return commands.stream().map(_ -> RespClient.read(replies)).toList();
+        } catch (UncheckedIOException _) {
+            throw new Refusal("A request to the cache failed: the session was closed");
         }
     }
 
-    /** Each reply to these commands is one line. */
+    /** Collects the replies until the session is closed. */
     private final class Batch implements Session.Line {
         final CompletableFuture<String> error = new CompletableFuture<>();
-        private final StringBuilder line = new StringBuilder();
-        private int pending;
-
-        Batch(int commands) {
-            pending = commands;
-        }
+        final ByteArrayOutputStream received = new ByteArrayOutputStream();
 
         void open(Caller caller, Bytes commands) {
             if (error.isDone()) {
@@ -74,16 +96,10 @@ record LocalWriter(CacheCluster cluster, EventLoop loop) implements CacheWriter 
 
         @Override
         public void send(ByteBuf replies) {
-            while (replies.isReadable()) {
-                char next = (char) replies.readUnsignedByte();
-                line.append(next);
-                if (next == '\n') {
-                    boolean failed = line.charAt(0) == '-';
-                    if (failed || --pending == 0) {
-                        error.complete(failed ? line.substring(1).strip() : "");
-                    }
-                    line.setLength(0);
-                }
+            if (replies.readableBytes() > REPLY_BYTES_MAX - received.size()) {
+                error.complete("the replies exceed " + Formats.bytes(REPLY_BYTES_MAX));
+            } else {
+                received.writeBytes(ByteBufUtil.getBytes(replies));
             }
             replies.release();
         }
@@ -105,7 +121,7 @@ record LocalWriter(CacheCluster cluster, EventLoop loop) implements CacheWriter 
 
         @Override
         public void close() {
-            error.complete("the session was closed");
+            error.complete("");
         }
 
         @Override

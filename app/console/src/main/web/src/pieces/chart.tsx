@@ -1,0 +1,127 @@
+import { useEffect, useRef, useState } from "preact/hooks";
+import { ticks, timeTicks } from "../scale";
+
+export const SERIES_MAX = 6;
+
+const HEIGHT = 260;
+const MARGIN = { left: 56, right: 32, top: 12, bottom: 40 };
+const LABEL_WIDTH = 90;
+const CHARACTER_WIDTH = 7;
+const COMPACT = new Intl.NumberFormat("en", { notation: "compact", maximumSignificantDigits: 5 });
+
+export interface Point {
+  x: number;
+  y: number;
+  /** Its x as text. */
+  label: string;
+}
+
+export interface Plot {
+  type: "line" | "bar" | "scatter";
+  /** With categories, x is an index of them. Bars need categories. */
+  axis: "number" | "time" | string[];
+  title: string;
+  series: { name: string; points: Point[] }[];
+}
+
+const short = (value: number) => (Math.abs(value) < 10_000 ? String(value) : COMPACT.format(value));
+
+function extent(values: number[]): [low: number, high: number] {
+  return [values.reduce((a, b) => Math.min(a, b)), values.reduce((a, b) => Math.max(a, b))];
+}
+
+function scale([low, high]: [number, number], from: number, to: number): (value: number) => number {
+  return (value) => from + (high === low ? 0.5 : (value - low) / (high - low)) * (to - from);
+}
+
+function xAxis(axis: Plot["axis"], range: [number, number], width: number): { range: [number, number]; labels: [number, string][] } {
+  const count = Math.max(2, Math.floor(width / LABEL_WIDTH));
+  if (axis === "time") return { range, labels: timeTicks(...range, count) };
+  if (axis === "number") {
+    const values = ticks(...range, count);
+    return { range: extent(values), labels: values.map((value) => [value, short(value)]) };
+  }
+  const labels = axis.map((name, i): [number, string] => [i, name.length > 20 ? `${name.slice(0, 19)}…` : name]);
+  const [, longest] = extent(labels.map(([, text]) => text.length + 1));
+  const every = Math.ceil((axis.length * longest * CHARACTER_WIDTH) / width);
+  return { range: [-0.5, axis.length - 0.5], labels: labels.filter(([i]) => i % every === 0) };
+}
+
+/** Needs at least one point. */
+export function Chart({ type, axis, title, series }: Plot) {
+  const figure = useRef<HTMLElement>(null);
+  const [width, setWidth] = useState(600);
+  useEffect(() => {
+    const observer = new ResizeObserver(([entry]) => entry && setWidth(Math.max(200, entry.contentRect.width)));
+    if (figure.current) observer.observe(figure.current);
+    return () => observer.disconnect();
+  }, []);
+
+  const all = series.flatMap((each) => each.points);
+  const levels = ticks(...extent([...all.map((point) => point.y), ...(type === "scatter" ? [] : [0])]), 5);
+  const { range, labels } = xAxis(axis, extent(all.map((point) => point.x)), width - MARGIN.left - MARGIN.right);
+  const x = scale(range, MARGIN.left, width - MARGIN.right);
+  const y = scale(extent(levels), HEIGHT - MARGIN.bottom, MARGIN.top);
+  const bar = Math.min(64, (0.8 * (x(1) - x(0))) / series.length);
+
+  function mark(point: Point, name: string, index: number) {
+    const tooltip = <title>{`${point.label}, ${name}: ${point.y}`}</title>;
+    return type === "bar" ? (
+      <rect x={x(point.x) + (index - series.length / 2) * bar} y={y(Math.max(0, point.y))} width={bar} height={Math.abs(y(point.y) - y(0))}>
+        {tooltip}
+      </rect>
+    ) : (
+      <circle cx={x(point.x)} cy={y(point.y)} r={all.length > 300 ? 1.5 : 3}>
+        {tooltip}
+      </circle>
+    );
+  }
+
+  return (
+    <figure class="chart" ref={figure}>
+      <figcaption>
+        {series.map(({ name }, index) => (
+          <span key={name} class={`s${index}`}>
+            {name}
+          </span>
+        ))}
+      </figcaption>
+      <svg height={HEIGHT} role="img" aria-label={`${type} chart by ${title}`} text-anchor="middle">
+        {levels.map((level) => (
+          <g key={level}>
+            <line x1={MARGIN.left} x2={width - MARGIN.right} y1={y(level)} y2={y(level)} />
+            <text x={MARGIN.left - 8} y={y(level) + 4} text-anchor="end">
+              {short(level)}
+            </text>
+          </g>
+        ))}
+        {labels.map(([at, text]) => (
+          <text key={at} x={x(at)} y={HEIGHT - MARGIN.bottom + 17}>
+            {text}
+          </text>
+        ))}
+        <text x={x((range[0] + range[1]) / 2)} y={HEIGHT - 4}>
+          {axis === "time" ? `${title} (UTC)` : title}
+        </text>
+        {series.map(({ name, points }, index) => (
+          <g key={name} class={`s${index}`}>
+            {type === "line" && <polyline points={points.toSorted((a, b) => a.x - b.x).map((point) => `${x(point.x)},${y(point.y)}`).join(" ")} />}
+            {points.map((point) => mark(point, name, index))}
+          </g>
+        ))}
+      </svg>
+    </figure>
+  );
+}
+
+/** A bar for a table's cell, and its value. */
+export function Meter({ share, text }: { share: number; text: string }) {
+  return (
+    <>
+      <svg class="spark" aria-hidden="true">
+        <rect y="25%" height="50%" width={`${Math.max(0, share || 0) * 100}%`} />
+      </svg>{" "}
+      {text}
+    </>
+  );
+}

@@ -1,0 +1,155 @@
+package meridian.component;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.access.Access;
+import meridian.access.AuditEntry;
+import meridian.access.Authorizer;
+import meridian.access.Caller;
+import meridian.access.Permission;
+import meridian.access.Permission.Action;
+import meridian.base.Bytes;
+import meridian.command.ApiCall;
+import meridian.server.AdminHandler;
+import meridian.server.AdminResponse;
+import meridian.server.Refusal;
+import meridian.server.config.Kind;
+import meridian.store.GroupControl;
+import meridian.store.state.FeatureLevel;
+
+/** Serves a component's {@link ApiCall}s to authenticated users, for commands and for the console. Handlers check the permissions. */
+public final class UserApi {
+    private final NodeContext node;
+    private final Map<String, AdminHandler> pages = new HashMap<>();
+
+    /** May block. The user receives the message of a {@link Refusal}. */
+    public interface Handler<Q, R> {
+        R handle(Request request, Q body) throws InterruptedException;
+    }
+
+    public UserApi(NodeContext node) {
+        this.node = node;
+    }
+
+    /** As {@link #read}, and a success is audited too. */
+    public <Q, R> void audited(ApiCall<Q, R> call, Handler<Q, R> handler) {
+        read(call, (request, body) -> {
+            R response = handler.handle(request, body);
+            request.audit(request.target, AuditEntry.Outcome.ALLOWED, "");
+            return response;
+        });
+    }
+
+    /** The handler sees all acknowledged changes of the system state. */
+    public <Q, R> void read(ApiCall<Q, R> call, Handler<Q, R> handler) {
+        local(call, (request, body) -> {
+            HttpException.unless(node.use(GroupControl.class).catchUp());
+            if (node.use(GroupControl.class).featureLevel() < FeatureLevel.SYSTEM_STATE) {
+                throw new Refusal(
+                        "Not all nodes support this yet: upgrade all of them, then run meridian upgrade finish.");
+            }
+            return handler.handle(request, body);
+        });
+    }
+
+    /** For a handler that needs no leader. */
+    public <Q, R> void local(ApiCall<Q, R> call, Handler<Q, R> handler) {
+        String action = Character.toUpperCase(call.component().charAt(0))
+                + call.component().substring(1) + "/" + call.name();
+        node.operations()
+                .handleForUsers(
+                        call.operation(),
+                        (client, json) -> ApiCall.JSON.valueToTree(handler.handle(
+                                new Request(client, action), ApiCall.JSON.convertValue(json, call.request()))));
+        pages.put(
+                "POST /" + call.name(),
+                new AdminAuth(node)
+                        .forUsers((request, caller) -> node.operations()
+                                .run(
+                                        new Operations.Client(caller, request.from()),
+                                        call.operation(),
+                                        request.body().toUtf8())
+                                .handle((json, error) -> error == null
+                                        ? AdminResponse.json(AdminResponse.OK, json)
+                                        : new HttpException(
+                                                        AdminResponse.BAD_REQUEST, String.valueOf(error.getMessage()))
+                                                .response())
+                                .join()));
+    }
+
+    /** The same calls for {@link RunningComponent#pages}. */
+    public Map<String, AdminHandler> pages() {
+        return Map.copyOf(pages);
+    }
+
+    /** Names the missing grants, in the words of {@code meridian role grant}. */
+    public static Optional<String> denial(Authorizer user, List<Permission> needed) {
+        List<String> missing = needed.stream()
+                .filter(each -> (each.action() == Action.READ_WRITE
+                                ? Stream.of(Action.READ, Action.WRITE)
+                                : Stream.of(each.action()))
+                        .anyMatch(action ->
+                                user.use(each.kind(), action, each.range()).isPresent()))
+                .map(each -> "`" + Kind.written(each.action()).replace("-", "") + " "
+                        + (each.name().isEmpty() ? "''" : each.name().toUtf8()) + (each.isPrefix() ? " --prefix" : "")
+                        + " --on " + each.kind() + "`")
+                .distinct()
+                .toList();
+        return missing.isEmpty()
+                ? Optional.empty()
+                : Optional.of("Permission denied: a role must grant " + Formats.list(missing) + ".");
+    }
+
+    /** The caller for what a user has left behind. Without access control every client could have become root. */
+    public static Caller callerOf(String owner) {
+        return new Caller.Certified(owner.isEmpty() ? Access.ROOT : owner);
+    }
+
+    /** Authorizes one call, and audits its denials. */
+    public final class Request {
+        private final Operations.Client client;
+        private final String action;
+        private String target = "";
+
+        private Request(Operations.Client client, String action) {
+            this.client = client;
+            this.action = action;
+        }
+
+        public Caller caller() {
+            return client.caller();
+        }
+
+        public Authorizer user() {
+            return node.access().authorizer(caller());
+        }
+
+        /** The user's name; empty while access control is off. */
+        public String owner() {
+            return user().isOpen() ? "" : Caller.nameOf(caller());
+        }
+
+        public boolean may(String kind, Action needed, String name) {
+            return user().use(kind, needed, Bytes.utf8(name)).isEmpty();
+        }
+
+        public void require(String kind, Action needed, String name) {
+            require(name, denial(user(), List.of(Permission.on(kind, needed, Bytes.utf8(name)))));
+        }
+
+        public void require(String name, Optional<String> denial) {
+            target = name;
+            if (denial.isPresent()) {
+                audit(name, AuditEntry.Outcome.REFUSED, denial.get());
+                throw new Refusal(denial.get());
+            }
+        }
+
+        private void audit(String name, AuditEntry.Outcome outcome, String reason) {
+            node.audit().record(new AuditEntry(Caller.nameOf(caller()), client.from(), action, name, outcome, reason));
+        }
+    }
+}

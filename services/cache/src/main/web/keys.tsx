@@ -1,0 +1,52 @@
+import { useState } from "preact/hooks";
+import { Command, Empty, Search, Section } from "@console/pieces/pieces";
+import { type Column, Listing } from "@console/pieces/table";
+import { useDebounced, usePages } from "@console/request";
+import { bytes, duration, shell } from "@console/text";
+import type { Page } from "@console/types";
+
+const REFRESH = 5000;
+
+interface Key {
+  key: string;
+  type: string;
+  /** In milliseconds; negative if it does not expire. */
+  ttl: number;
+  bytes: number;
+}
+
+const COLUMNS: Column<Key>[] = [
+  { title: "Key", class: "name", cell: (row) => row.key },
+  { title: "Type", cell: (row) => row.type },
+  { title: "TTL", class: "n", cell: (row) => (row.ttl < 0 ? <span class="dim">none</span> : duration(row.ttl)) },
+  { title: "Memory", class: "n", cell: (row) => bytes(row.bytes) },
+];
+
+/** Pages are steps of SCAN, so their sizes vary. */
+export function Keys() {
+  const [typed, setTyped] = useState("");
+  const pattern = useDebounced(typed.includes("*") ? typed : `${typed}*`);
+  const pages = usePages<Page & { keys: Key[] }>("cache/keys", { match: pattern }, REFRESH);
+  return (
+    <Section title="Keys">
+      <div class="bar">
+        <Search name="Key pattern" hint="Prefix or pattern…" value={typed} change={setTyped} />
+        <button type="button" class="btn" disabled={!pages.previous} onClick={pages.previous}>
+          Previous
+        </button>
+        <button type="button" class="btn" disabled={!pages.next} onClick={pages.next}>
+          Next
+        </button>
+      </div>
+      <Listing
+        name="Keys"
+        requested={pages}
+        columns={COLUMNS}
+        rows={(page) => page.keys}
+        id={(row) => row.key}
+        empty={<Empty title={pages.next ? "No keys on this page" : "No keys"} />}
+      />
+      <Command text={`meridian cache scan ${shell(pattern)}`} />
+    </Section>
+  );
+}

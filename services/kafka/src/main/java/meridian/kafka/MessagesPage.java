@@ -1,0 +1,97 @@
+package meridian.kafka;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.command.ApiCall;
+import meridian.component.Topics;
+import meridian.server.AdminRequest;
+import meridian.server.AdminResponse;
+
+/** The console's view of a topic's newest messages, and of those that follow. */
+record MessagesPage(Topics topics) {
+    private static final int SHOWN = 100;
+    private static final int SEARCHED = 100_000;
+    private static final int LENGTH_MAX = 8 << 10;
+    private static final int READS_MAX = 16;
+
+    /**
+     * Cursors have one offset per partition.
+     *
+     * @param older for the parameter {@code before}; empty at the beginning of the topic
+     * @param newer for the parameter {@code after}
+     * @param incomplete whether messages between the two are missing
+     */
+    private record Response(List<Topics.Message> messages, String older, String newer, boolean incomplete) {}
+
+    AdminResponse respond(String topic, AdminRequest request) {
+        String search = request.parameter("search").orElse("");
+        Map<Integer, Topics.Range> all = new TreeMap<>(topics.ranges(topic, 0));
+        Map<Integer, Topics.Range> window = new TreeMap<>();
+        all.forEach((partition, range) -> {
+            long end = offset(request, "before", partition, range).orElse(range.end());
+            long oldest = offset(request, "after", partition, range).orElse(range.start());
+            window.put(
+                    partition,
+                    new Topics.Range(Math.max(oldest, end - (search.isEmpty() ? SHOWN : SEARCHED / all.size())), end));
+        });
+
+        Map<Integer, Long> starts = new TreeMap<>();
+        window.forEach((partition, range) -> starts.put(partition, range.start()));
+        Map<Integer, Deque<Topics.Message>> kept = new HashMap<>();
+        Map<Integer, Topics.Range> remaining = window;
+        int count = 0;
+        for (int i = 0;
+                i < READS_MAX && remaining.values().stream().anyMatch(range -> range.start() < range.end());
+                i++) {
+            Topics.Page page = topics.read(new Topics.Read(topic, remaining, search, LENGTH_MAX));
+            for (Topics.Message message : page.messages()) {
+                kept.computeIfAbsent(message.partition(), _ -> new ArrayDeque<>())
+                        .add(message);
+                if (++count > SHOWN) {
+                    // Only the first of a partition, so that the next page can continue there.
+                    Topics.Message dropped = kept.values().stream()
+                            .filter(each -> !each.isEmpty())
+                            .min(Comparator.comparingLong(
+                                    each -> each.getFirst().timestamp()))
+                            .orElseThrow()
+                            .removeFirst();
+                    starts.put(dropped.partition(), dropped.offset() + 1);
+                }
+            }
+            remaining = page.remaining();
+        }
+
+        String older = cursor(starts.values().stream());
+        return AdminResponse.json(
+                AdminResponse.OK,
+                ApiCall.JSON.<JsonNode>valueToTree(new Response(
+                        kept.values().stream()
+                                .flatMap(Deque::stream)
+                                .sorted(Comparator.comparingLong(Topics.Message::timestamp)
+                                        .thenComparingLong(Topics.Message::offset)
+                                        .reversed())
+                                .toList(),
+                        older.equals(cursor(all.values().stream().map(Topics.Range::start))) ? "" : older,
+                        cursor(window.values().stream().map(Topics.Range::end)),
+                        remaining.values().stream().anyMatch(range -> range.start() < range.end()))));
+    }
+
+    private static Optional<Long> offset(AdminRequest request, String cursor, int partition, Topics.Range range) {
+        return request.parameter(cursor)
+                .flatMap(text -> Stream.of(text.split(",")).skip(partition).findFirst())
+                .map(text -> Math.clamp(Long.parseLong(text), range.start(), range.end()));
+    }
+
+    private static String cursor(Stream<Long> offsets) {
+        return offsets.map(String::valueOf).collect(Collectors.joining(","));
+    }
+}
