@@ -49,8 +49,11 @@
     <module>services/kafka</module>
     <module>services/registry</module>
     <module>workers/api</module>
+    <module>workers/model</module>
+    <module>workers/query</module>
     <module>workers/pipeline</module>
     <module>services/flow</module>
+    <module>services/query</module>
     <module>examples/greeting</module>
     <module>app/main</module>
     <module>testing/chaos</module>
@@ -93,6 +96,8 @@
     <cron-utils.version>9.2.1</cron-utils.version>
     <postgresql.version>42.7.15</postgresql.version>
     <mariadb.version>3.5.6</mariadb.version>
+    <duckdb.version>2.0.0.1</duckdb.version>
+    <duckdb.platform>linux_amd64</duckdb.platform>
     <luaj.version>3.0.1</luaj.version>
     <aws-sdk.version>2.59.7</aws-sdk.version>
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
@@ -261,6 +266,16 @@
       <dependency>
         <groupId>io.meridian</groupId>
         <artifactId>meridian-flow</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
+        <artifactId>meridian-model</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.meridian</groupId>
+        <artifactId>meridian-query</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -863,6 +878,17 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <profile>
+      <id>arm</id>
+      <activation>
+        <os>
+          <arch>aarch64</arch>
+        </os>
+      </activation>
+      <properties>
+        <duckdb.platform>linux_arm64</duckdb.platform>
+      </properties>
     </profile>
   </profiles>
 </project>

@@ -1,4 +1,4 @@
-# Orders from PostgreSQL and clicks from a webhook, joined and aggregated per minute.
+# Orders from PostgreSQL and clicks from a webhook, joined, scored and aggregated per minute.
 name: sales
 checkpoint: 5s
 
@@ -20,11 +20,12 @@ sources:
 
 steps:
   attributed: |
-    SELECT o.country, o.amount, o.placed, c.campaign
+    SELECT o.country, o.amount, o.placed, c.campaign, score('fraud', o.amount, o.country) AS risk
     FROM orders o JOIN clicks c
       ON o.customer = c.customer AND c.seen BETWEEN o.placed - INTERVAL '30' SECOND AND o.placed
   minutes: |
-    SELECT window_start AS starts, country, campaign, COUNT(*) AS orders, SUM(amount) AS revenue
+    SELECT window_start AS starts, country, campaign, COUNT(*) AS orders, SUM(amount) AS revenue,
+      COUNT(*) FILTER (WHERE risk > 0.5) AS suspicious
     FROM TUMBLE(TABLE attributed, DESCRIPTOR(placed), INTERVAL '1' MINUTE)
     GROUP BY window_start, window_end, country, campaign
 

@@ -323,6 +323,15 @@ groups:
           summary: "The consumer group {{ $labels.group }} has a growing lag of {{ $value }} messages"
           description: "`./meridian kafka group describe {{ $labels.group }}` shows in which partitions. Add consumers, up to one for each partition, or make them faster."
 
+  - name: meridian-query
+    rules:
+      - alert: MeridianQueryWorkersFailing
+        expr: increase(meridian_query_worker_failures_total[15m]) > 5
+        labels: {severity: warning}
+        annotations:
+          summary: "Query workers fail repeatedly on {{ $labels.instance }}"
+          description: "The node's log has the reasons. If it is memory, raise `query.memory`."
+
   - name: meridian-registry
     rules:
       - alert: MeridianRegistryNearlyFull

@@ -11,6 +11,7 @@ import meridian.etcd.EtcdComponent;
 import meridian.files.FilesComponent;
 import meridian.flow.FlowComponent;
 import meridian.kafka.KafkaComponent;
+import meridian.query.QueryComponent;
 import meridian.registry.RegistryComponent;
 import meridian.spaces.SpacesComponent;
 import meridian.time.TimeComponent;
@@ -30,6 +31,7 @@ public final class Components {
             new FilesComponent(),
             new RegistryComponent(),
             new FlowComponent(),
+            new QueryComponent(),
             new GatewayComponent(),
             new BackupComponent(),
             new ConsoleComponent());

@@ -59,7 +59,9 @@ class ConsolePagesTest {
         }
         cluster = TestCluster.inRegions("eu", "us", "ap")
                 .with(Components.ALL)
-                .settings("edge: {key: gateway}")
+                .settings("edge: {key: gateway}\nflow: {workers: '%s'}"
+                        .formatted(
+                                Path.of("../../target/builds/current/workers").toAbsolutePath()))
                 .start();
         browser = new Browser(chromium.orElseThrow(), Files.createDirectory(home.resolve("chromium")));
         browser.size(1280, 950);
@@ -125,6 +127,48 @@ class ConsolePagesTest {
         keep("overview");
         open("regions");
         browser.await("document.querySelector('table.mx')?.innerText.includes('stopped')");
+    }
+
+    @Test
+    void analysts_browse_data_and_put_a_query_on_a_dashboard_that_refreshes() throws InterruptedException {
+        command("cache", "set", "cart:1", "x");
+        open("cache?show=keys");
+        browser.awaitText("cart:1");
+
+        command("kafka", "topic", "create", "sales");
+        open("kafka?topic=sales");
+        browser.press("Live tail");
+        sell("Bern");
+        browser.awaitText("Bern");
+
+        open("query");
+        browser.type("SQL", "from sal");
+        browser.await("document.querySelector('[role=option]')?.innerText.includes('topic://sales')");
+        browser.type("SQL", "from 'topic://sales' select city, am");
+        browser.await("document.querySelector('[role=option]')?.innerText.includes('amount')");
+        browser.evaluate("document.querySelector('[role=option]').click()");
+        browser.press("Bar");
+        browser.press("Run");
+        browser.awaitText("1 row in");
+        browser.type("Name", "cities");
+        browser.press("Save");
+        browser.awaitText("Saved \"cities\"");
+
+        open("query?show=dashboards");
+        browser.awaitText("New dashboard");
+        browser.press("cities");
+        browser.type("Refresh in seconds", "1");
+        browser.type("Name", "sales");
+        browser.press("Save");
+        browser.await("document.querySelectorAll('.chart rect').length === 1");
+        sell("Oslo");
+        browser.await("document.querySelectorAll('.chart rect').length === 2");
+        assertThat(browser.complaints()).isEmpty();
+    }
+
+    private void sell(String city) {
+        terminal.type("{\"city\": \"" + city + "\", \"amount\": 3}\n");
+        command("kafka", "topic", "produce", "sales");
     }
 
     private void writesAKey() throws InterruptedException {

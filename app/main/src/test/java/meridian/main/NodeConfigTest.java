@@ -40,6 +40,7 @@ import meridian.node.ConfiguredComponent;
 import meridian.node.ConfiguredMember;
 import meridian.node.LogLevel;
 import meridian.node.NodeConfig;
+import meridian.query.QueryConfig;
 import meridian.raft.RaftConfig;
 import meridian.registry.RegistryConfig;
 import meridian.registry.check.CheckConfig;
@@ -272,6 +273,7 @@ class NodeConfigTest {
                   authorities: v.pem
                   public-names: true
                   clusters: {big: {address: "flink:8081", settings: {a: b}}}
+                query: {workers-max: 66, memory: 8MiB, timeout: 3h, idle-timeout: 4h, cache-size: 9MiB, scratch-size: 11MiB}
                 net:
                   message-bytes-max: 41MiB
                   queued-bytes-max: 42MiB
@@ -437,6 +439,8 @@ class NodeConfigTest {
                                         Optional.of(FOLDER.resolve("v.pem")),
                                         true,
                                         Map.of("big", Map.of("rest.address", "flink", "rest.port", "8081", "a", "b"))),
+                                new QueryConfig(
+                                        66, 8 << 20, Duration.ofHours(3), Duration.ofHours(4), 9 << 20, 11 << 20),
                                 new GatewayComponent.Config(Optional.of(FOLDER.resolve("edge.yaml")), Optional.empty()),
                                 new BackupConfig(
                                         Optional.of(new StorageLocation(

@@ -11,6 +11,7 @@ import meridian.access.ApiToken;
 import meridian.access.Authorizer;
 import meridian.access.Caller;
 import meridian.access.Permission;
+import meridian.cluster.JsonRow;
 import meridian.component.Buckets;
 import meridian.component.Formats;
 import meridian.pipeline.Input;
@@ -74,10 +75,11 @@ final class Attempt {
             throw new PermanentFailure(
                     "A jar has changed since the pipeline was deployed. Deploy it again with `meridian flow run`.");
         }
-        return launch(Permissions.ofServiceAccount(pipeline), jars);
+        return launch(
+                Permissions.ofServiceAccount(pipeline), jars, deployed.version().models());
     }
 
-    private WorkerApi.Launch launch(Collection<Permission> permissions, List<byte[]> jars) {
+    private WorkerApi.Launch launch(Collection<Permission> permissions, List<byte[]> jars, Map<String, String> models) {
         Version version = deployed.version();
         resources.buckets().create(Buckets.SYSTEM);
         ApiToken.Issued login = account.renew(permissions, fence.attempt());
@@ -93,7 +95,7 @@ final class Attempt {
                                         ? replayFrom
                                         : source.start() == Source.Start.LATEST ? version.millis() : 0));
         return new WorkerApi.Launch(
-                workers.prepare(deployed.name(), version.text(), jars),
+                workers.prepare(deployed.name(), version.text(), jars, models),
                 version.plan(),
                 resources.environment(pipeline, login),
                 new WorkerApi.Attempt(
@@ -150,7 +152,7 @@ final class Attempt {
         Stream.concat(Resources.stagingTopics(pipeline, names).keySet().stream(), sourceTopics().values().stream())
                 .distinct()
                 .forEach(topic -> {
-                    FlowState.Row<String> known = state.mark(deployed.name(), TOPIC_ID + topic);
+                    JsonRow<String> known = state.mark(deployed.name(), TOPIC_ID + topic);
                     String id = topicIds.get(topic);
                     if (id != null && known.get().isEmpty()) {
                         state.fenced(fence, txn -> known.put(txn, id));
@@ -192,7 +194,7 @@ final class Attempt {
         worker.perform(
                 WorkerApi.SAVE_MARK,
                 mark -> state.fenced(fence, txn -> {
-                    FlowState.Row<String> row = state.mark(deployed.name(), mark.key());
+                    JsonRow<String> row = state.mark(deployed.name(), mark.key());
                     Optional.ofNullable(mark.value())
                             .ifPresentOrElse(value -> row.put(txn, value), () -> row.delete(txn));
                 }));
@@ -205,7 +207,7 @@ final class Attempt {
 
     private void save(WorkerApi.Checkpoint next) {
         requireResumable();
-        FlowState.Row<WorkerApi.Checkpoint> row = state.checkpoint(deployed.name());
+        JsonRow<WorkerApi.Checkpoint> row = state.checkpoint(deployed.name());
         state.fenced(
                 fence,
                 txn -> row.put(
@@ -251,11 +253,11 @@ final class Attempt {
             workers.call(
                     deployed.name(),
                     WorkerApi.CLEAN_UP,
-                    launch(Permissions.internal(deployed.name()), List.of()),
+                    launch(Permissions.internal(deployed.name()), List.of(), Map.of()),
                     this::serve);
             return "";
         } catch (Refusal e) {
-            return e.getMessage() + ". `meridian flow stop` tries again.";
+            return String.valueOf(e.getMessage()).replaceFirst("\\.$", "") + ". `meridian flow stop` tries again.";
         } finally {
             state.checkFence(fence);
             account.delete();

@@ -51,16 +51,24 @@ final class Deployer {
         resources.cluster(request.cluster());
         Set<String> topics = validate(file);
         List<byte[]> jars = resources.jars(pipeline);
+        Map<String, String> models = resources.models(pipeline);
         Plan plan;
         acquire();
         try {
-            plan = workers.call(PLANNER, WorkerApi.CHECK, workers.prepare(PLANNER, request.text(), jars), _ -> {});
+            plan = workers.call(
+                    PLANNER, WorkerApi.CHECK, workers.prepare(PLANNER, request.text(), jars, models), _ -> {});
         } finally {
             planner.release();
         }
         Optional<FlowState.Deployed> before = state.find(pipeline.name());
         Version version = nextVersion(
-                before.map(FlowState.Deployed::version), pipeline, request, owner, plan, Resources.digests(jars));
+                before.map(FlowState.Deployed::version),
+                pipeline,
+                request,
+                owner,
+                plan,
+                Resources.digests(jars),
+                models);
         Optional<Plan> kept = before.filter(each -> !request.replay()
                         && !each.pipeline().isBatch()
                         && each.deployment().goal() != Deployment.Goal.STOPPED)
@@ -98,7 +106,8 @@ final class Deployer {
             FlowApi.Deploy request,
             String owner,
             Plan plan,
-            List<String> jars) {
+            List<String> jars,
+            Map<String, String> models) {
         Set<String> captured = new TreeSet<>(previous.map(Version::captured).orElse(Set.of()));
         pipeline.sources().values().forEach(source -> {
             if (source.input() instanceof Input.Capture capture && capture.postgres()) {
@@ -108,8 +117,8 @@ final class Deployer {
         String home = pipeline.home()
                 .or(() -> previous.map(Version::home))
                 .orElse(node.cluster().self().region());
-        BiFunction<Integer, Long, Version> create = (number, millis) ->
-                new Version(number, request.text(), owner, millis, home, request.cluster(), plan, jars, captured);
+        BiFunction<Integer, Long, Version> create = (number, millis) -> new Version(
+                number, request.text(), owner, millis, home, request.cluster(), plan, jars, captured, models);
         return previous.filter(old -> old.equals(create.apply(old.number(), old.millis())))
                 .orElseGet(() -> create.apply(
                         previous.map(Version::number).orElse(0) + 1,
@@ -153,7 +162,8 @@ final class Deployer {
                     PLANNER,
                     WorkerApi.PREVIEW,
                     new WorkerApi.PreviewRequest(
-                            workers.prepare(PLANNER, request.text(), resources.jars(pipeline)),
+                            workers.prepare(
+                                    PLANNER, request.text(), resources.jars(pipeline), resources.models(pipeline)),
                             resources.environment(pipeline, login),
                             samples,
                             Math.clamp(request.records(), 1, PREVIEW_RECORDS_MAX)),

@@ -1,49 +1,36 @@
 package meridian.flow;
 
-import com.fasterxml.jackson.annotation.JsonAutoDetect;
-import com.fasterxml.jackson.annotation.PropertyAccessor;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import java.util.List;
 import java.util.Map;
+import meridian.command.ApiCall;
 import meridian.pipeline.Progress;
 import meridian.pipeline.WorkerApi;
 import org.jspecify.annotations.Nullable;
 
 /** The operations behind {@code meridian flow}, and the console's data. */
 public final class FlowApi {
-    public static final Call<Deploy, Checked> CHECK = new Call<>("check", Deploy.class, Checked.class);
-    public static final Call<Deploy, Checked> RUN = new Call<>("run", Deploy.class, Checked.class);
-    public static final Call<Sample, WorkerApi.Preview> PREVIEW =
-            new Call<>("preview", Sample.class, WorkerApi.Preview.class);
-    public static final Call<Boolean, Status[]> LIST = new Call<>("list", Boolean.class, Status[].class);
-    public static final Call<String, Status> STATUS = new Call<>("status", String.class, Status.class);
-    public static final Call<String, String[]> LOGS = new Call<>("logs", String.class, String[].class);
-    public static final Call<String, VersionText[]> VERSIONS =
-            new Call<>("versions", String.class, VersionText[].class);
-    public static final Call<String, Boolean> PAUSE = new Call<>("pause", String.class, Boolean.class);
-    public static final Call<String, Boolean> RESUME = new Call<>("resume", String.class, Boolean.class);
-    public static final Call<Replay, Boolean> REPLAY = new Call<>("replay", Replay.class, Boolean.class);
-    public static final Call<String, Boolean> STOP = new Call<>("stop", String.class, Boolean.class);
-    public static final Call<String, Boolean> DELETE = new Call<>("delete", String.class, Boolean.class);
-    public static final Call<NamedConnection, Boolean> SET_CONNECTION =
-            new Call<>("set-connection", NamedConnection.class, Boolean.class);
-    public static final Call<Boolean, NamedConnection[]> LIST_CONNECTIONS =
-            new Call<>("list-connections", Boolean.class, NamedConnection[].class);
-    public static final Call<String, Boolean> DELETE_CONNECTION =
-            new Call<>("delete-connection", String.class, Boolean.class);
-
-    public static final ObjectMapper JSON = new ObjectMapper()
-            .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-            .setVisibility(PropertyAccessor.IS_GETTER, JsonAutoDetect.Visibility.NONE);
+    public static final ApiCall<Deploy, Checked> CHECK = new ApiCall<>("flow", "check", Deploy.class, Checked.class);
+    public static final ApiCall<Deploy, Checked> RUN = new ApiCall<>("flow", "run", Deploy.class, Checked.class);
+    public static final ApiCall<Sample, WorkerApi.Preview> PREVIEW =
+            new ApiCall<>("flow", "preview", Sample.class, WorkerApi.Preview.class);
+    public static final ApiCall<Boolean, Status[]> LIST = new ApiCall<>("flow", "list", Boolean.class, Status[].class);
+    public static final ApiCall<String, Status> STATUS = new ApiCall<>("flow", "status", String.class, Status.class);
+    public static final ApiCall<String, String[]> LOGS = new ApiCall<>("flow", "logs", String.class, String[].class);
+    public static final ApiCall<String, VersionText[]> VERSIONS =
+            new ApiCall<>("flow", "versions", String.class, VersionText[].class);
+    public static final ApiCall<String, Boolean> PAUSE = new ApiCall<>("flow", "pause", String.class, Boolean.class);
+    public static final ApiCall<String, Boolean> RESUME = new ApiCall<>("flow", "resume", String.class, Boolean.class);
+    public static final ApiCall<Replay, Boolean> REPLAY = new ApiCall<>("flow", "replay", Replay.class, Boolean.class);
+    public static final ApiCall<String, Boolean> STOP = new ApiCall<>("flow", "stop", String.class, Boolean.class);
+    public static final ApiCall<String, Boolean> DELETE = new ApiCall<>("flow", "delete", String.class, Boolean.class);
+    public static final ApiCall<NamedConnection, Boolean> SET_CONNECTION =
+            new ApiCall<>("flow", "set-connection", NamedConnection.class, Boolean.class);
+    public static final ApiCall<Boolean, NamedConnection[]> LIST_CONNECTIONS =
+            new ApiCall<>("flow", "list-connections", Boolean.class, NamedConnection[].class);
+    public static final ApiCall<String, Boolean> DELETE_CONNECTION =
+            new ApiCall<>("flow", "delete-connection", String.class, Boolean.class);
 
     private FlowApi() {}
-
-    public record Call<Q, R>(String name, Class<Q> request, Class<R> response) {
-        public String operation() {
-            return "flow-" + name;
-        }
-    }
 
     public record Deploy(String text, String cluster, boolean discardState, boolean replay) {}
 

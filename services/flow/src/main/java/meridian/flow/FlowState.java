@@ -5,14 +5,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import meridian.base.Bytes;
 import meridian.base.KeyRange;
 import meridian.base.NodeId;
-import meridian.cluster.Rpc;
+import meridian.cluster.JsonRow;
 import meridian.cluster.SystemState;
 import meridian.cluster.Table;
 import meridian.pipeline.Connection;
@@ -21,7 +20,6 @@ import meridian.pipeline.PipelineFile;
 import meridian.pipeline.Progress;
 import meridian.pipeline.WorkerApi;
 import meridian.server.Refusal;
-import meridian.store.KeyValue;
 
 /** The component's rows in the system state. Reads are from the local replica. */
 final class FlowState {
@@ -48,93 +46,54 @@ final class FlowState {
 
     record LastError(String message, long millis) {}
 
-    /** One key, whose value is JSON. */
-    final class Row<T> {
-        private final Bytes key;
-        private final Rpc.Codec<T> codec;
-
-        private Row(String key, Class<T> type) {
-            this.key = Bytes.utf8(key);
-            this.codec = Rpc.Codec.json(type);
-        }
-
-        Optional<T> get() {
-            return state.get(key).map(this::decode);
-        }
-
-        Optional<T> get(Table.Txn txn) {
-            return txn.get(key).map(this::decode);
-        }
-
-        void put(Table.Txn txn, T value) {
-            txn.put(key, Bytes.wrap(codec.encode().apply(value)));
-        }
-
-        void delete(Table.Txn txn) {
-            txn.delete(key);
-        }
-
-        private T decode(KeyValue row) {
-            return codec.decode().apply(row.value().array());
-        }
-
-        /** The rows that have this key as their prefix, by suffix. */
-        private Map<String, T> below() {
-            Map<String, T> rows = new TreeMap<>();
-            state.all(KeyRange.prefix(key))
-                    .forEach(row -> rows.put(row.key().toUtf8().substring(key.length()), decode(row)));
-            return rows;
-        }
-    }
-
     FlowState(SystemState state) {
         this.state = state;
     }
 
-    Row<Deployment> deployment(String name) {
-        return new Row<>(PIPELINES + name, Deployment.class);
+    JsonRow<Deployment> deployment(String name) {
+        return new JsonRow<>(state, PIPELINES + name, Deployment.class);
     }
 
-    Row<Version> version(String name, int number) {
-        return new Row<>(versionsOf(name) + String.format(Locale.ROOT, "%09d", number), Version.class);
+    JsonRow<Version> version(String name, int number) {
+        return new JsonRow<>(state, versionsOf(name) + String.format(Locale.ROOT, "%09d", number), Version.class);
     }
 
-    Row<Connection> connection(String name) {
-        return new Row<>(CONNECTIONS + name, Connection.class);
+    JsonRow<Connection> connection(String name) {
+        return new JsonRow<>(state, CONNECTIONS + name, Connection.class);
     }
 
-    Row<String> maskKey() {
-        return new Row<>("mask-key", String.class);
+    JsonRow<String> maskKey() {
+        return new JsonRow<>(state, "mask-key", String.class);
     }
 
     /** The node that runs the pipeline, or has last run it. */
-    Row<String> host(String name) {
-        return new Row<>(HOSTS + name, String.class);
+    JsonRow<String> host(String name) {
+        return new JsonRow<>(state, HOSTS + name, String.class);
     }
 
     /** Set by each command, and not restored. */
-    private Row<Boolean> commanded(String name) {
-        return new Row<>(runOf(name) + "commanded", Boolean.class);
+    private JsonRow<Boolean> commanded(String name) {
+        return new JsonRow<>(state, runOf(name) + "commanded", Boolean.class);
     }
 
-    Row<Fence> fence(String name) {
-        return new Row<>(runOf(name) + "fence", Fence.class);
+    JsonRow<Fence> fence(String name) {
+        return new JsonRow<>(state, runOf(name) + "fence", Fence.class);
     }
 
-    Row<Settled> settled(String name) {
-        return new Row<>(runOf(name) + "settled", Settled.class);
+    JsonRow<Settled> settled(String name) {
+        return new JsonRow<>(state, runOf(name) + "settled", Settled.class);
     }
 
-    Row<LastError> lastError(String name) {
-        return new Row<>(runOf(name) + "error", LastError.class);
+    JsonRow<LastError> lastError(String name) {
+        return new JsonRow<>(state, runOf(name) + "error", LastError.class);
     }
 
-    Row<WorkerApi.Checkpoint> checkpoint(String name) {
-        return new Row<>(epochOf(name) + "checkpoint", WorkerApi.Checkpoint.class);
+    JsonRow<WorkerApi.Checkpoint> checkpoint(String name) {
+        return new JsonRow<>(state, epochOf(name) + "checkpoint", WorkerApi.Checkpoint.class);
     }
 
-    Row<String> mark(String name, String mark) {
-        return new Row<>(epochOf(name) + "marks/" + mark, String.class);
+    JsonRow<String> mark(String name, String mark) {
+        return new JsonRow<>(state, epochOf(name) + "marks/" + mark, String.class);
     }
 
     private static String versionsOf(String name) {
@@ -158,7 +117,7 @@ final class FlowState {
     }
 
     Collection<Version> versions(String name) {
-        return new Row<>(versionsOf(name), Version.class).below().values();
+        return new JsonRow<>(state, versionsOf(name), Version.class).below().values();
     }
 
     List<Deployed> all() {
@@ -210,7 +169,7 @@ final class FlowState {
      */
     Fence begin(Deployment deployment, NodeId self) {
         String name = deployment.name();
-        Row<Long> attempts = new Row<>("attempts", Long.class);
+        JsonRow<Long> attempts = new JsonRow<>(state, "attempts", Long.class);
         Fence begun = state.transact(txn -> {
             if (!deployment(name).get(txn).equals(Optional.of(deployment))
                     || !host(name).get(txn).equals(Optional.of(self.name()))) {

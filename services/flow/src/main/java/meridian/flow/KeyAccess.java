@@ -2,11 +2,8 @@ package meridian.flow;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -20,7 +17,8 @@ import meridian.pipeline.Input;
 import meridian.pipeline.Output;
 import meridian.pipeline.Pipeline;
 import meridian.pipeline.WorkerApi;
-import meridian.spaces.Spaces;
+import meridian.server.Refusal;
+import meridian.spaces.OpenSpaces;
 import meridian.store.Operation;
 import meridian.store.Reply;
 import meridian.store.Store;
@@ -31,40 +29,27 @@ import meridian.store.feed.LocalFeedStore;
 import org.jspecify.annotations.Nullable;
 
 /** Reads and writes the store and the cache for workers, which have no client certificate for those ports. */
-final class KeyAccess implements Spaces.Listener {
+final class KeyAccess {
     private static final int WRITES_IN_FLIGHT = 128;
     private static final int KEY_LENGTH_MAX = 4 << 10;
 
     private final NodeContext node;
-    private final Map<String, Store> spaces = new ConcurrentHashMap<>();
+    private final OpenSpaces spaces;
 
     KeyAccess(NodeContext node) {
         this.node = node;
-        spaces.put(Spaces.DEFAULT, node.store());
-        node.find(Spaces.class).ifPresent(all -> all.listen(this));
-    }
-
-    @Override
-    public void opened(String name, Store store, int port) {
-        if (!name.startsWith(Spaces.INTERNAL)) {
-            spaces.put(name, store);
-        }
-    }
-
-    @Override
-    public void closing(String name) {
-        spaces.remove(name);
+        this.spaces = new OpenSpaces(node);
     }
 
     Optional<String> error(String space, boolean needsLog) {
-        Store store = spaces.get(space);
-        return store == null || (needsLog && !store.hasLog())
+        return spaces.find(space).filter(store -> !needsLog || store.hasLog()).isEmpty()
                 ? Optional.of("there is no " + (needsLog ? "Raft " : "") + "space \"" + space + "\"")
                 : Optional.empty();
     }
 
     private Store store(String space, Caller caller) {
-        return Objects.requireNonNull(spaces.get(space), () -> "Space " + space + " is not open")
+        return spaces.find(space)
+                .orElseThrow(() -> new Refusal("Space " + space + " is not open"))
                 .as(caller);
     }
 

@@ -12,19 +12,20 @@ import meridian.access.Permission;
 import meridian.access.Permission.Action;
 import meridian.base.Bytes;
 import meridian.component.Buckets;
-import meridian.component.Formats;
+import meridian.component.UserApi;
+import meridian.pipeline.Connections;
 import meridian.pipeline.Input;
+import meridian.pipeline.ModelName;
 import meridian.pipeline.Names;
 import meridian.pipeline.Output;
 import meridian.pipeline.Pipeline;
 import meridian.pipeline.Progress;
-import meridian.server.config.Kind;
 import meridian.spaces.Spaces;
 
 /** The permissions that a pipeline needs. Its owner must have them, and its service account gets them. */
 final class Permissions {
     static final String FLOW = "flow";
-    static final String CONNECTION = "connection";
+    static final String CONNECTION = Connections.KIND;
     static final String CLUSTER = "flink";
     static final String TOPIC = "topic";
     static final String FILES = "files";
@@ -87,26 +88,13 @@ final class Permissions {
         }
         List<Permission> needed = new ArrayList<>(List.of(on(FLOW, Action.ADMIN, pipeline.name())));
         of(pipeline).forEach(need -> needed.add(need.permission));
+        pipeline.models()
+                .forEach(model -> needed.add(
+                        on(ModelName.KIND, Action.READ, ModelName.parse(model).name())));
         if (!cluster.isEmpty()) {
             needed.add(on(CLUSTER, Action.WRITE, cluster));
         }
-        return denial(user, needed);
-    }
-
-    static Optional<String> denial(Authorizer user, List<Permission> needed) {
-        List<String> missing = needed.stream()
-                .filter(each -> (each.action() == Action.READ_WRITE
-                                ? Stream.of(Action.READ, Action.WRITE)
-                                : Stream.of(each.action()))
-                        .anyMatch(action ->
-                                user.use(each.kind(), action, each.range()).isPresent()))
-                .map(each -> "`" + Kind.written(each.action()).replace("-", "") + " "
-                        + each.name().toUtf8() + (each.isPrefix() ? " --prefix" : "") + " --on " + each.kind() + "`")
-                .distinct()
-                .toList();
-        return missing.isEmpty()
-                ? Optional.empty()
-                : Optional.of("Permission denied: a role must grant " + Formats.list(missing) + ".");
+        return UserApi.denial(user, needed);
     }
 
     static boolean may(Authorizer user, String kind, Action action, String name) {

@@ -27,6 +27,7 @@ import meridian.net.TransportSecurity;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Input;
 import meridian.pipeline.Location;
+import meridian.pipeline.Models;
 import meridian.pipeline.Names;
 import meridian.pipeline.Output;
 import meridian.pipeline.Pipeline;
@@ -153,6 +154,13 @@ record Resources(NodeContext node, FlowConfig config, FlowState state, KeyAccess
                     return object.content().read(0, (int) object.size());
                 })
                 .toList();
+    }
+
+    /** The current versions of its models. */
+    Map<String, String> models(Pipeline pipeline) {
+        return pipeline.models().stream()
+                .collect(Collectors.toMap(
+                        model -> model, model -> node.use(Models.class).pin(model)));
     }
 
     static List<String> digests(List<byte[]> jars) {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
 import meridian.cluster.Job;
+import meridian.command.ApiCall;
 import meridian.component.AdminAuth;
 import meridian.component.Buckets;
 import meridian.component.ComponentStatus;
@@ -22,6 +23,8 @@ import meridian.component.Problem;
 import meridian.component.RunningComponent;
 import meridian.component.Startup;
 import meridian.component.Topics;
+import meridian.pipeline.Connections;
+import meridian.pipeline.WorkerPackage;
 import meridian.server.AdminHandler;
 import meridian.server.AdminResponse;
 import meridian.server.ApiServer;
@@ -57,6 +60,8 @@ final class RunningFlow implements RunningComponent {
         this.resources = new Resources(node, config, state, new KeyAccess(node));
         this.workers = new Workers(node, config);
         this.statuses = new Statuses(node.cluster(), state, runners);
+        node.offer(WorkerPackage.class, workers.installation());
+        node.offer(Connections.class, state::connections);
         Webhooks webhooks = new Webhooks(resources);
         this.server = config.startup() == Startup.NEVER
                 ? Optional.empty()
@@ -81,7 +86,7 @@ final class RunningFlow implements RunningComponent {
 
     private int capacity() {
         boolean able = server.isPresent()
-                && workers.isInstalled()
+                && workers.installation().isInstalled()
                 && node.find(Buckets.class).isPresent()
                 && node.find(Topics.class).filter(Topics::start).isPresent();
         return able ? config.workersMax() : 0;
@@ -165,7 +170,7 @@ final class RunningFlow implements RunningComponent {
                 new AdminAuth(node)
                         .forUsers((_, caller) -> AdminResponse.json(
                                 AdminResponse.OK,
-                                FlowApi.JSON.<JsonNode>valueToTree(
+                                ApiCall.JSON.<JsonNode>valueToTree(
                                         statuses.list(node.access().authorizer(caller))))));
     }
 

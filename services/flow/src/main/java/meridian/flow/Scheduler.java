@@ -11,6 +11,7 @@ import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import meridian.base.NodeId;
 import meridian.cluster.ClusterMember;
+import meridian.cluster.JsonRow;
 import meridian.cluster.Rpc;
 import meridian.component.NodeContext;
 import org.slf4j.Logger;
@@ -57,7 +58,7 @@ final class Scheduler {
 
     /** A pipeline moves when its node is lost or cannot run it, and back to its home region when a node there can. */
     private void place(FlowState.Deployed pipeline, Map<NodeId, Integer> capacities, Map<NodeId, Integer> free) {
-        FlowState.Row<String> row = state.host(pipeline.name());
+        JsonRow<String> row = state.host(pipeline.name());
         Optional<String> assigned = row.get();
         Predicate<ClusterMember> atHome =
                 member -> member.site().region().equals(pipeline.version().home());

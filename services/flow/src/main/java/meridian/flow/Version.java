@@ -1,9 +1,11 @@
 package meridian.flow;
 
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
-import meridian.access.Access;
 import meridian.access.Caller;
+import meridian.component.UserApi;
 import meridian.pipeline.Plan;
 
 /**
@@ -13,6 +15,7 @@ import meridian.pipeline.Plan;
  * @param cluster an external Flink cluster, or empty
  * @param jarDigests so that nobody can replace the functions that root has deployed
  * @param captured the PostgreSQL connections that this or an earlier version captures changes from
+ * @param models their versions, by their names in SQL
  */
 record Version(
         int number,
@@ -23,9 +26,14 @@ record Version(
         String cluster,
         Plan plan,
         List<String> jarDigests,
-        Set<String> captured) {
-    /** Without access control every client could have become root. */
+        Set<String> captured,
+        Map<String, String> models) {
+    Version {
+        // Rows that were written before there were models lack the field.
+        models = Objects.requireNonNullElse(models, Map.of());
+    }
+
     Caller caller() {
-        return new Caller.Certified(owner.isEmpty() ? Access.ROOT : owner);
+        return UserApi.callerOf(owner);
     }
 }

@@ -4,18 +4,20 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import meridian.base.Bytes;
 import meridian.base.Disk;
 import meridian.component.NodeContext;
+import meridian.pipeline.Models;
 import meridian.pipeline.WorkerApi;
+import meridian.pipeline.WorkerPackage;
 import meridian.server.PipeRpc;
 import meridian.server.Refusal;
 
@@ -26,32 +28,29 @@ final class Workers {
 
     private static final long SERIAL_HEAP_BYTES_MAX = 2L << 30;
     private static final long CALL_SECONDS_MAX = 90;
-    private static final String CLASS_PATH = "class-path";
 
     private final NodeContext node;
     private final Disk disk;
-    private final Path home;
+    private final WorkerPackage installation;
     private final long heapBytes;
 
     Workers(NodeContext node, FlowConfig config) {
         this.node = node;
         this.disk = node.ports().disk();
-        this.home = config.workers()
-                .orElseGet(() -> Path.of(System.getProperty("meridian.build", ""), "workers"))
-                .toAbsolutePath();
+        this.installation = new WorkerPackage(
+                disk,
+                config.workers()
+                        .orElseGet(() -> Path.of(System.getProperty("meridian.build", ""), "workers"))
+                        .toAbsolutePath());
         this.heapBytes = config.workerMemory();
     }
 
-    boolean isInstalled() {
-        return disk.exists(home.resolve(CLASS_PATH));
+    WorkerPackage installation() {
+        return installation;
     }
 
     void requireInstalled() {
-        if (!isInstalled()) {
-            throw new Refusal(
-                    "The workers are not installed on " + node.links().self()
-                            + ". Unpack the package meridian-flow into its installation. In a clone of the repository, restart the nodes.");
-        }
+        installation.requireInstalled(node.links().self().name());
     }
 
     long memoryBytesMax() {
@@ -62,8 +61,8 @@ final class Workers {
         return node.folder().resolve("flow").resolve(name).toAbsolutePath();
     }
 
-    /** Creates the temporary folder of a worker, with the jars of its functions. */
-    WorkerApi.Definition prepare(String name, String text, List<byte[]> jars) {
+    /** Creates the temporary folder of a worker, with the jars of its functions and its pinned models. */
+    WorkerApi.Definition prepare(String name, String text, List<byte[]> jars, Map<String, String> models) {
         clear(name);
         disk.createFolders(scratch(name));
         disk.hide(scratch(name));
@@ -71,7 +70,15 @@ final class Workers {
                 .mapToObj(i -> scratch(name).resolve("functions-" + i + ".jar"))
                 .toList();
         IntStream.range(0, jars.size()).forEach(i -> disk.replace(files.get(i), jars.get(i)));
-        return new WorkerApi.Definition(text, files.stream().map(Path::toString).toList());
+        Map<String, String> modelFiles = new HashMap<>();
+        models.forEach((model, pinned) -> {
+            Path file = scratch(name).resolve(model + ".zip");
+            node.find(Models.class)
+                    .orElseThrow(() -> new Refusal("Models are not available yet."))
+                    .copy(pinned, file);
+            modelFiles.put(model, file.toString());
+        });
+        return new WorkerApi.Definition(text, files.stream().map(Path::toString).toList(), modelFiles);
     }
 
     void clear(String name) {
@@ -80,27 +87,17 @@ final class Workers {
 
     List<String> command(String name, String... options) {
         requireInstalled();
-        Path runtime = disk.exists(home.resolve("runtime"))
-                ? home.resolve("runtime")
-                : Path.of(System.getProperty("java.home"));
-        List<String> command = new ArrayList<>(List.of(
-                runtime.resolve("bin/java").toString(),
-                "@" + home.resolve("worker.options"),
+        List<String> all = new ArrayList<>(List.of(
                 "-Xms" + Math.min(heapBytes, 256 << 20),
                 "-Xmx" + heapBytes,
                 heapBytes > SERIAL_HEAP_BYTES_MAX ? "-XX:+UseG1GC" : "-XX:+UseSerialGC",
                 "-Djava.io.tmpdir=" + scratch(name)));
-        command.addAll(List.of(options));
-        if (disk.exists(home.resolve("worker.aot"))) {
-            command.add("-XX:AOTCache=" + home.resolve("worker.aot"));
+        all.addAll(List.of(options));
+        Path cache = installation.home().resolve("worker.aot");
+        if (disk.exists(cache)) {
+            all.add("-XX:AOTCache=" + cache);
         }
-        String classPath = Bytes.wrap(disk.read(home.resolve(CLASS_PATH)))
-                .toUtf8()
-                .lines()
-                .map(entry -> home.resolve(entry).toString())
-                .collect(Collectors.joining(":"));
-        command.addAll(List.of("-cp", classPath, "meridian.worker.WorkerMain"));
-        return command;
+        return installation.command("class-path", "meridian.worker.WorkerMain", all);
     }
 
     static PipeRpc connect(Process process, Consumer<PipeRpc> handlers) {

@@ -51,7 +51,10 @@ class FenceTest {
         Deployment restored = deploy("d");
         String text = "{name: d, sources: {a: {topic: a, columns: {id: int}}}, sinks: {a: {from: a, topic: b}}}";
         state.update(txn -> state.version("d", 1)
-                .put(txn, new Version(1, text, "", 0, "", "", new Plan(Map.of(), Map.of()), List.of(), Set.of())));
+                .put(
+                        txn,
+                        new Version(
+                                1, text, "", 0, "", "", new Plan(Map.of(), Map.of()), List.of(), Set.of(), Map.of())));
         assertThat(state.find("d").flatMap(state::settled).orElseThrow().error())
                 .contains("restored");
         state.update(txn -> state.replace(txn, Optional.of(restored), restored.replayed(-1)));

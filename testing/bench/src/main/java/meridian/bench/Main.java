@@ -13,6 +13,7 @@ import meridian.bench.files.S3Command;
 import meridian.bench.flow.FlowCommand;
 import meridian.bench.kafka.LogCommand;
 import meridian.bench.lock.LocksCommand;
+import meridian.bench.query.QueryCommand;
 import meridian.bench.regions.RegionsCommand;
 import meridian.bench.registry.RegistryCommand;
 import meridian.bench.time.BoundCommand;
@@ -40,6 +41,7 @@ import picocli.CommandLine.Model.OptionSpec;
             CdnCommand.class,
             RegistryCommand.class,
             FlowCommand.class,
+            QueryCommand.class,
             LoadCommand.class
         })
 public final class Main {

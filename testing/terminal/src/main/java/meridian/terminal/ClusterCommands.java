@@ -62,7 +62,14 @@ public final class ClusterCommands {
 
     /** Runs a command that must fail, and returns both output streams. Only a request that was not applied is retried. */
     public String fails(String line) {
-        int code = await(line + " to be applied", () -> exitCode(line), _ -> !notApplied());
+        return fails(List.of(words(line)));
+    }
+
+    /** As above, with words that may contain spaces. */
+    public String fails(List<String> words) {
+        String line = String.join(" ", words);
+        int code = await(
+                line + " to be applied", () -> execute(PASSWORD, words.toArray(String[]::new)), _ -> !notApplied());
         if (code == ExitCode.OK) {
             throw new AssertionError(line + " succeeded: " + terminal.out() + terminal.err());
         }

@@ -1,9 +1,11 @@
 package meridian.pipeline;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import meridian.server.config.Fields;
 import meridian.server.config.Kinds;
 
@@ -63,6 +65,20 @@ public record Pipeline(
                         Kinds.TEXT,
                         "Queries in Flink SQL over sources and earlier steps. Each is a table of its name."),
                 fields.named("sinks", Sink::read, "The outputs."));
+    }
+
+    /** The models that its SQL names. */
+    public List<String> models() {
+        return Stream.of(
+                        steps.values().stream(),
+                        sources.values().stream().flatMap(source -> source.require().stream()),
+                        sinks.values().stream().flatMap(sink -> sink.where().stream()))
+                .flatMap(texts ->
+                        texts.flatMap(sql -> ModelName.CALL.matcher(sql).results()))
+                .filter(call -> functions.keySet().stream().noneMatch(call.group(1)::equalsIgnoreCase))
+                .map(call -> call.group(2))
+                .distinct()
+                .toList();
     }
 
     public boolean isBatch() {

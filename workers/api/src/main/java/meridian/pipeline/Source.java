@@ -1,9 +1,14 @@
 package meridian.pipeline;
 
+import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.crypto.Mac;
+import javax.crypto.spec.SecretKeySpec;
+import meridian.base.Bytes;
 import meridian.server.config.Fields;
 import meridian.server.config.Kind;
 import meridian.server.config.Kinds;
@@ -37,7 +42,32 @@ public record Source(
     public enum Mask {
         HASH,
         LAST4,
-        REDACT
+        REDACT;
+
+        private static final int VISIBLE_CHARACTERS = 4;
+
+        public static Mac hmac(String key) {
+            try {
+                Mac mac = Mac.getInstance("HmacSHA256");
+                mac.init(new SecretKeySpec(Bytes.utf8(key).array(), mac.getAlgorithm()));
+                return mac;
+            } catch (GeneralSecurityException e) {
+                throw new IllegalStateException(e);
+            }
+        }
+
+        public String apply(String text, Mac hmac) {
+            return switch (this) {
+                case HASH ->
+                    HexFormat.of().formatHex(hmac.doFinal(Bytes.utf8(text).array()));
+                case LAST4 ->
+                    "***"
+                            + (text.codePointCount(0, text.length()) > VISIBLE_CHARACTERS
+                                    ? text.substring(text.offsetByCodePoints(text.length(), -VISIBLE_CHARACTERS))
+                                    : "");
+                case REDACT -> "***";
+            };
+        }
     }
 
     public record Unique(List<String> key, Duration within) {

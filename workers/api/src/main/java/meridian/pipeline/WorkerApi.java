@@ -34,8 +34,15 @@ public final class WorkerApi {
 
     private WorkerApi() {}
 
-    /** @param jars local files with the pipeline's functions */
-    public record Definition(String text, List<String> jars) {}
+    /**
+     * @param jars local files with the pipeline's functions
+     * @param models local files, by their names in SQL
+     */
+    public record Definition(String text, List<String> jars, Map<String, String> models) {
+        public Definition(String text, List<String> jars) {
+            this(text, jars, Map.of());
+        }
+    }
 
     /**
      * Addresses and credentials.

@@ -53,7 +53,7 @@ final class ConnectionCommands {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             String secret = url.startsWith("http") && header.isEmpty()
                     ? ""
                     : context.passwords().fresh("connection " + name);
@@ -72,9 +72,8 @@ final class ConnectionCommands {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
-            StatusText.table(
-                    screen,
+        protected void run(ClusterConnection cluster) {
+            screen.table(
                     "NAME URL",
                     Stream.of(send(cluster, FlowApi.LIST_CONNECTIONS, true))
                             .map(each -> List.of(each.name(), each.url())));
@@ -94,7 +93,7 @@ final class ConnectionCommands {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             send(cluster, FlowApi.DELETE_CONNECTION, name);
             screen.print("Deleted connection \"" + name + "\".");
         }

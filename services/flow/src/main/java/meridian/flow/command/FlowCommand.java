@@ -1,79 +1,30 @@
 package meridian.flow.command;
 
-import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.Path;
 import java.time.Duration;
-import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
-import meridian.base.Bytes;
+import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
-import meridian.command.ExitCode;
 import meridian.command.Failure;
-import meridian.command.Remote;
+import meridian.command.RemoteCommand;
 import meridian.command.Screen;
 import meridian.flow.FlowApi;
-import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What the subcommands of {@code meridian flow} share. */
-abstract class FlowCommand implements Callable<Integer> {
+abstract class FlowCommand extends RemoteCommand {
     /** The first check also starts Kafka. */
     private static final Duration PLANNING_TIMEOUT = Duration.ofMinutes(5);
 
     static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-    final CommandContext context;
-    final Screen screen;
-
-    @Mixin
-    private final Remote remote;
-
     FlowCommand(CommandContext context) {
-        this.context = context;
-        this.screen = context.screen();
-        this.remote = context.remote();
+        super(context);
     }
 
-    abstract void run(ClusterConnection cluster);
-
-    @Override
-    public Integer call() {
-        return remote.with(cluster -> {
-            run(cluster);
-            return ExitCode.OK;
-        });
-    }
-
-    static <Q, R> R send(ClusterConnection cluster, FlowApi.Call<Q, R> call, Q request) {
+    static <Q, R> R send(ClusterConnection cluster, ApiCall<Q, R> call, Q request) {
         boolean plans = request instanceof FlowApi.Deploy || request instanceof FlowApi.Sample;
-        try {
-            return FlowApi.JSON.convertValue(
-                    (plans ? new ClusterConnection(cluster.channel(), PLANNING_TIMEOUT) : cluster)
-                            .run(call.operation(), FlowApi.JSON.valueToTree(request)),
-                    call.response());
-        } catch (StatusRuntimeException e) {
-            if (e.getStatus().getCode() == Status.Code.FAILED_PRECONDITION) {
-                throw new Failure(
-                        StatusText.printable(String.valueOf(e.getStatus().getDescription())), e);
-            }
-            throw e;
-        }
-    }
-
-    String read(Path file) {
-        try {
-            return Bytes.wrap(
-                            file.toString().equals("-")
-                                    ? context.input().readAllBytes()
-                                    : context.disk().read(file))
-                    .toUtf8();
-        } catch (IOException | UncheckedIOException e) {
-            throw new Failure("Failed to read " + file + ".", e);
-        }
+        return call.send(plans ? new ClusterConnection(cluster.channel(), PLANNING_TIMEOUT) : cluster, request);
     }
 
     /** The option of commands that change a pipeline. */

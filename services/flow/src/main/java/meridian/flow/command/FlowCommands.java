@@ -59,7 +59,7 @@ public final class FlowCommands {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             FlowApi.Checked checked = send(cluster, FlowApi.CHECK, new FlowApi.Deploy(read(file), "", false, false));
             StatusText.print(checked, screen);
             screen.print("The " + (checked.batch() ? "batch" : "streaming") + " pipeline \"" + checked.name()
@@ -86,7 +86,7 @@ public final class FlowCommands {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             Map<String, List<String>> samples = new HashMap<>();
             files.forEach((source, sample) -> samples.put(
                     source,
@@ -135,7 +135,7 @@ public final class FlowCommands {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             FlowApi.Checked deployed =
                     send(cluster, FlowApi.RUN, new FlowApi.Deploy(read(file), flink, discardState, replay));
             StatusText.print(deployed, screen);

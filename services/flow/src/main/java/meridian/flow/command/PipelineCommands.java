@@ -4,6 +4,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.stream.Stream;
+import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.Failure;
@@ -36,7 +37,7 @@ final class PipelineCommands {
             super(context);
         }
 
-        <Q> void change(ClusterConnection cluster, FlowApi.Call<Q, Boolean> call, Q request) {
+        <Q> void change(ClusterConnection cluster, ApiCall<Q, Boolean> call, Q request) {
             send(cluster, call, request);
             wait.forPipeline(cluster, name, screen);
         }
@@ -55,13 +56,12 @@ final class PipelineCommands {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             FlowApi.Status[] all = send(cluster, FlowApi.LIST, true);
             if (output == OutputFormat.json) {
-                screen.json(FlowApi.JSON.valueToTree(all));
+                screen.json(ApiCall.JSON.valueToTree(all));
             } else {
-                StatusText.table(
-                        screen,
+                screen.table(
                         "NAME STATE VERSION NODE OWNER ID ERROR",
                         Stream.of(all)
                                 .map(each -> List.of(
@@ -89,10 +89,10 @@ final class PipelineCommands {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             FlowApi.Status status = send(cluster, FlowApi.STATUS, name);
             if (output == OutputFormat.json) {
-                screen.json(FlowApi.JSON.valueToTree(status));
+                screen.json(ApiCall.JSON.valueToTree(status));
             } else {
                 StatusText.print(status, screen);
             }
@@ -109,7 +109,7 @@ final class PipelineCommands {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             Stream.of(send(cluster, FlowApi.LOGS, name)).map(Text::printable).forEach(screen::print);
         }
     }
@@ -132,11 +132,10 @@ final class PipelineCommands {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             Stream<FlowApi.VersionText> all = Stream.of(send(cluster, FlowApi.VERSIONS, name));
             if (number == 0) {
-                StatusText.table(
-                        screen,
+                screen.table(
                         "VERSION DEPLOYED OWNER",
                         all.map(each -> List.of(
                                 Integer.toString(each.number()), StatusText.time(each.millis()), each.owner())));
@@ -161,7 +160,7 @@ final class PipelineCommands {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             change(cluster, FlowApi.PAUSE, name);
         }
     }
@@ -176,7 +175,7 @@ final class PipelineCommands {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             change(cluster, FlowApi.RESUME, name);
         }
     }
@@ -200,7 +199,7 @@ final class PipelineCommands {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             try {
                 change(
                         cluster,
@@ -223,7 +222,7 @@ final class PipelineCommands {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             change(cluster, FlowApi.STOP, name);
         }
     }
@@ -238,7 +237,7 @@ final class PipelineCommands {
         }
 
         @Override
-        void run(ClusterConnection cluster) {
+        protected void run(ClusterConnection cluster) {
             send(cluster, FlowApi.DELETE, name);
             screen.print("Deleted pipeline \"" + name + "\".");
         }

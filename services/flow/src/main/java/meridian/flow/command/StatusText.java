@@ -16,10 +16,6 @@ import meridian.pipeline.Progress;
 final class StatusText {
     private StatusText() {}
 
-    static String printable(String lines) {
-        return lines.lines().map(Text::printable).collect(Collectors.joining("\n"));
-    }
-
     static String time(long millis) {
         return Instant.ofEpochSecond(millis / 1000).toString();
     }
@@ -46,13 +42,8 @@ final class StatusText {
                                 .collect(Collectors.joining("; ")));
     }
 
-    static void table(Screen screen, String header, Stream<List<String>> rows) {
-        screen.table(Stream.concat(Stream.of(List.of(header.split(" "))), rows).toList());
-    }
-
     static void print(FlowApi.Checked checked, Screen screen) {
-        table(
-                screen,
+        screen.table(
                 "PART GUARANTEE DETAILS",
                 checked.parts().stream()
                         .map(part -> List.of(
@@ -88,8 +79,7 @@ final class StatusText {
                 .filter(row -> !row.getLast().isEmpty())
                 .toList());
         screen.print("");
-        table(
-                screen,
+        screen.table(
                 "PART RECORDS RATE LAG WATERMARK BACK-PRESSURE GUARANTEE",
                 status.parts().stream()
                         .filter(part -> !part.guarantee().isEmpty())

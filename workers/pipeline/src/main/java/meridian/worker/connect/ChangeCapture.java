@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import meridian.pipeline.Connection;
+import meridian.pipeline.Database;
 import meridian.pipeline.Input;
 import meridian.pipeline.Source;
 import meridian.worker.common.PipelineException;

@@ -15,6 +15,7 @@ import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import meridian.base.Bytes;
 import meridian.pipeline.Connection;
+import meridian.pipeline.Database;
 import meridian.pipeline.Input;
 import org.apache.flink.util.function.FunctionUtils;
 import org.apache.kafka.connect.runtime.WorkerConfig;

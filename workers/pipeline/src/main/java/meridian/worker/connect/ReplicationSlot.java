@@ -4,6 +4,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 import meridian.pipeline.Connection;
+import meridian.pipeline.Database;
 import meridian.pipeline.Input;
 import meridian.pipeline.Names;
 import meridian.worker.common.NodeClient;

@@ -8,6 +8,7 @@ import java.sql.Types;
 import java.util.Optional;
 import java.util.Set;
 import meridian.pipeline.Connection;
+import meridian.pipeline.Database;
 import meridian.pipeline.Input;
 
 /** One query for a table's rows. The position is the greatest value of the cursor column. */

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import meridian.pipeline.Connection;
+import meridian.pipeline.Database;
 import meridian.worker.common.NodeClient;
 import meridian.worker.common.PipelineException;
 

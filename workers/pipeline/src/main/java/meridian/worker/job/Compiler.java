@@ -13,7 +13,9 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import meridian.base.Bytes;
+import meridian.model.Scorer;
 import meridian.pipeline.Format;
 import meridian.pipeline.Input;
 import meridian.pipeline.Location;
@@ -60,6 +62,7 @@ public final class Compiler {
     private final PipelineFile file;
     private final Pipeline pipeline;
     private final List<String> jars;
+    private final Map<String, String> models;
     private final ClassLoader functions;
     private final WorkerApi.Environment environment;
     private final WorkerApi.Attempt attempt;
@@ -89,6 +92,7 @@ public final class Compiler {
         this.file = PipelineFile.parse(definition.text());
         this.pipeline = file.pipeline();
         this.jars = definition.jars();
+        this.models = definition.models();
         this.functions = new URLClassLoader(
                 jars.stream()
                         .map(FunctionUtils.uncheckedFunction(
@@ -177,6 +181,10 @@ public final class Compiler {
     }
 
     private void define(JobBuilder job, Inputs inputs) {
+        Stream.of(Scorer.Function.values())
+                .filter(function -> pipeline.functions().keySet().stream().noneMatch(function.name()::equalsIgnoreCase))
+                .forEach(function -> job.tables.createTemporarySystemFunction(
+                        function.sqlName(), new ModelFunction(function, models)));
         pipeline.functions()
                 .forEach((name, function) -> at("functions." + name, () -> {
                     job.tables.createTemporarySystemFunction(

@@ -2,13 +2,10 @@ package meridian.worker.job;
 
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import javax.crypto.Mac;
-import javax.crypto.spec.SecretKeySpec;
-import meridian.base.Bytes;
 import meridian.pipeline.Progress;
 import meridian.pipeline.Source;
 import org.apache.flink.api.common.accumulators.LongCounter;
@@ -48,14 +45,11 @@ final class Prepare extends ProcessFunction<RowData, RowData> implements Checkpo
     /** With JSON's escapes it still fits into a Kafka message. */
     private static final int RECORD_BYTES_MAX = 128 << 10;
 
-    private static final int VISIBLE_CHARACTERS = 4;
-    private static final String HMAC = "HmacSHA256";
-
     private final String part;
     private final RecordParser parser;
     private final RowData.FieldGetter[] columns;
     private final Map<Integer, Source.Mask> masks = new HashMap<>();
-    private final SecretKeySpec maskKey;
+    private final String maskKey;
     private final boolean updating;
     private final boolean reportsLate;
     private final Counters counters;
@@ -68,7 +62,7 @@ final class Prepare extends ProcessFunction<RowData, RowData> implements Checkpo
         this.parser = parser;
         this.columns = Rows.getters(parser.columnType());
         source.mask().forEach((column, mask) -> masks.put(source.indexOf(column), mask));
-        this.maskKey = new SecretKeySpec(Bytes.utf8(maskKey).array(), HMAC);
+        this.maskKey = maskKey;
         this.updating = source.isUpdating();
         this.reportsLate = source.time().isPresent() && !updating;
         this.counters = new Counters(
@@ -104,8 +98,7 @@ final class Prepare extends ProcessFunction<RowData, RowData> implements Checkpo
                 runtime,
                 Progress.WATERMARK,
                 () -> new LongMinimum(timers == null ? Long.MAX_VALUE : timers.currentWatermark()));
-        mac = Mac.getInstance(HMAC);
-        mac.init(maskKey);
+        mac = Source.Mask.hmac(maskKey);
     }
 
     @Override
@@ -153,21 +146,12 @@ final class Prepare extends ProcessFunction<RowData, RowData> implements Checkpo
             Object value = columns[i].getFieldOrNull(row);
             Source.Mask mask = masks.get(i);
             accepted.setField(
-                    i, mask == null || value == null ? value : StringData.fromString(mask(mask, value.toString())));
+                    i,
+                    mask == null || value == null
+                            ? value
+                            : StringData.fromString(mask.apply(value.toString(), Objects.requireNonNull(mac))));
         }
         return accepted;
-    }
-
-    private String mask(Source.Mask mask, String text) {
-        return switch (mask) {
-            case HASH ->
-                HexFormat.of()
-                        .formatHex(Objects.requireNonNull(mac)
-                                .doFinal(Bytes.utf8(text).array()));
-            case LAST4 ->
-                "***" + (text.length() > VISIBLE_CHARACTERS ? text.substring(text.length() - VISIBLE_CHARACTERS) : "");
-            case REDACT -> "***";
-        };
     }
 
     private RowData rejected(RowData row, String rule, String reason) {

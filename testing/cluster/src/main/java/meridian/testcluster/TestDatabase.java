@@ -1,6 +1,4 @@
-package meridian.flow;
-
-import static org.assertj.core.api.Assertions.assertThat;
+package meridian.testcluster;
 
 import java.io.File;
 import java.io.IOException;
@@ -11,28 +9,28 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import meridian.testkit.FreePorts;
-import org.junit.jupiter.api.Assumptions;
+import org.opentest4j.TestAbortedException;
 
 /** A database server with the database shop, and the user flow with the password "secret". */
-record TestDatabase(String scheme, int port, Process process) implements AutoCloseable {
-    static TestDatabase start(String scheme) throws IOException {
+public record TestDatabase(String scheme, int port, Process process) implements AutoCloseable {
+    public static TestDatabase start(String scheme) throws IOException {
         int port = FreePorts.take(1);
         Process process = new ProcessBuilder("../../examples/pipeline/database", scheme, Integer.toString(port))
                 .redirectError(new File("target/" + scheme + ".log"))
                 .start();
         if (!"ready".equals(process.inputReader().readLine())) {
-            assertThat(System.getenv("CI")).as(scheme + " is required in CI").isNull();
-            Assumptions.abort(scheme + " did not start; see target/" + scheme + ".log");
+            String error = scheme + " did not start; see target/" + scheme + ".log";
+            throw System.getenv("CI") == null ? new TestAbortedException(error) : new IllegalStateException(error);
         }
         return new TestDatabase(scheme, port, process);
     }
 
-    String url() {
+    public String url() {
         return scheme + "://flow@127.0.0.1:" + port + "/shop";
     }
 
     /** Returns the first column of the last statement's result. */
-    List<String> execute(String... statements) {
+    public List<String> execute(String... statements) {
         String url = scheme.equals("postgres")
                 ? "jdbc:postgresql://127.0.0.1:%d/shop"
                 : "jdbc:mariadb://127.0.0.1:%d/shop?allowPublicKeyRetrieval=true";

@@ -1,4 +1,4 @@
-package meridian.worker.connect;
+package meridian.pipeline;
 
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -11,10 +11,9 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import meridian.pipeline.Connection;
 
 /** An open connection to PostgreSQL, MySQL or MariaDB, in UTC. */
-record Database(Connection connection, java.sql.Connection jdbc) implements AutoCloseable {
+public record Database(Connection connection, java.sql.Connection jdbc) implements AutoCloseable {
     private static final Map<String, String> POSTGRES = Map.of(
             "connectTimeout",
             "10",
@@ -40,7 +39,7 @@ record Database(Connection connection, java.sql.Connection jdbc) implements Auto
             "sessionVariables",
             "time_zone='+00:00'");
 
-    static Database open(Connection connection) throws SQLException {
+    public static Database open(Connection connection) throws SQLException {
         Properties properties = new Properties();
         properties.putAll(connection.isPostgres() ? POSTGRES : MYSQL);
         properties.putAll(options(connection));
@@ -61,7 +60,7 @@ record Database(Connection connection, java.sql.Connection jdbc) implements Auto
     }
 
     /** The driver's properties in the URL. */
-    static Map<String, String> options(Connection connection) {
+    public static Map<String, String> options(Connection connection) {
         return Stream.ofNullable(connection.url().getQuery())
                 .flatMap(query -> Stream.of(query.split("&")))
                 .map(option -> option.split("=", 2))
@@ -69,28 +68,28 @@ record Database(Connection connection, java.sql.Connection jdbc) implements Auto
     }
 
     /** With the default schema, if it has none. */
-    static String qualified(Connection connection, String table) {
+    public static String qualified(Connection connection, String table) {
         return table.contains(".") ? table : (connection.isPostgres() ? "public" : connection.database()) + "." + table;
     }
 
-    String table(String name) {
+    public String table(String name) {
         return Stream.of(qualified(connection, name).split("\\."))
                 .map(this::quote)
                 .collect(Collectors.joining("."));
     }
 
-    String quote(String name) {
+    public String quote(String name) {
         String quote = connection.isPostgres() ? "\"" : "`";
         return quote + name.replace(quote, quote + quote) + quote;
     }
 
     /** @param format of each column, whose quoted name is the argument */
-    String join(Collection<String> columns, String format, String separator) {
+    public String join(Collection<String> columns, String format, String separator) {
         return columns.stream().map(column -> format.formatted(quote(column))).collect(Collectors.joining(separator));
     }
 
     /** Returns the first column of the result, if there is one. */
-    List<String> execute(String sql, String... parameters) throws SQLException {
+    public List<String> execute(String sql, String... parameters) throws SQLException {
         try (PreparedStatement statement = jdbc.prepareStatement(sql)) {
             for (int i = 0; i < parameters.length; i++) {
                 statement.setString(i + 1, parameters[i]);

@@ -1,0 +1,159 @@
+package meridian.query;
+
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import meridian.access.Authorizer;
+import meridian.access.Permission;
+import meridian.analysis.ModelCard;
+import meridian.analysis.QueryWorkerApi;
+import meridian.base.Bytes;
+import meridian.base.Disk;
+import meridian.base.Spelling;
+import meridian.cluster.JsonRow;
+import meridian.cluster.Rpc;
+import meridian.component.Buckets;
+import meridian.component.NodeContext;
+import meridian.component.ObjectSource;
+import meridian.pipeline.ModelName;
+import meridian.pipeline.Models;
+import meridian.server.Refusal;
+import meridian.server.streaming.BulkInput;
+
+/**
+ * The models, in the system bucket: {@code models/NAME/VERSION/} has the model, its training data, and its description with
+ * the query. A version exists once it has its description. Numbers are never used again, because pipelines pin them.
+ */
+record ModelStore(NodeContext node) implements Models {
+    private static final String FOLDER = "models/";
+    private static final String DESCRIPTION = "model.json";
+    private static final List<String> FILES = List.of(QueryWorkerApi.TRAINING_DATA, QueryWorkerApi.MODEL_FILE);
+    private static final int MODELS_MAX = 200;
+    private static final int VERSIONS_MAX = 100;
+    private static final int KEYS_MAX = 1000;
+    private static final Rpc.Codec<QueryApi.Model> CODEC = Rpc.Codec.json(QueryApi.Model.class);
+
+    static String key(ModelName model, String file) {
+        return FOLDER + model.name() + "/" + model.version() + "/" + file;
+    }
+
+    Buckets buckets() {
+        return node.find(Buckets.class)
+                .orElseThrow(() -> new Refusal("This node runs no object storage: see files.startup."));
+    }
+
+    /** Those that the user may read. */
+    List<String> names(Authorizer user) {
+        return names().filter(name -> user.use(ModelName.KIND, Permission.Action.READ, Bytes.utf8(name))
+                        .isEmpty())
+                .toList();
+    }
+
+    private Stream<String> names() {
+        return buckets().list(Buckets.SYSTEM, FOLDER, "/", KEYS_MAX).stream().map(key -> key.split("/", -1)[1]);
+    }
+
+    /** Oldest first. */
+    List<ModelName> versions(ModelName model) {
+        return buckets().list(Buckets.SYSTEM, FOLDER + model.name() + "/", "", KEYS_MAX).stream()
+                .filter(key -> key.endsWith(DESCRIPTION))
+                .map(key -> Integer.parseInt(key.split("/", -1)[2]))
+                .filter(version -> model.version() == 0 || version == model.version())
+                .sorted()
+                .map(version -> new ModelName(model.name(), version))
+                .toList();
+    }
+
+    Optional<ModelName> find(String model) {
+        return versions(ModelName.parse(model)).reversed().stream().findFirst();
+    }
+
+    @Override
+    public String pin(String model) {
+        return find(model)
+                .orElseThrow(() -> new Refusal(Spelling.unknown("model", model, List.of())))
+                .toString();
+    }
+
+    @Override
+    public void copy(String model, Path file) {
+        ObjectCache.copy(
+                object(ModelName.parse(pin(model)), QueryWorkerApi.MODEL_FILE),
+                node.ports().disk(),
+                file,
+                () -> {});
+    }
+
+    QueryApi.Model describe(ModelName model) {
+        ObjectSource.StoredObject object = object(model, DESCRIPTION);
+        return CODEC.decode().apply(object.content().read(0, (int) object.size()));
+    }
+
+    private ObjectSource.StoredObject object(ModelName model, String file) {
+        return node.use(ObjectSource.class)
+                .find(Buckets.SYSTEM, key(model, file))
+                .orElseThrow(() -> new Refusal("Model \"" + model + "\" was deleted."));
+    }
+
+    void requireCapacity(ModelName model) {
+        if (model.version() != 0) {
+            throw new Refusal("A new model gets the next version: leave out @" + model.version() + ".");
+        }
+        int versions = versions(model).size();
+        if (versions >= VERSIONS_MAX || (versions == 0 && names().count() >= MODELS_MAX)) {
+            throw new Refusal("A cluster has at most " + MODELS_MAX + " models with " + VERSIONS_MAX
+                    + " versions each: delete some.");
+        }
+        node.diskAlarm().refusal().ifPresent(reason -> {
+            throw new Refusal(reason);
+        });
+    }
+
+    /** @param folder with the files of a worker */
+    QueryApi.Model add(QueryApi.NewModel request, String owner, ModelCard card, Path folder) {
+        JsonRow<Integer> counter = new JsonRow<>(node.state(), "model-version/" + request.name(), Integer.class);
+        ModelName name = new ModelName(request.name(), node.state().transact(txn -> {
+            int next = counter.get(txn).orElse(0) + 1;
+            counter.put(txn, next);
+            return next;
+        }));
+        Disk disk = node.ports().disk();
+        buckets().create(Buckets.SYSTEM);
+        FILES.stream()
+                .filter(file -> disk.exists(folder.resolve(file)))
+                .forEach(file -> buckets()
+                        .put(
+                                Buckets.SYSTEM,
+                                key(name, file),
+                                open(disk, folder.resolve(file)),
+                                disk.size(folder.resolve(file))));
+        QueryApi.Model model = new QueryApi.Model(
+                name.name(), name.version(), owner, node.ports().clock().unixMillis(), request.source(), card);
+        byte[] description = CODEC.encode().apply(model);
+        buckets()
+                .put(Buckets.SYSTEM, key(name, DESCRIPTION), new ByteArrayInputStream(description), description.length);
+        return model;
+    }
+
+    void delete(ModelName model) {
+        Stream.concat(Stream.of(DESCRIPTION), FILES.stream())
+                .forEach(file -> buckets().delete(Buckets.SYSTEM, key(model, file)));
+    }
+
+    private static InputStream open(Disk disk, Path file) {
+        return new BulkInput() {
+            private long position;
+
+            @Override
+            public int read(byte[] into, int offset, int length) {
+                byte[] part = disk.read(file, position, length);
+                System.arraycopy(part, 0, into, offset, part.length);
+                position += part.length;
+                return part.length == 0 && length > 0 ? -1 : part.length;
+            }
+        };
+    }
+}

@@ -1,0 +1,111 @@
+package meridian.query;
+
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import meridian.base.Bytes;
+import meridian.base.Disk;
+import meridian.base.Hashes;
+import meridian.component.Formats;
+import meridian.component.ObjectSource;
+import meridian.server.Refusal;
+
+/** Local copies of objects for DuckDB. It evicts the least recently used one that no query has pinned. */
+final class ObjectCache {
+    private static final int CHUNK_BYTES = 4 << 20;
+
+    /** Each entry counts as at least this, which bounds their number. */
+    private static final int ENTRY_BYTES_MIN = 64 << 10;
+
+    private final Disk disk;
+    private final Path folder;
+    private final long bytesMax;
+    private final Map<String, Entry> entries = new LinkedHashMap<>(16, 0.75f, true);
+    private long bytes;
+
+    ObjectCache(Disk disk, Path folder, long bytesMax) {
+        this.disk = disk;
+        this.folder = folder;
+        this.bytesMax = bytesMax;
+    }
+
+    /** One version of an object. */
+    final class Entry {
+        private final Path file;
+        private final long size;
+        private int pins;
+        private boolean complete;
+
+        private Entry(Path file, long size) {
+            this.file = file;
+            this.size = size;
+        }
+
+        /** @param check is called between chunks, and throws to give up */
+        synchronized Path fill(ObjectSource.StoredObject object, Runnable check) {
+            if (!complete) {
+                disk.createFolders(folder);
+                copy(object, disk, file, check);
+                complete = true;
+            }
+            return file;
+        }
+    }
+
+    static void copy(ObjectSource.StoredObject object, Disk disk, Path file, Runnable check) {
+        try (Disk.Appender out = disk.create(file)) {
+            for (long at = 0; at < object.size(); at += CHUNK_BYTES) {
+                check.run();
+                out.write(object.content().read(at, (int) Math.min(CHUNK_BYTES, object.size() - at)));
+            }
+        }
+    }
+
+    synchronized Entry pin(String url, ObjectSource.StoredObject object) {
+        String name = HexFormat.of()
+                .formatHex(Hashes.sha256()
+                        .digest(Bytes.utf8(object.etag() + object.modified() + url)
+                                .array()));
+        Entry entry = entries.get(name);
+        if (entry == null) {
+            entry = new Entry(folder.resolve(name), Math.max(ENTRY_BYTES_MIN, object.size()));
+            if (entry.size > bytesMax || !shrinkTo(bytesMax - entry.size)) {
+                throw new Refusal("The objects of the running queries exceed query.cache-size, which is "
+                        + Formats.bytes(bytesMax) + ".");
+            }
+            entries.put(name, entry);
+            bytes += entry.size;
+        }
+        entry.pins++;
+        return entry;
+    }
+
+    synchronized void unpin(Entry entry) {
+        entry.pins--;
+    }
+
+    /** Returns whether there was any. */
+    synchronized boolean evictUnused() {
+        long before = bytes;
+        shrinkTo(0);
+        return bytes < before;
+    }
+
+    private boolean shrinkTo(long target) {
+        for (Iterator<Entry> oldest = entries.values().iterator(); bytes > target && oldest.hasNext(); ) {
+            Entry entry = oldest.next();
+            if (entry.pins == 0) {
+                disk.delete(entry.file);
+                oldest.remove();
+                bytes -= entry.size;
+            }
+        }
+        return bytes <= target;
+    }
+
+    synchronized long bytes() {
+        return bytes;
+    }
+}

@@ -1,0 +1,151 @@
+package meridian.query;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import meridian.analysis.QueryWorkerApi;
+import meridian.component.Formats;
+import meridian.component.NodeContext;
+import meridian.pipeline.WorkerPackage;
+import meridian.server.PipeRpc;
+import meridian.server.Refusal;
+import meridian.server.Supervisor;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A process that runs one job at a time. DuckDB's own limits and its cancellation are cooperative, so a job is ended by
+ * killing the process, which affects no other job.
+ */
+final class Worker implements Supervisor.Program, AutoCloseable {
+    /** A query can allocate about a gigabyte per second. */
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+
+    private final NodeContext node;
+    private final long memoryBytes;
+    private final Path folder;
+    private final CompletableFuture<PipeRpc> ready = new CompletableFuture<>();
+    private final CompletableFuture<String> crash = new CompletableFuture<>();
+    private final Supervisor supervisor;
+    private volatile @Nullable QueryJob job;
+    private volatile long idleSince;
+    private volatile boolean closed;
+
+    Worker(NodeContext node, QueryConfig config, Path folder) {
+        this.node = node;
+        this.memoryBytes = config.memory();
+        this.folder = folder;
+        this.supervisor = Supervisor.start(
+                new Supervisor.Settings("query-worker", memoryBytes, POLL_INTERVAL), this, node.ports());
+    }
+
+    /** Throws unless the task succeeds. */
+    void run(QueryJob next, QueryWorkerApi.Run run, Duration timeout) {
+        job = next;
+        CompletableFuture<String> response = ready.thenCompose(rpc -> rpc.call(QueryWorkerApi.RUN, run)
+                .thenApply(_ -> "")
+                // If the pipe is closed, the supervisor is about to report why.
+                .exceptionallyCompose(e -> rpc.hasEnded()
+                        ? crash
+                        : CompletableFuture.completedFuture(String.valueOf(
+                                Objects.requireNonNullElse(e.getCause(), e).getMessage()))));
+        String error = CompletableFuture.anyOf(response, crash, next.error)
+                .completeOnTimeout(
+                        "The query exceeded query.timeout, which is " + Formats.duration(timeout.toMillis()) + ".",
+                        timeout.toMillis(),
+                        TimeUnit.MILLISECONDS)
+                .join()
+                .toString();
+        job = null;
+        idleSince = node.ports().ticker().nanos();
+        if (!response.isDone()) {
+            close();
+        }
+        if (!error.isEmpty()) {
+            next.error.complete(error);
+            throw new Refusal(error);
+        }
+    }
+
+    boolean hasStarted() {
+        return ready.isDone();
+    }
+
+    boolean isAlive() {
+        return !closed && !crash.isDone() && !(ready.isDone() && ready.join().hasEnded());
+    }
+
+    Optional<String> crash() {
+        return crash.isDone() ? Optional.of(crash.join()) : Optional.empty();
+    }
+
+    Duration idleTime() {
+        return node.ports().ticker().since(idleSince);
+    }
+
+    @Override
+    public List<String> command() {
+        node.ports().disk().createFolders(folder);
+        node.ports().disk().hide(Objects.requireNonNull(folder.getParent()));
+        return node.use(WorkerPackage.class)
+                .command(
+                        "query-class-path",
+                        "meridian.sql.QueryWorker",
+                        List.of(
+                                "-Djava.io.tmpdir=" + folder,
+                                "-XX:ErrorFile=" + folder.resolve("crash.log"),
+                                "-XX:-CreateCoredumpOnCrash",
+                                "-XX:+UseSerialGC",
+                                "-Xms32m",
+                                "-Xmx" + (memoryBytes >> 20) * 3 / 8 + "m"));
+    }
+
+    @Override
+    public Supervisor.Instance awaitReady(Process process) throws InterruptedException, ExecutionException {
+        PipeRpc rpc = new PipeRpc(process.getOutputStream());
+        SourceAccess.serve(rpc, () -> Objects.requireNonNull(job, "The query has ended.").access);
+        Thread.ofPlatform().name("query-pipe").daemon().start(() -> rpc.serve(process.getInputStream()));
+        rpc.call(QueryWorkerApi.PROGRESS, true).get();
+        ready.complete(rpc);
+        return new Supervisor.Instance() {
+            private CompletableFuture<?> progress = ready;
+
+            // A worker that does not respond runs into the timeout of its query.
+            @Override
+            public boolean poll() {
+                QueryJob current = job;
+                if (current != null && progress.isDone()) {
+                    progress = rpc.call(QueryWorkerApi.PROGRESS, true).thenAccept(stage -> current.stage = stage);
+                }
+                return true;
+            }
+
+            @Override
+            public void close() {
+                // It has no state to save.
+            }
+        };
+    }
+
+    /** The last log line may be from the query of another user. */
+    @Override
+    public boolean failed(String error) {
+        crash.complete(
+                error.contains("of memory") || error.contains("OutOfMemoryError") || error.endsWith("code 3")
+                        ? "The query exceeded query.memory, which is " + Formats.bytes(memoryBytes) + "."
+                        : "The worker failed: " + (hasStarted() ? error.replaceFirst(" \\(last logged.*", "") : error)
+                                + ".");
+        return false;
+    }
+
+    @Override
+    public synchronized void close() {
+        closed = true;
+        supervisor.close();
+        node.ports().disk().delete(folder);
+    }
+}

@@ -1,0 +1,231 @@
+package meridian.query.command;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import meridian.analysis.ResultTable;
+import meridian.command.ApiCall;
+import meridian.command.ClusterConnection;
+import meridian.command.CommandContext;
+import meridian.command.CommandEntry;
+import meridian.command.DurationConverter;
+import meridian.command.Failure;
+import meridian.command.OutputFormat;
+import meridian.command.RemoteCommand;
+import meridian.component.Formats;
+import meridian.pipeline.Source;
+import meridian.query.QueryApi;
+import meridian.server.config.Kind;
+import picocli.CommandLine;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code meridian query view}, {@code saved} and {@code dashboard}. */
+final class CatalogCommands {
+    private CatalogCommands() {}
+
+    static CommandEntry views(CommandContext context) {
+        return CommandEntry.group(
+                "view",
+                "Manages views: named queries that can be granted without their sources.",
+                () -> List.of(
+                        CommandEntry.of("set", () -> new SetView(context)),
+                        list(
+                                context,
+                                "query view",
+                                cluster -> QueryApi.VIEWS.send(cluster, true),
+                                "NAME OWNER COLUMNS QUERY",
+                                view -> List.of(
+                                        view.name(),
+                                        view.owner(),
+                                        view.columns().stream()
+                                                .map(column -> column.name()
+                                                        + Optional.ofNullable(view.masks()
+                                                                        .get(column.name()))
+                                                                .map(mask -> " (" + Kind.written(mask) + ")")
+                                                                .orElse(""))
+                                                .collect(Collectors.joining(", ")),
+                                        oneLine(view.sql()))),
+                        delete(context, "query view", "view", QueryApi.DELETE_VIEW)));
+    }
+
+    static CommandEntry savedQueries(CommandContext context) {
+        return CommandEntry.group(
+                "saved",
+                "Manages the saved queries of the console.",
+                () -> List.of(
+                        CommandEntry.of("set", () -> new SetSaved(context)),
+                        list(
+                                context,
+                                "query saved",
+                                cluster -> QueryApi.SAVED_QUERIES.send(cluster, true),
+                                "NAME CHART QUERY",
+                                query -> List.of(query.name(), Kind.written(query.chart()), oneLine(query.sql()))),
+                        delete(context, "query saved", "saved query", QueryApi.DELETE_QUERY)));
+    }
+
+    static CommandEntry dashboards(CommandContext context) {
+        return CommandEntry.group(
+                "dashboard",
+                "Manages the dashboards of the console.",
+                () -> List.of(
+                        CommandEntry.of("set", () -> new SetDashboard(context)),
+                        list(
+                                context,
+                                "query dashboard",
+                                cluster -> QueryApi.DASHBOARDS.send(cluster, true),
+                                "NAME REFRESH QUERIES",
+                                each -> List.of(
+                                        each.name(), each.refreshSeconds() + " s", String.join(", ", each.queries()))),
+                        delete(context, "query dashboard", "dashboard", QueryApi.DELETE_DASHBOARD)));
+    }
+
+    static String oneLine(String sql) {
+        return sql.strip().replaceAll("\\s+", " ");
+    }
+
+    static <T> CommandEntry list(
+            CommandContext context,
+            String group,
+            Function<ClusterConnection, T[]> request,
+            String header,
+            Function<T, List<?>> row) {
+        return entry("list", "Lists those that you may read.", group + " list", () -> new RemoteCommand(context) {
+            @Option(names = "--output", paramLabel = "FORMAT", description = "text or json (default: text).")
+            private OutputFormat output = OutputFormat.text;
+
+            @Override
+            protected void run(ClusterConnection cluster) {
+                switch (output) {
+                    case text ->
+                        screen.table(header, Stream.of(request.apply(cluster)).map(row));
+                    case json -> screen.json(ApiCall.JSON.valueToTree(request.apply(cluster)));
+                }
+            }
+        });
+    }
+
+    static CommandEntry delete(CommandContext context, String group, String noun, ApiCall<String, Boolean> call) {
+        return entry("delete", "Deletes a " + noun + ".", group + " delete sales", () -> new RemoteCommand(context) {
+            @Parameters(paramLabel = "NAME", description = "Its name.")
+            private String name = "";
+
+            @Override
+            protected void run(ClusterConnection cluster) {
+                call.send(cluster, name);
+                screen.print("Deleted " + noun + " \"" + name + "\".");
+            }
+        });
+    }
+
+    private static CommandEntry entry(
+            String name, String description, String example, Supplier<RemoteCommand> command) {
+        return CommandEntry.of(name, () -> {
+            CommandLine line = new CommandLine(command.get()).setCommandName(name);
+            line.getCommandSpec()
+                    .usageMessage()
+                    .description(description)
+                    .footer("", "Examples:", "  meridian " + example);
+            return line;
+        });
+    }
+
+    @Command(
+            name = "set",
+            description = "Creates or replaces a view. It reads its sources with your permissions.",
+            footer = {"", "Examples:", "  meridian query view set orders \"from 's3://lake/orders/'\" --mask card=last4"
+            })
+    private static final class SetView extends JobCommand {
+        @Parameters(index = "0", paramLabel = "NAME", description = "Its name in queries.")
+        private String name = "";
+
+        @Parameters(index = "1", paramLabel = "SQL", description = "Its query, or - for standard input.")
+        private String text = "";
+
+        @Option(names = "--mask", paramLabel = "COLUMN=MASK", description = "hash, last4 or redact. Can be repeated.")
+        private Map<String, Source.Mask> masks = new HashMap<>();
+
+        SetView(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            ResultTable table = fetch(
+                    cluster,
+                    QueryApi.CREATE_VIEW,
+                    new QueryApi.View(name, sql(text), masks, "", List.of()),
+                    ResultTable.class);
+            screen.print("Saved view \"" + name + "\" with "
+                    + Formats.count(table.columns().size(), "column") + ", " + masks.size() + " masked.");
+        }
+    }
+
+    @Command(
+            name = "set",
+            description = "Creates or replaces a saved query. It runs with the permissions of its reader.",
+            footer = {
+                "",
+                "Examples:",
+                "  meridian query saved set daily \"select day, revenue from sales\" --chart line"
+            })
+    private static final class SetSaved extends JobCommand {
+        @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
+        private String name = "";
+
+        @Parameters(index = "1", paramLabel = "SQL", description = "The query, or - for standard input.")
+        private String text = "";
+
+        @Option(names = "--chart", paramLabel = "TYPE", description = "table, line, bar or scatter (default: table).")
+        private QueryApi.ChartType chart = QueryApi.ChartType.TABLE;
+
+        SetSaved(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            QueryApi.SAVE_QUERY.send(cluster, new QueryApi.Saved(name, sql(text), chart));
+            screen.print("Saved query \"" + name + "\".");
+        }
+    }
+
+    @Command(
+            name = "set",
+            description = "Creates or replaces a dashboard.",
+            footer = {"", "Examples:", "  meridian query dashboard set sales daily countries --refresh 10s"})
+    private static final class SetDashboard extends RemoteCommand {
+        @Parameters(index = "0", paramLabel = "NAME", description = "Its name.")
+        private String name = "";
+
+        @Parameters(index = "1..*", arity = "1..*", paramLabel = "QUERY", description = "The names of saved queries.")
+        private List<String> queries = new ArrayList<>();
+
+        @Option(names = "--refresh", paramLabel = "TIME", description = "The refresh interval (default: 1m).")
+        private String refresh = "1m";
+
+        SetDashboard(CommandContext context) {
+            super(context);
+        }
+
+        @Override
+        protected void run(ClusterConnection cluster) {
+            QueryApi.SAVE_DASHBOARD.send(
+                    cluster,
+                    new QueryApi.Dashboard(
+                            name,
+                            queries,
+                            DurationConverter.parse(refresh)
+                                    .orElseThrow(() -> new Failure("--refresh takes a duration such as 30s or 5m."))
+                                    .toSeconds()));
+            screen.print("Saved dashboard \"" + name + "\".");
+        }
+    }
+}

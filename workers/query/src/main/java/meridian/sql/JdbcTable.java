@@ -1,0 +1,109 @@
+package meridian.sql;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.sql.Types;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import meridian.base.Spelling;
+import meridian.pipeline.Connection;
+import meridian.pipeline.Database;
+import meridian.server.Refusal;
+import org.jspecify.annotations.Nullable;
+
+/** Copies a table of a database into a file. No text of the user but the table's name reaches the database. */
+final class JdbcTable {
+    private static final int FETCH_ROWS = 2000;
+    private static final int DECIMAL_DIGITS_MAX = 38;
+    private static final String TABLES =
+            "SELECT table_schema AS table_schema, table_name AS table_name FROM information_schema.tables"
+                    + " WHERE table_schema NOT IN ('information_schema', 'pg_catalog', 'performance_schema', 'mysql', 'sys') ORDER BY 1, 2";
+
+    private JdbcTable() {}
+
+    /** @param url {@code jdbc://CONNECTION/TABLE}; without a table, the list of tables */
+    static String of(Connection connection, String url, Path file) {
+        String table = url.replaceFirst("jdbc://[^/]*/?", "");
+        try (Database database = Database.open(connection)) {
+            database.jdbc().setAutoCommit(false);
+            database.jdbc().setReadOnly(true);
+            try (Statement statement = database.jdbc().createStatement()) {
+                statement.setFetchSize(FETCH_ROWS);
+                return copy(
+                        statement.executeQuery(table.isEmpty() ? TABLES : "SELECT * FROM " + database.table(table)),
+                        file);
+            } catch (SQLException e) {
+                if (!Set.of("42P01", "42S02").contains(String.valueOf(e.getSQLState()))) {
+                    throw e;
+                }
+                database.jdbc().rollback();
+                throw new Refusal(Spelling.unknown(
+                        "table",
+                        table.substring(table.indexOf('.') + 1),
+                        database.execute("SELECT table_name FROM (" + TABLES + ") t")));
+            }
+        } catch (SQLException | IOException e) {
+            throw new Refusal("Failed to read " + url + ": " + e.getMessage());
+        }
+    }
+
+    private static String copy(ResultSet rows, Path file) throws SQLException, IOException {
+        Map<String, String> columns = new LinkedHashMap<>();
+        for (int i = 1; i <= rows.getMetaData().getColumnCount(); i++) {
+            columns.put(rows.getMetaData().getColumnLabel(i), typeOf(rows.getMetaData(), i));
+        }
+        try (JsonGenerator out = DuckDb.JSON.createGenerator(Files.newOutputStream(file))) {
+            while (rows.next()) {
+                out.writeStartObject();
+                int index = 0;
+                for (var column : columns.entrySet()) {
+                    out.writeStringField(column.getKey(), text(rows, ++index, column.getValue()));
+                }
+                out.writeEndObject();
+                out.writeRaw('\n');
+            }
+        }
+        return RecordTable.lines(file, columns);
+    }
+
+    private static @Nullable String text(ResultSet row, int column, String type) throws SQLException {
+        String text = row.getString(column);
+        return text == null
+                ? null
+                : switch (type) {
+                    case "BLOB" -> HexFormat.of().withPrefix("\\x").formatHex(row.getBytes(column));
+                    case "BOOLEAN" -> Boolean.toString(row.getBoolean(column));
+                    // MySQL's zero date.
+                    case "DATE", "TIMESTAMP" -> text.startsWith("0000") ? null : text;
+                    default -> text;
+                };
+    }
+
+    private static String typeOf(ResultSetMetaData columns, int column) throws SQLException {
+        String name = columns.getColumnTypeName(column).toLowerCase(Locale.ROOT);
+        int precision = columns.getPrecision(column);
+        return switch (columns.getColumnType(column)) {
+            case Types.BOOLEAN, Types.BIT -> precision <= 1 ? "BOOLEAN" : "VARCHAR";
+            case Types.TINYINT, Types.SMALLINT, Types.INTEGER, Types.BIGINT ->
+                name.equals("bigint unsigned") ? "UBIGINT" : "BIGINT";
+            case Types.REAL, Types.FLOAT, Types.DOUBLE -> name.equals("money") ? "VARCHAR" : "DOUBLE";
+            case Types.NUMERIC, Types.DECIMAL ->
+                precision > 0 && precision <= DECIMAL_DIGITS_MAX
+                        ? "DECIMAL(" + precision + "," + columns.getScale(column) + ")"
+                        : "DOUBLE";
+            case Types.DATE -> name.equals("year") ? "VARCHAR" : "DATE";
+            case Types.TIMESTAMP -> name.equals("timestamptz") ? "TIMESTAMPTZ" : "TIMESTAMP";
+            case Types.BINARY, Types.VARBINARY, Types.LONGVARBINARY, Types.BLOB -> "BLOB";
+            default -> "VARCHAR";
+        };
+    }
+}

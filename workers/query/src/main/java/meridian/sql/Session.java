@@ -1,0 +1,203 @@
+package meridian.sql;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import javax.crypto.Mac;
+import meridian.analysis.QueryWorkerApi;
+import meridian.analysis.QueryWorkerApi.Reference;
+import meridian.analysis.Task;
+import meridian.pipeline.Source;
+import meridian.server.Refusal;
+import org.duckdb.DuckDBColumnType;
+
+/**
+ * An instance of DuckDB that holds only what one user may read. A view that hides something from its reader is computed in
+ * a session of its own, so neither a file name nor an error of the reader's expressions can reveal its sources.
+ */
+final class Session implements AutoCloseable {
+    final DuckDb database;
+    final TaskContext context;
+    private final Path scratch;
+    private final Path links;
+
+    /** DuckDB's names ignore case. */
+    private final Map<String, UserQuery.TableUse> defined = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+
+    private final ModelFunctions models;
+
+    Session(TaskContext context, DuckDb database) {
+        this.context = context;
+        this.database = database;
+        this.scratch = context.output(context.newName());
+        this.links = Path.of(context.run.links(), context.newName());
+        this.models = new ModelFunctions(database);
+    }
+
+    /** Called once. The work gets an expression for {@code FROM}. */
+    <T> T run(String sql, Function<String, T> work) {
+        return run(sql, List.of(), work);
+    }
+
+    private <T> T run(String sql, List<String> via, Function<String, T> work) {
+        try {
+            Files.createDirectories(scratch);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        database.confine(scratch, links, context.run.memoryBytes());
+        return bind(sql, via, table -> {
+            context.follow(database);
+            return work.apply(table);
+        });
+    }
+
+    /** Checks the query, and defines what it names. */
+    private <T> T bind(String sql, List<String> via, Function<String, T> work) {
+        try {
+            UserQuery query = new UserQuery(database, sql);
+            query.tables.forEach(table -> at(table.at(), () -> define(table, via)));
+            query.models.forEach(model -> at(
+                    model.at(),
+                    () -> models.define(
+                            model, Path.of(context.call(QueryWorkerApi.MODEL, new Reference(via, model.name()))))));
+            return work.apply("query("
+                    + DuckDb.literal(query.withFileArguments(argument -> {
+                        String macro = context.newName() + "()";
+                        at(
+                                argument,
+                                () -> database.execute("CREATE MACRO " + macro + " AS "
+                                        + new ObjectTable(this, new Reference(via, UserQuery.text(argument))).files()));
+                        return macro;
+                    }))
+                    + ")");
+        } catch (SqlError e) {
+            throw e.in(sql);
+        }
+    }
+
+    private static void at(JsonNode position, Runnable work) {
+        try {
+            work.run();
+        } catch (Refusal | SqlError e) {
+            throw new SqlError(String.valueOf(e.getMessage()), position);
+        }
+    }
+
+    private void define(UserQuery.TableUse use, List<String> via) {
+        String name = use.name();
+        String scheme = name.substring(0, Math.max(0, name.indexOf("://")));
+        UserQuery.TableUse earlier = defined.get(name);
+        if (earlier != null && !earlier.name().equals(name)) {
+            throw new Refusal("A query cannot use sources whose names differ only in case.");
+        }
+        if (earlier != null && (earlier.filter().conditions().isEmpty() || !scheme.matches("s3|topic"))) {
+            return;
+        }
+        // A second use may need the rows that the first has skipped.
+        Filter filter = earlier == null ? use.filter() : Filter.NONE;
+        Reference source = new Reference(via, name);
+        String table =
+                switch (scheme) {
+                    case "s3" -> new ObjectTable(this, source).table(filter);
+                    case "topic" ->
+                        RecordTable.of(
+                                this,
+                                new QueryWorkerApi.Export(source, filter.lowerBound(database, "_timestamp")),
+                                RecordTable.MESSAGE);
+                    case "keys" -> RecordTable.of(this, new QueryWorkerApi.Export(source, 0), RecordTable.KEY);
+                    case "jdbc" -> JdbcTable.of(context.call(QueryWorkerApi.CONNECTION, source), name, newFile());
+                    case "model" -> parquet(context.call(QueryWorkerApi.FETCH, source), name);
+                    case "" -> view(source);
+                    default -> throw new Refusal("Only URLs with s3, topic, keys, jdbc or model are allowed.");
+                };
+        database.execute("CREATE OR REPLACE VIEW " + DuckDb.identifier(name) + " AS FROM " + table);
+        defined.put(name, new UserQuery.TableUse(name, use.at(), filter));
+    }
+
+    private String view(Reference reference) {
+        QueryWorkerApi.ViewText view = context.call(QueryWorkerApi.VIEW, reference);
+        List<String> via = Stream.concat(reference.via().stream(), Stream.of(reference.name()))
+                .toList();
+        try {
+            if (!view.isolated()) {
+                return bind(view.sql(), via, table -> table);
+            }
+            try (Session owner = new Session(context, new DuckDb())) {
+                return parquet(
+                        owner.run(
+                                        view.sql(),
+                                        via,
+                                        table -> owner.copy(owner.masked(table, view), Task.ResultFormat.PARQUET))
+                                .toString(),
+                        reference.name());
+            }
+        } catch (RuntimeException e) {
+            throw new Refusal("View \"" + reference.name() + "\" failed"
+                    + (view.showErrors() ? ": " + e.getMessage() : "; only its owner can see the error."));
+        }
+    }
+
+    private String masked(String table, QueryWorkerApi.ViewText view) {
+        if (view.masks().isEmpty()) {
+            return table;
+        }
+        Mac hmac = Source.Mask.hmac(view.maskKey());
+        database.define("_mask", DuckDBColumnType.VARCHAR, values -> {
+            synchronized (hmac) {
+                return Source.Mask.valueOf(String.valueOf(values.getFirst()))
+                        .apply(String.valueOf(values.getLast()), hmac);
+            }
+        });
+        return view.masks().entrySet().stream()
+                .map(each -> "if(%s IS NULL, NULL, _mask('%s', %1$s::VARCHAR)) AS %1$s"
+                        .formatted(DuckDb.identifier(each.getKey()), each.getValue()))
+                .collect(Collectors.joining(", ", "(SELECT * REPLACE (", ") FROM " + table + ")"));
+    }
+
+    private String parquet(String file, String source) {
+        return "read_parquet(" + DuckDb.literal(link(file, "data", source)) + ", hive_partitioning = false)";
+    }
+
+    /** Makes a file readable in this session. */
+    Path link(String file, String path, String source) {
+        return context.link(links.resolve(context.newName()).resolve(path), file, source);
+    }
+
+    private Path newFile() {
+        return scratch.resolve(context.newName());
+    }
+
+    Path copy(String table, Task.ResultFormat format) {
+        Path file = newFile();
+        // Sums of integers have 128 bits, and Parquet would round them to doubles.
+        String columns = format != Task.ResultFormat.PARQUET
+                ? "*"
+                : database.columns(table).stream()
+                        .map(column -> (column.type().equals("HUGEINT") ? "%s::DECIMAL(38) AS %<s" : "%s")
+                                .formatted(DuckDb.identifier(column.name())))
+                        .collect(Collectors.joining(", "));
+        database.execute("COPY (SELECT %s FROM %s) TO %s (FORMAT %s%s)"
+                .formatted(
+                        columns,
+                        table,
+                        DuckDb.literal(file),
+                        format,
+                        format == Task.ResultFormat.JSON ? ", ARRAY true" : ""));
+        return file;
+    }
+
+    @Override
+    public void close() {
+        database.close();
+        models.close();
+    }
+}
