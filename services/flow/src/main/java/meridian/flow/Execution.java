@@ -72,10 +72,7 @@ final class Execution implements Supervisor.Program {
         Attempt next = new Attempt(resources, workers, deployed);
         attempt = next;
         if (worker != null) {
-            fail(
-                    next,
-                    new Refusal(
-                            "The worker failed: " + supervisor.join().status().error()));
+            fail(next, new Refusal("The worker failed: " + processError()));
         }
         try {
             launch = next.prepare();
@@ -213,9 +210,17 @@ final class Execution implements Supervisor.Program {
 
     private record Condition(PipelineState state, String reason) {}
 
+    private String processError() {
+        return supervisor
+                .join()
+                .status()
+                .error()
+                .replaceFirst("its process exited with code 3\\b", "it exceeded flow.worker-memory");
+    }
+
     private Condition condition() {
         Worker current = worker;
-        String processError = supervisor.join().status().error();
+        String processError = processError();
         if (current != null && current.process.isAlive()) {
             if (current.degraded) {
                 return new Condition(PipelineState.DEGRADED, "");
