@@ -24,6 +24,8 @@ export interface Space {
   leader: string;
   leaderRegion: string;
   voters: string;
+  /** A change of voters that is under way. */
+  move: string;
   spareVoters: number;
   canLose: string;
   keepsPromise: boolean;
@@ -45,7 +47,7 @@ const COLUMNS: Column<Space>[] = [
   { title: "Home", class: "mid", cell: (space) => space.home },
   { title: "Survival goal", class: "wide", cell: (space) => <span class="dim">{space.survive}</span> },
   { title: "Leader", cell: (space) => (space.leader ? `${space.leader} in ${space.leaderRegion}` : NO_LEADER[space.kind]) },
-  { title: "Voters", class: "mid", cell: (space) => space.voters },
+  { title: "Voters", class: "mid", cell: (space) => space.voters + (space.move && `; ${space.move}`) },
   {
     title: "Tolerates loss of",
     cell: (space) => <span class={space.keepsPromise ? undefined : "is-warn"}>{space.canLose}</span>,

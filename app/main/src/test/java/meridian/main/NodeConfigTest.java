@@ -288,7 +288,7 @@ class NodeConfigTest {
                   silence-max: 5s
                   event-loops: 2
                 links: {shaping-allowed: true}
-                spaces: {max: 3, memory: 8MiB, refresh: 100ms, paxos-requests-max: 5, paxos-tombstones: 9s}
+                spaces: {max: 3, memory: 8MiB, refresh: 100ms, paxos-requests-max: 5, paxos-tombstones: 9s, replace-after: 5h}
                 tracing: {endpoint: "http://10.0.0.7:4318", sample-ratio: 0.5}
                 backup: {to: {url: /mnt/backups}, every: 1h, keep: 3}
                 console: {enabled: false, history-step: 20s, places: {lab: "52.5, -13.4"}}
@@ -372,7 +372,13 @@ class NodeConfigTest {
                                 new CoordinationConfig(
                                         51, 52 << 10, 53, 55, Duration.ofMillis(54), Duration.ofMillis(56)),
                                 new TracingConfig(Optional.of(URI.create("http://10.0.0.7:4318")), 0.5),
-                                new SpacesConfig(3, 8 << 20, Duration.ofMillis(100), 5, Duration.ofSeconds(9)),
+                                new SpacesConfig(
+                                        3,
+                                        8 << 20,
+                                        Duration.ofMillis(100),
+                                        5,
+                                        Duration.ofSeconds(9),
+                                        Duration.ofHours(5)),
                                 new EtcdConfig(
                                         new PortConfig(Address.parse("10.0.0.2:2379"), tls("d.pem", "e.pem", "f.pem")),
                                         true,

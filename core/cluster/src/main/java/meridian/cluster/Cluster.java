@@ -130,6 +130,11 @@ public final class Cluster implements AutoCloseable {
         return detector.isDead(node);
     }
 
+    /** As {@link #isDead}, for another time. */
+    public boolean isDeadFor(NodeId node, Duration time) {
+        return detector.isDeadFor(node, time);
+    }
+
     /** Between any two members, as one of them last reported it. */
     public Optional<Duration> roundTrip(NodeId one, NodeId other) {
         if (one.equals(other)) {

@@ -5,10 +5,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.NodeId;
@@ -49,8 +51,14 @@ public final class FailureDetector {
      *
      * @param overdue those that it has suspected for {@code cluster.dead-after}
      * @param roundTripMicros of those that it considers alive
+     * @param suspectedMillis for how long it has suspected each
      */
-    public record View(Set<String> overdue, Map<String, Long> roundTripMicros) {}
+    public record View(Set<String> overdue, Map<String, Long> roundTripMicros, Map<String, Long> suspectedMillis) {
+        public View {
+            // Older versions do not send it.
+            suspectedMillis = Objects.requireNonNullElse(suspectedMillis, Map.of());
+        }
+    }
 
     private record Received(View view, long requested) {}
 
@@ -116,12 +124,26 @@ public final class FailureDetector {
 
     /** Whether a majority of all members, with this node, has. It applies to a stopped member too. */
     public synchronized boolean isDead(NodeId member) {
-        return isOverdue(member)
-                && 1
-                                + currentViews()
-                                        .filter(each -> each.view.overdue.contains(member.name()))
-                                        .count()
-                        > members.size() / 2;
+        return isOverdue(member) && hasMajority(view -> view.overdue.contains(member.name()));
+    }
+
+    /** As {@link #isDead}, for another time. */
+    public synchronized boolean isDeadFor(NodeId member, Duration time) {
+        detectPause();
+        Predicate<Map<String, Long>> agrees = millis -> millis.getOrDefault(member.name(), -1L) >= time.toMillis();
+        return agrees.test(suspectedMillis()) && hasMajority(view -> agrees.test(view.suspectedMillis));
+    }
+
+    /** This node counts too. */
+    private boolean hasMajority(Predicate<View> agrees) {
+        return 1 + currentViews().map(Received::view).filter(agrees).count() > members.size() / 2;
+    }
+
+    private Map<String, Long> suspectedMillis() {
+        Map<String, Long> millis = new TreeMap<>();
+        suspectSince.forEach(
+                (member, since) -> millis.put(member.name(), ticker.since(since).toMillis()));
+        return millis;
     }
 
     private Stream<Received> currentViews() {
@@ -139,7 +161,9 @@ public final class FailureDetector {
             }
         }
         return new View(
-                members.stream().filter(this::isOverdue).map(NodeId::name).collect(Collectors.toSet()), roundTrips);
+                members.stream().filter(this::isOverdue).map(NodeId::name).collect(Collectors.toSet()),
+                roundTrips,
+                suspectedMillis());
     }
 
     /** @param requested the ticker's reading when this node asked, so that a delayed response does not pass for a current one */

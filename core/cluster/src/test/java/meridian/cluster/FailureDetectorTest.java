@@ -21,8 +21,10 @@ import org.junit.jupiter.api.Test;
 class FailureDetectorTest {
     private static final NodeId PEER = new NodeId("n2");
     private static final NodeId WITNESS = new NodeId("n3");
-    private static final FailureDetector.View LOST = new FailureDetector.View(Set.of("n2"), Map.of());
-    private static final FailureDetector.View REACHED = new FailureDetector.View(Set.of(), Map.of("n2", 100L));
+    private static final FailureDetector.View LOST =
+            new FailureDetector.View(Set.of("n2"), Map.of(), Map.of("n2", 20_000L));
+    private static final FailureDetector.View REACHED =
+            new FailureDetector.View(Set.of(), Map.of("n2", 100L), Map.of());
 
     private final AtomicLong nanos = new AtomicLong();
     private final HeartbeatHistory heartbeats = new HeartbeatHistory(Duration.ofMillis(500), nanos::get);
@@ -60,6 +62,15 @@ class FailureDetectorTest {
         assertThat(afterSilence(1)).isEqualTo(Liveness.SUSPECT);
         heartbeats.heartbeat();
         assertThat(afterSilence(0)).isEqualTo(Liveness.ALIVE);
+    }
+
+    @Test
+    void a_peer_is_dead_for_as_long_as_a_majority_has_suspected_it() {
+        afterSilence(10, LOST);
+        assertThat(detector.isDeadFor(PEER, Duration.ofSeconds(15))).isFalse();
+        afterSilence(50, LOST);
+        assertThat(detector.isDeadFor(PEER, Duration.ofSeconds(15))).isTrue();
+        assertThat(detector.isDeadFor(PEER, Duration.ofSeconds(30))).isFalse();
     }
 
     @Test

@@ -136,6 +136,7 @@ final class Codec {
             case MemberChange.Join(Member member) -> member(out.u8(0), member);
             case MemberChange.Remove(NodeId node) -> out.u8(1).text(node.name());
             case MemberChange.Promote(NodeId node) -> out.u8(2).text(node.name());
+            case MemberChange.Demote(NodeId node) -> out.u8(3).text(node.name());
         }
         return out.toArray();
     }
@@ -146,6 +147,7 @@ final class Codec {
         return switch (in.u8()) {
             case 0 -> new MemberChange.Join(member(in));
             case 1 -> new MemberChange.Remove(new NodeId(in.text()));
+            case 3 -> new MemberChange.Demote(new NodeId(in.text()));
             default -> new MemberChange.Promote(new NodeId(in.text()));
         };
     }

@@ -126,7 +126,7 @@ final class FastFailover {
         RaftPeerId leader = division.getInfo().getLeaderId();
         led |= leader != null;
         pause.updateAndGet(polls -> Math.max(0, polls - 1));
-        if ((leader == null && isLeftToOthers()) || !division.getInfo().isFollower()) {
+        if ((leader == null && isLeftToOthers()) || !division.getInfo().isFollower() || Demotion.isLearner(division)) {
             return;
         }
         if (leader == null || isGone(leader)) {

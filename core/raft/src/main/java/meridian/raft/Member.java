@@ -1,5 +1,9 @@
 package meridian.raft;
 
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import meridian.base.Address;
 import meridian.base.NodeId;
 
@@ -13,6 +17,13 @@ import meridian.base.NodeId;
  * @param metrics its metrics URL
  */
 public record Member(NodeId node, long incarnation, Address peer, String client, String metrics, boolean learner) {
+    public static Set<NodeId> voters(List<Member> members) {
+        return members.stream()
+                .filter(each -> !each.learner)
+                .map(Member::node)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
     /** Ignores role and addresses. */
     public boolean isSameAs(Member other) {
         return node.equals(other.node) && incarnation == other.incarnation;

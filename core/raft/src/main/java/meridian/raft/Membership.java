@@ -78,6 +78,9 @@ final class Membership {
     }
 
     CompletableFuture<Outcome<List<Member>>> change(MemberChange change) {
+        if (change.equals(new MemberChange.Demote(transport.self()))) {
+            return refused("the leader cannot be demoted: transfer the leadership first");
+        }
         return change instanceof MemberChange.Join(Member joining) ? join(joining) : set(change);
     }
 
@@ -190,6 +193,8 @@ final class Membership {
             case MemberChange.Join(Member member) -> join(result, member);
             case MemberChange.Remove(NodeId node) -> remove(result, node);
             case MemberChange.Promote(NodeId node) -> promote(result, node);
+            case MemberChange.Demote(NodeId node) ->
+                result.replaceAll(member -> member.node().equals(node) ? member.asLearner() : member);
         }
         return result;
     }

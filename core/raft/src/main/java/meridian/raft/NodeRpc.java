@@ -6,6 +6,8 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -53,6 +55,9 @@ final class NodeRpc implements RaftServerRpc {
     private final Map<NodeId, PipelinedAppender> appenders = new ConcurrentHashMap<>();
     private final ScheduledExecutorService control;
 
+    /** Null until the start. */
+    private volatile @Nullable Demotion demotion;
+
     NodeRpc(RpcType type, RaftServer server, Transport transport, RaftConfig config) {
         this.type = type;
         this.server = server;
@@ -64,7 +69,9 @@ final class NodeRpc implements RaftServerRpc {
 
     @Override
     public void start() throws IOException {
-        LearnerTimer.stop(server.getDivision(Peers.groupId(config.cluster())));
+        RaftServer.Division division = server.getDivision(Peers.groupId(config.cluster()));
+        LearnerTimer.stop(division);
+        demotion = new Demotion(server, division);
         transport.serve(RaftServices.APPEND, (from, request) -> handleAppend(request));
         transport.serve(RaftServices.HEARTBEAT, (from, request) -> handleAppend(request));
         transport.serve(RaftServices.VOTE, (from, request) -> handleVote(request));
@@ -103,7 +110,8 @@ final class NodeRpc implements RaftServerRpc {
             RequestVoteRequestProto request = RequestVoteRequestProto.parseFrom(bytes);
             requireAddressedToUs(request.getServerRequest());
             Duration delay = isRival(request) ? config.timeouts().electionMin().dividedBy(2) : Duration.ZERO;
-            return controlled(delay, () -> server.requestVote(request).toByteArray());
+            return controlled(
+                    delay, () -> Objects.requireNonNull(demotion).vote(request).toByteArray());
         } catch (IOException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -266,8 +274,15 @@ final class NodeRpc implements RaftServerRpc {
         }
     }
 
+    /** May block. */
+    void updateDemotion() {
+        Optional.ofNullable(demotion).ifPresent(Demotion::update);
+    }
+
+    /** Ratis calls this for each configuration that enters the log, while it holds its locks. */
     @Override
     public void addRaftPeers(Collection<RaftPeer> peers) {
+        Thread.startVirtualThread(this::updateDemotion);
         for (RaftPeer peer : peers) {
             NodeId node = Peers.node(peer.getId());
             if (!node.equals(transport.self())) {

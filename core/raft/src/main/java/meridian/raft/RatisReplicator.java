@@ -197,6 +197,10 @@ public final class RatisReplicator implements Replicator {
         if (failover.isNeeded()) {
             failoverCheck.start();
         }
+        // A configuration that is truncated from the log is not reported.
+        if (server.getServerRpc() instanceof NodeRpc rpc) {
+            rpc.updateDemotion();
+        }
         leaveIfRemoved();
     }
 
@@ -382,12 +386,12 @@ public final class RatisReplicator implements Replicator {
         return common;
     }
 
-    private static Role role(DivisionInfo info) {
+    private Role role(DivisionInfo info) {
         return switch (info.getCurrentRole()) {
             case LEADER -> Role.LEADER;
-            case CANDIDATE -> Role.CANDIDATE;
+            case CANDIDATE -> Demotion.isLearner(division) ? Role.LEARNER : Role.CANDIDATE;
             case LISTENER -> Role.LEARNER;
-            case FOLLOWER, UNRECOGNIZED -> Role.FOLLOWER;
+            case FOLLOWER, UNRECOGNIZED -> Demotion.isLearner(division) ? Role.LEARNER : Role.FOLLOWER;
         };
     }
 

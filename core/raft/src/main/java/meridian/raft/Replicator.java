@@ -81,6 +81,9 @@ public interface Replicator extends AutoCloseable {
 
         /** Promotes a learner to a voter. */
         record Promote(NodeId node) implements MemberChange {}
+
+        /** Makes a voter other than the leader a learner.  */
+        record Demote(NodeId node) implements MemberChange {}
     }
 
     /** This node's view of the group. {@code leader} is empty while no leader is known. */

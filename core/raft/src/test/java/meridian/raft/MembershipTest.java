@@ -5,7 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 import meridian.base.NodeId;
 import meridian.base.Outcome;
 import meridian.raft.Cluster.Node;
@@ -22,6 +25,64 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 class MembershipTest {
     @TempDir
     Path folder;
+
+    @Test
+    void a_demoted_voter_outlives_its_leader_and_can_lead_after_a_promotion() {
+        try (Cluster cluster = Cluster.started(folder, 2)) {
+            Node leader = cluster.leader();
+            Node demoted = cluster.follower();
+            assertThat(Cluster.get(leader.replicator.change(new Replicator.MemberChange.Demote(leader.member.node()))))
+                    .isInstanceOf(Outcome.NotApplied.class);
+            assertThat(Cluster.get(
+                            demoted.replicator.change(new Replicator.MemberChange.Demote(demoted.member.node()))))
+                    .isInstanceOf(Outcome.Applied.class);
+            cluster.switchboard.isolate(demoted.member.node());
+            cluster.write(leader, "alone");
+            Cluster.await(
+                    "its election timeout",
+                    () -> demoted.replicator.division.getInfo().isCandidate());
+            assertThat(demoted.replicator.status().role()).isEqualTo(Role.LEARNER);
+
+            cluster.switchboard.heal();
+            cluster.awaitSame();
+            assertThat(Cluster.get(
+                            leader.replicator.change(new Replicator.MemberChange.Promote(demoted.member.node()))))
+                    .isInstanceOf(Outcome.Applied.class);
+            cluster.transfer(leader, demoted);
+            cluster.write(demoted, "leads");
+            assertThat(cluster.failures).isEmpty();
+        }
+    }
+
+    @Test
+    void a_voter_that_has_missed_its_demotion_becomes_a_learner() {
+        try (Cluster cluster = Cluster.started(folder, 3)) {
+            Node leader = cluster.leader();
+            Node absent = cluster.follower();
+            cluster.switchboard.isolate(absent.member.node());
+            assertThat(Cluster.get(leader.replicator.change(new Replicator.MemberChange.Demote(absent.member.node()))))
+                    .isInstanceOf(Outcome.Applied.class);
+            // Its requests for votes reach the leader before the leader's entries reach it.
+            AtomicBoolean deaf = new AtomicBoolean(true);
+            Stream.of(RaftServices.APPEND, RaftServices.HEARTBEAT)
+                    .forEach(service -> cluster.switchboard.intercept(
+                            absent.member.node(),
+                            service,
+                            handler -> (from, request) -> deaf.get()
+                                    ? CompletableFuture.failedFuture(new IllegalStateException("lost"))
+                                    : handler.handle(from, request)));
+            cluster.switchboard.heal();
+            int before = cluster.switchboard.sent(RaftServices.VOTE, leader.member.node());
+            Cluster.await(
+                    "it to ask repeatedly",
+                    () -> cluster.switchboard.sent(RaftServices.VOTE, leader.member.node()) > before + 1);
+            deaf.set(false);
+            cluster.write(leader, "later");
+            cluster.awaitSame();
+            assertThat(absent.replicator.status().role()).isEqualTo(Role.LEARNER);
+            assertThat(cluster.failures).isEmpty();
+        }
+    }
 
     @Test
     void members_join_as_learners_are_promoted_and_removed() {

@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces an acceptor that has lost its folder, is draining or has left the cluster: joint epoch, migration, next
+ * Replaces an acceptor that has lost its folder, is draining or lost, or has left the cluster: joint epoch, migration, next
  * epoch. Runs on the leader of the system group; a new leader restarts the migration.
  */
 final class AcceptorChanges {
@@ -70,16 +70,22 @@ final class AcceptorChanges {
         return NOTHING;
     }
 
-    /** Empty if the acceptor responds, or is merely down. */
+    /** Empty if the acceptor responds, or has not been down for long. */
     private Optional<AcceptorId> successor(AcceptorId acceptor, Space space, SpaceHealth survey) {
         Configuration now = space.paxos().orElseThrow();
-        List<Site> sites = changes.first().stayingSites(survey.catalogue());
+        // Without a majority there is nothing to copy from.
+        boolean lost = changes.first().lost().get().contains(acceptor.node())
+                && now.spare(each -> survey.responses(number, each)) >= 0;
+        List<Site> sites = changes.first().stayingSites(survey.catalogue()).stream()
+                .filter(site -> !(lost && site.node().equals(acceptor.node())))
+                .toList();
         List<Site> staying = sites.stream()
                 .filter(site ->
                         now.acceptors().stream().anyMatch(each -> each.node().equals(site.node())))
                 .toList();
         VoterPlacement placement = new VoterPlacement(space.home(), space.survival());
-        Stream<NodeId> candidates = changes.first().nodes().contains(acceptor.node())
+        Stream<NodeId> candidates = !lost
+                        && changes.first().nodes().contains(acceptor.node())
                         && !changes.first().draining().get().contains(acceptor.node())
                 ? Stream.of(acceptor.node()).filter(_ -> !survey.responses(number, acceptor))
                 : sites.stream().filter(site -> placement.fits(site, staying)).map(Site::node);

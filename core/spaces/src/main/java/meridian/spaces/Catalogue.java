@@ -3,8 +3,11 @@ package meridian.spaces;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
 import meridian.base.ByteReader;
 import meridian.base.ByteWriter;
 import meridian.base.Bytes;
@@ -19,8 +22,15 @@ import meridian.raft.Member;
  * @param home of the default space; empty if its leader may be anywhere
  * @param lastNumber of the most recently created space
  * @param deletions of spaces whose names are not free yet
+ * @param voters the nodes that are to vote, by the number of a Raft group; absent until the {@link Placer} has decided
  */
-record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spaces, List<Deletion> deletions) {
+record Catalogue(
+        String home,
+        int lastNumber,
+        List<Site> sites,
+        List<Space> spaces,
+        List<Deletion> deletions,
+        Map<Integer, Set<NodeId>> voters) {
     private static final int FORMAT = 1;
 
     /**
@@ -32,7 +42,7 @@ record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spac
     record Deletion(int number, String name, List<NodeId> holders) {}
 
     Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spaces) {
-        this(home, lastNumber, sites, spaces, List.of());
+        this(home, lastNumber, sites, spaces, List.of(), Map.of());
     }
 
     Optional<Space> space(String name) {
@@ -72,14 +82,14 @@ record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spac
         List<Site> next = new ArrayList<>(sitesOf(members));
         next.removeIf(each -> each.node().equals(site.node()));
         next.add(site);
-        return new Catalogue(home, lastNumber, next, spaces, deletions);
+        return new Catalogue(home, lastNumber, next, spaces, deletions, voters);
     }
 
     Catalogue with(Space space) {
         List<Space> next = new ArrayList<>(others(space));
         next.add(space);
         next.sort(Comparator.comparing(Space::name));
-        return new Catalogue(home, Math.max(lastNumber, space.number()), sites, next, deletions);
+        return new Catalogue(home, Math.max(lastNumber, space.number()), sites, next, deletions, voters);
     }
 
     private List<Space> others(Space space) {
@@ -89,7 +99,7 @@ record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spac
     Catalogue deleting(Space space, List<NodeId> holders) {
         List<Deletion> next = new ArrayList<>(deletions);
         next.add(new Deletion(space.number(), space.name(), holders));
-        return new Catalogue(home, lastNumber, sites, others(space), next);
+        return new Catalogue(home, lastNumber, sites, others(space), next, voters).withVoters(space.number(), Set.of());
     }
 
     /** The members that may still serve a deleted space of this name. */
@@ -114,11 +124,23 @@ record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spac
                 next.add(new Deletion(each.number, each.name, left));
             }
         }
-        return new Catalogue(home, lastNumber, sites, spaces, next);
+        return new Catalogue(home, lastNumber, sites, spaces, next, voters);
     }
 
     Catalogue withHome(String region) {
-        return new Catalogue(region, lastNumber, sites, spaces, deletions);
+        return new Catalogue(region, lastNumber, sites, spaces, deletions, voters);
+    }
+
+    /** Empty if they are not decided. */
+    Set<NodeId> votersOf(int number) {
+        return voters.getOrDefault(number, Set.of());
+    }
+
+    Catalogue withVoters(int number, Set<NodeId> nodes) {
+        Map<Integer, Set<NodeId>> next = new TreeMap<>(voters);
+        next.put(number, new TreeSet<>(nodes));
+        next.remove(number, Set.of());
+        return new Catalogue(home, lastNumber, sites, spaces, deletions, next);
     }
 
     Bytes encode() {
@@ -130,6 +152,10 @@ record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spac
         out.list(
                 deletions,
                 each -> out.varint(each.number).text(each.name).list(each.holders, node -> out.text(node.name())));
+        // Older versions drop this when they write, and it is then decided again.
+        out.list(
+                List.copyOf(voters.keySet()),
+                number -> out.varint(number).list(List.copyOf(votersOf(number)), node -> out.text(node.name())));
         return Bytes.wrap(out.toArray());
     }
 
@@ -146,7 +172,16 @@ record Catalogue(String home, int lastNumber, List<Site> sites, List<Space> spac
                 in.number(),
                 in.list(() -> new Site(new NodeId(in.text()), in.text(), in.text())),
                 in.list(() -> Space.read(in)),
-                in.hasMore() ? in.list(() -> deletion(in)) : List.of());
+                in.hasMore() ? in.list(() -> deletion(in)) : List.of(),
+                readVoters(in));
+    }
+
+    private static Map<Integer, Set<NodeId>> readVoters(ByteReader in) {
+        Map<Integer, Set<NodeId>> voters = new TreeMap<>();
+        for (int left = in.hasMore() ? in.count() : 0; left > 0; left--) {
+            voters.put(in.number(), new TreeSet<>(in.list(() -> new NodeId(in.text()))));
+        }
+        return voters;
     }
 
     private static Deletion deletion(ByteReader in) {

@@ -29,7 +29,16 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
     }
 
     CompletableFuture<Reply<Boolean>> create(CreateSpaceRequest request, Map<NodeId, NodeState> received) {
-        return change(catalogue -> catalogue.with(space(request, new SpaceHealth(catalogue, received))), ATTEMPTS_MAX);
+        return change(
+                catalogue -> {
+                    Space space = space(request, new SpaceHealth(catalogue, received));
+                    return catalogue
+                            .with(space)
+                            .withVoters(
+                                    space.number(),
+                                    space.paxos().isPresent() ? Set.of() : Member.voters(space.founders()));
+                },
+                ATTEMPTS_MAX);
     }
 
     private Space space(CreateSpaceRequest request, SpaceHealth survey) {
@@ -198,25 +207,42 @@ record CatalogueChanges(SystemGroup first, SpacesConfig config) {
                 : change(release, ATTEMPTS_MAX);
     }
 
-    /** @param members of the space's group */
-    CompletableFuture<Reply<Boolean>> setHome(String name, String region, List<Member> members) {
+    /** Unless the catalogue has changed meanwhile. */
+    CompletableFuture<Reply<Boolean>> replace(Catalogue expected, Catalogue next) {
         return change(
                 catalogue -> {
-                    require(
-                            catalogue.space(name).flatMap(Space::paxos).isEmpty(),
-                            "a Paxos space has no leader, and so no home");
-                    Catalogue next = name.equals(Spaces.DEFAULT)
-                            ? catalogue.withHome(region)
-                            : catalogue.with(find(name, catalogue).withHome(region));
-                    require(
-                            (region.isEmpty() && name.equals(Spaces.DEFAULT))
-                                    || members.stream()
-                                            .anyMatch(each -> !each.learner()
-                                                    && catalogue
-                                                            .region(each.node())
-                                                            .equals(region)),
-                            name + " has no voter in " + region);
+                    require(catalogue.equals(expected), "the catalogue has changed");
                     return next;
+                },
+                1);
+    }
+
+    /** All voting members vote in the default space, so only its leader moves. */
+    CompletableFuture<Reply<Boolean>> setHome(String name, String region, Map<NodeId, NodeState> received) {
+        return change(
+                catalogue -> {
+                    if (name.equals(Spaces.DEFAULT)) {
+                        require(
+                                region.isEmpty()
+                                        || first.members().stream()
+                                                .anyMatch(each -> !each.learner()
+                                                        && catalogue
+                                                                .region(each.node())
+                                                                .equals(region)),
+                                name + " has no voter in " + region);
+                        return catalogue.withHome(region);
+                    }
+                    Space space = find(name, catalogue);
+                    require(space.paxos().isEmpty(), "a Paxos space has no leader, and so no home");
+                    // With a voter there the leader can move, even while another region is down.
+                    if (space.survival() != Survival.REGION
+                            || catalogue.votersOf(space.number()).stream()
+                                    .map(catalogue::region)
+                                    .noneMatch(region::equals)) {
+                        var _ = voters(
+                                new VoterPlacement(region, space.survival()), new SpaceHealth(catalogue, received));
+                    }
+                    return catalogue.with(space.withHome(region)).withVoters(space.number(), Set.of());
                 },
                 ATTEMPTS_MAX);
     }

@@ -9,7 +9,7 @@ import meridian.protocol.SpaceStatus;
 import meridian.server.Refusal;
 
 /**
- * Decides whether a space can do without a member. {@link Reconciler} and {@link AcceptorChanges} do the work.
+ * Decides whether a space can do without a member. {@link Placer}, {@link Reconciler} and {@link AcceptorChanges} do the work.
  *
  * @param staying the other members that are not draining
  */
@@ -44,7 +44,7 @@ record Handover(NodeId member, List<NodeId> members, List<Site> staying, Space s
             return Optional.empty();
         }
         if (isReplaceable()) {
-            return Optional.of("is adding a voter");
+            return Optional.of(SpaceHealthText.move(status).orElse("is adding a voter"));
         }
         return hasMajorityWithout() ? Optional.empty() : Optional.of("still needs the vote of " + member);
     }

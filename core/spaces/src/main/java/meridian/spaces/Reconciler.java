@@ -1,16 +1,15 @@
 package meridian.spaces;
 
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import meridian.base.Address;
 import meridian.base.NodeId;
-import meridian.cluster.Site;
 import meridian.raft.Member;
 import meridian.raft.Replicator;
 import meridian.raft.UnstartedMember;
@@ -79,77 +78,64 @@ final class Reconciler {
                 return group.store().addMember(new UnstartedMember(node.peer(), true));
             }
         }
-        List<Member> staying = members.started().stream()
-                .filter(each -> isNode(each.peer()) && !draining.contains(each.node()))
-                .toList();
+
         Optional<Address> gone = Stream.concat(
                         members.started().stream().map(Member::peer),
                         members.unstarted().stream().map(UnstartedMember::peer))
                 .filter(peer -> !isNode(peer))
-                .findFirst()
-                .or(() -> required(members.started(), staying));
-        return then(
-                promote(space, catalogue, staying),
-                _ -> gone.isPresent() ? remove(gone.get(), catalogue) : goHome(space.home(), catalogue));
-    }
-
-    /** A draining voter without which the others would have no majority. It leaves the group while it still runs. */
-    private static Optional<Address> required(List<Member> members, List<Member> staying) {
-        List<Member> voters = members.stream().filter(each -> !each.learner()).toList();
-        long others = voters.stream().filter(staying::contains).count();
-        return others == 0 || others > voters.size() / 2
-                ? Optional.empty()
-                : voters.stream()
-                        .filter(each -> !staying.contains(each))
-                        .map(Member::peer)
-                        .findFirst();
-    }
-
-    private boolean stays(Address peer) {
-        return first.members().stream()
-                .anyMatch(each ->
-                        each.peer().equals(peer) && !first.draining().get().contains(each.node()));
+                .findFirst();
+        if (gone.isPresent()) {
+            return then(moveVote(catalogue), _ -> remove(gone.get(), catalogue));
+        }
+        return then(moveVote(catalogue), _ -> goHome(space.home(), catalogue));
     }
 
     private boolean isNode(Address peer) {
         return first.members().stream().anyMatch(each -> each.peer().equals(peer));
     }
 
-    /** Only if all future voters are ready: a partial promotion could be worse than none. */
-    private CompletableFuture<?> promote(Space space, Catalogue catalogue, List<Member> staying) {
-        List<Site> voting = catalogue.sitesOf(
-                staying.stream().filter(each -> !each.learner()).toList());
-        List<Site> wanted = new VoterPlacement(space.home(), space.survival())
-                .voters(Stream.concat(voting.stream(), catalogue.sitesOf(staying).stream())
-                        .distinct()
-                        .toList());
-        List<Member> missing = wanted.stream()
-                .flatMap(site -> staying.stream()
-                        .filter(each -> each.learner() && each.node().equals(site.node())))
-                .toList();
-        if (missing.isEmpty()
-                || staying.stream().filter(each -> !each.learner()).count() >= wanted.size()) {
+    /** Only by the current catalogue: leaders with different ones would undo each other's steps. */
+    private CompletableFuture<?> moveVote(Catalogue catalogue) {
+        Set<NodeId> wanted = catalogue.votersOf(number);
+        if (wanted.isEmpty()
+                || wanted.equals(Member.voters(group.store().group().members()))) {
             return NOTHING;
         }
-        return survey(
-                catalogue,
-                (survey, status) -> missing.stream().allMatch(each -> survey.isReady(number, each, status))
-                        ? group.store().promoteMember(missing.getFirst().node())
-                        : NOTHING);
+        return then(
+                first.control().catchUp(),
+                reply -> reply instanceof Reply.Done<Boolean> ? survey(first.catalogue(), this::moveVote) : NOTHING);
+    }
+
+    private CompletableFuture<?> moveVote(SpaceHealth survey, Replicator.Status status) {
+        Set<NodeId> wanted = survey.catalogue().votersOf(number);
+        Set<NodeId> ready = status.members().stream()
+                .filter(each -> survey.isReady(number, each, status))
+                .map(Member::node)
+                .collect(Collectors.toSet());
+        return VoteChange.next(Member.voters(status.members()), wanted, ready, status.self())
+                .<CompletableFuture<?>>map(change -> switch (change) {
+                    case VoteChange.Promote(NodeId node) -> {
+                        LOG.info("Promoting {} in group {}", node, number);
+                        yield group.store().promoteMember(node);
+                    }
+                    case VoteChange.Demote(NodeId node)
+                    when node.equals(status.self()) -> handOver(survey, status, each -> wanted.contains(each.node()));
+                    case VoteChange.Demote(NodeId node) -> {
+                        LOG.info("Demoting {} in group {}", node, number);
+                        yield group.demote(node);
+                    }
+                })
+                .orElse(NOTHING);
     }
 
     /** Never the leader: Ratis would stall its writers. And only based on the system group's current state. */
     private CompletableFuture<?> remove(Address peer, Catalogue catalogue) {
         if (peer.equals(first.raft().self().peer())) {
-            return survey(
-                    catalogue,
-                    (survey, status) -> successor(survey, status, each -> stays(each.peer()))
-                            .<CompletableFuture<?>>map(this::handOver)
-                            .orElse(NOTHING));
+            return survey(catalogue, (survey, status) -> handOver(survey, status, each -> isNode(each.peer())));
         }
         return then(
                 first.control().catchUp(),
-                reply -> reply instanceof Reply.Done<Boolean> && !stays(peer)
+                reply -> reply instanceof Reply.Done<Boolean> && !isNode(peer)
                         ? group.store().removeMember(peer)
                         : NOTHING);
     }
@@ -160,7 +146,10 @@ final class Reconciler {
         }
         return survey(catalogue, (survey, status) -> {
             Optional<Member> target = successor(
-                    survey, status, each -> catalogue.region(each.node()).equals(home));
+                    survey,
+                    status,
+                    each -> catalogue.region(each.node()).equals(home)
+                            && (number == 0 || catalogue.votersOf(number).contains(each.node())));
             pollsLeft = Math.max(pollsLeft - 1, target.isPresent() ? 0 : POLLS_BEFORE_HAND_OVER);
             return pollsLeft == 0 ? handOver(target.orElseThrow()) : NOTHING;
         });
@@ -173,6 +162,12 @@ final class Reconciler {
                         && survey.isReady(number, each, status)
                         && survey.reachesMajority(each, status))
                 .findFirst();
+    }
+
+    private CompletableFuture<?> handOver(SpaceHealth survey, Replicator.Status status, Predicate<Member> wanted) {
+        return successor(survey, status, wanted)
+                .<CompletableFuture<?>>map(this::handOver)
+                .orElse(NOTHING);
     }
 
     private CompletableFuture<?> handOver(Member target) {

@@ -1,6 +1,9 @@
 package meridian.spaces;
 
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +63,8 @@ final class RunningSpaces implements Spaces, RunningComponent {
                 node.use(RaftConfig.class),
                 node.use(StoreConfig.class),
                 node.use(AccessConfig.class),
-                () -> node.cluster().nodes(ClusterMember::draining));
+                () -> node.cluster().nodes(ClusterMember::draining),
+                () -> node.cluster().nodes(member -> node.cluster().isDeadFor(member.node(), config.replaceAfter())));
         this.host = new GroupHost(first, config, node);
         this.changes = new CatalogueChanges(first, config);
         this.node = node;
@@ -96,6 +100,41 @@ final class RunningSpaces implements Spaces, RunningComponent {
                         "Proposals that ended as not applied or unknown",
                         all -> sum(all, Proposer.Counts::failures));
         host.start();
+        node.jobs().onLeader("place", Duration.ofSeconds(1), _ -> place());
+    }
+
+    private void place() throws InterruptedException, ExecutionException {
+        Catalogue catalogue = first.catalogue();
+        if (catalogue.spaces().isEmpty()) {
+            return;
+        }
+        Set<NodeId> alive = node.cluster().nodes(ClusterMember::isAlive);
+        Map<Integer, Set<NodeId>> groups = new HashMap<>();
+        catalogue
+                .spaces()
+                .forEach(space -> host.group(space.number())
+                        .map(control -> control.store().group())
+                        .filter(group -> group.leader().filter(alive::contains).isPresent())
+                        .ifPresent(group -> groups.put(space.number(), Member.voters(group.members()))));
+        Map<List<?>, Duration> distances = new HashMap<>();
+        Catalogue next = new Placer(
+                        first.stayingSites(catalogue),
+                        alive,
+                        first.lost().get(),
+                        (region, member) -> distances.computeIfAbsent(
+                                List.of(region, member), _ -> distance(catalogue, region, member)))
+                .place(catalogue, groups);
+        if (!next.equals(catalogue)) {
+            changes.replace(catalogue, next).get();
+        }
+    }
+
+    private Duration distance(Catalogue catalogue, String region, NodeId member) {
+        return catalogue.sites().stream()
+                .filter(site -> site.region().equals(region))
+                .flatMap(site -> node.cluster().roundTrip(site.node(), member).stream())
+                .min(Comparator.naturalOrder())
+                .orElse(Duration.ofDays(1));
     }
 
     private static long sum(List<Proposer.Counts> all, ToLongFunction<Proposer.Counts> count) {
@@ -171,14 +210,7 @@ final class RunningSpaces implements Spaces, RunningComponent {
 
     @Override
     public CompletableFuture<Reply<Boolean>> setHome(String name, String region) {
-        List<Member> members = name.equals(DEFAULT)
-                ? first.members()
-                : first.catalogue()
-                        .space(name)
-                        .flatMap(this::group)
-                        .map(Replicator.Status::members)
-                        .orElse(List.of());
-        return changes.setHome(name, region, members);
+        return host.census().take().thenCompose(received -> changes.setHome(name, region, received));
     }
 
     private Optional<Replicator.Status> group(Space space) {
@@ -204,6 +236,9 @@ final class RunningSpaces implements Spaces, RunningComponent {
                         .setHome(space.home())
                         .setSurvive(space.survival().word())
                         .setPort(first.ownPort(space))
+                        .addAllWantedVoters(catalogue.votersOf(space.number()).stream()
+                                .map(NodeId::name)
+                                .toList())
                         .setSpareVoters(-1);
                 all.addSpaces(group.map(open -> space.paxos()
                                 .map(paxos -> survey.describe(status, space.number(), paxos, own.members()))

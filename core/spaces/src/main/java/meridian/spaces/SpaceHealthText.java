@@ -8,7 +8,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import meridian.command.Json;
+import meridian.component.Formats;
 import meridian.protocol.RegionStatus;
 import meridian.protocol.ReplicaStatus;
 import meridian.protocol.SpaceStatus;
@@ -40,6 +42,24 @@ public final class SpaceHealthText {
         return space.getReplicasList().stream()
                 .filter(each -> each.getNode().equals(space.getLeader()))
                 .findFirst();
+    }
+
+    /** What is left of a change of voters, such as {@code is promoting n4, then demoting n1}. */
+    public static Optional<String> move(SpaceStatus space) {
+        List<String> wanted = space.getWantedVotersList();
+        List<String> voting = space.getReplicasList().stream()
+                .filter(ReplicaStatus::getVoter)
+                .map(ReplicaStatus::getNode)
+                .toList();
+        String steps = Stream.concat(step("promoting", wanted, voting), step("demoting", voting, wanted))
+                .collect(Collectors.joining(", then "));
+        return wanted.isEmpty() || voting.isEmpty() || steps.isEmpty() ? Optional.empty() : Optional.of("is " + steps);
+    }
+
+    private static Stream<String> step(String verb, List<String> nodes, List<String> except) {
+        List<String> affected =
+                nodes.stream().filter(node -> !except.contains(node)).toList();
+        return affected.isEmpty() ? Stream.empty() : Stream.of(verb + " " + Formats.list(affected));
     }
 
     public static String canLose(SpaceStatus space) {
@@ -94,6 +114,7 @@ public final class SpaceHealthText {
                             "leaderRegion",
                             leader(space).map(ReplicaStatus::getRegion).orElse(""))
                     .put("voters", voters(space))
+                    .put("move", move(space).orElse(""))
                     .put("spareVoters", space.getSpareVoters())
                     .put("canLose", canLose(space))
                     .put("keepsPromise", keepsPromise(space))

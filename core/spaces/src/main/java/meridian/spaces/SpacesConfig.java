@@ -10,7 +10,8 @@ import meridian.store.rocks.StorageConfig;
  *
  * @param refresh how often a replica polls its leader's progress in a multi-region cluster
  */
-public record SpacesConfig(int max, long memory, Duration refresh, int paxosRequestsMax, Duration paxosTombstones) {
+public record SpacesConfig(
+        int max, long memory, Duration refresh, int paxosRequestsMax, Duration paxosTombstones, Duration replaceAfter) {
     private static final long MEMORY_MIN = 4 << 20;
 
     public SpacesConfig {
@@ -41,7 +42,12 @@ public record SpacesConfig(int max, long memory, Duration refresh, int paxosRequ
                         "paxos-tombstones",
                         Kinds.PERIOD,
                         "10m",
-                        "Minimum retention of tombstones in a Paxos space, and the approximate interval of their collection."));
+                        "Minimum retention of tombstones in a Paxos space, and the approximate interval of their collection."),
+                fields.value(
+                        "replace-after",
+                        Kinds.PERIOD,
+                        "10m",
+                        "A member that a majority has not reached for this time loses its votes in spaces, where other nodes can take them."));
     }
 
     StorageConfig storage() {

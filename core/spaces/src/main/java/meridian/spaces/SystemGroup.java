@@ -17,9 +17,16 @@ import meridian.store.StoreConfig;
 /**
  * The group that all nodes belong to, which holds the default space and the catalogue. Other groups inherit its
  * settings.
+ *
+ * @param lost the members that a majority has not reached for {@code spaces.replace-after}
  */
 record SystemGroup(
-        GroupControl control, RaftConfig raft, StoreConfig store, AccessConfig access, Supplier<Set<NodeId>> draining) {
+        GroupControl control,
+        RaftConfig raft,
+        StoreConfig store,
+        AccessConfig access,
+        Supplier<Set<NodeId>> draining,
+        Supplier<Set<NodeId>> lost) {
     Catalogue catalogue() {
         return Catalogue.decode(control.catalogue());
     }

@@ -51,6 +51,14 @@ record VoterPlacement(String home, Survival survival) {
         return chosen.isEmpty() ? sites.stream().limit(1).toList() : chosen;
     }
 
+    /** Whether a result of {@link #voters} meets the survival goal. */
+    boolean isMetBy(List<Site> voters) {
+        return switch (survival) {
+            case NONE, ZONE -> lack(voters).isEmpty();
+            case NODE, REGION -> voters.size() >= DOMAINS;
+        };
+    }
+
     /** Whether the site can be an acceptor alongside these. */
     boolean fits(Site site, List<Site> others) {
         if (survival == Survival.NODE) {

@@ -4,7 +4,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import meridian.access.Access;
 import meridian.base.Bytes;
+import meridian.base.NodeId;
 import meridian.base.Outcome;
+import meridian.raft.Replicator;
 import meridian.store.state.AppliedListener;
 import meridian.store.state.ResultCodec;
 import meridian.store.state.StoreCommand;
@@ -127,6 +129,11 @@ public final class GroupControl {
     /** Adopts a level that all members are known to support, such as the system group's. */
     public CompletableFuture<Reply<Long>> adoptFeatureLevel(int level) {
         return store.submit(new StoreCommand.RaiseFeatureLevel(level), ResultCodec.NUMBER);
+    }
+
+    /** Makes a voter a learner. It keeps its replica, and goes on serving. */
+    public CompletableFuture<Reply<Store.Members>> demote(NodeId node) {
+        return engine.members.change(new Replicator.MemberChange.Demote(node), engine.machine.unstarted());
     }
 
     public int featureLevel() {

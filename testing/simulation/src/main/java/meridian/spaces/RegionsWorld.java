@@ -37,7 +37,8 @@ final class RegionsWorld implements AutoCloseable {
 
     private static final int NODES = 5;
     private static final Duration REFRESH = Duration.ofMillis(250);
-    private static final SpacesConfig CONFIG = new SpacesConfig(15, 16 << 20, REFRESH, 1, Duration.ofMinutes(10));
+    private static final SpacesConfig CONFIG =
+            new SpacesConfig(15, 16 << 20, REFRESH, 1, Duration.ofMinutes(10), Duration.ofMinutes(10));
     private static final CompletableFuture<?> DONE = CompletableFuture.completedFuture(true);
 
     private final Simulation simulation;
@@ -100,7 +101,8 @@ final class RegionsWorld implements AutoCloseable {
         RaftConfig raft = RaftConfig.of(folder, "simulated", members.get(nodes().indexOf(node)), members);
         return first.at(node)
                 .map(control -> new CatalogueChanges(
-                        new SystemGroup(control, raft, StoreConfig.DEFAULT, AccessConfig.DEFAULT, Set::of), CONFIG));
+                        new SystemGroup(control, raft, StoreConfig.DEFAULT, AccessConfig.DEFAULT, Set::of, Set::of),
+                        CONFIG));
     }
 
     /** The nodes that would respond to the node's census. */

@@ -53,6 +53,7 @@ record Roster(NavigableMap<NodeId, Member> byNode) {
         switch (change) {
             case MemberChange.Join(Member member) -> members.put(member.node(), member);
             case MemberChange.Promote(NodeId node) -> members.computeIfPresent(node, (_, it) -> voter(it));
+            case MemberChange.Demote(NodeId node) -> members.computeIfPresent(node, (_, it) -> it.asLearner());
             case MemberChange.Remove(NodeId node) -> members.remove(node);
         }
         return new Roster(members);

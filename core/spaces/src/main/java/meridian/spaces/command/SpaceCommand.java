@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
@@ -14,6 +15,7 @@ import meridian.command.ClusterConnection;
 import meridian.command.CommandContext;
 import meridian.command.CommandEntry;
 import meridian.command.ExitCode;
+import meridian.command.Failure;
 import meridian.command.OutputFormat;
 import meridian.command.Remote;
 import meridian.command.Screen;
@@ -26,7 +28,9 @@ import meridian.protocol.SpaceStatus;
 import meridian.protocol.SurveyRequest;
 import meridian.protocol.SurveyResponse;
 import meridian.spaces.SpaceHealthText;
+import meridian.spaces.Spaces;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -55,7 +59,9 @@ public abstract class SpaceCommand implements Callable<Integer> {
                         CommandEntry.of("create", () -> new Create(context)),
                         CommandEntry.of("list", () -> new ListSpaces(context)),
                         CommandEntry.of("show", () -> new Show(context)),
-                        CommandEntry.of("alter", () -> new Alter(context)),
+                        CommandEntry.of("move", () -> new Move(context, false)),
+                        CommandEntry.of("alter", () -> new CommandLine(new Move(context, true)).setCommandName("alter"))
+                                .hidden(),
                         CommandEntry.of("delete", () -> new Delete(context))));
     }
 
@@ -90,6 +96,15 @@ public abstract class SpaceCommand implements Callable<Integer> {
                 cluster,
                 survey -> survey.getSpaces(0).getReplicasList().stream()
                         .noneMatch(each -> each.getReady() && each.getRegion().isEmpty()));
+    }
+
+    private static SpaceStatus find(ClusterConnection cluster, String name) {
+        return survey(cluster).getSpacesList().stream()
+                .filter(each -> each.getName().equals(name))
+                .findFirst()
+                .orElseThrow(() -> Status.FAILED_PRECONDITION
+                        .withDescription("meridian: there is no space " + name)
+                        .asRuntimeException());
     }
 
     private static String orDash(String text) {
@@ -232,12 +247,7 @@ public abstract class SpaceCommand implements Callable<Integer> {
 
         @Override
         void run(ClusterConnection cluster) {
-            SpaceStatus space = survey(cluster).getSpacesList().stream()
-                    .filter(each -> each.getName().equals(name))
-                    .findFirst()
-                    .orElseThrow(() -> Status.FAILED_PRECONDITION
-                            .withDescription("meridian: there is no space " + name)
-                            .asRuntimeException());
+            SpaceStatus space = find(cluster, name);
             List<List<String>> rows = new ArrayList<>();
             rows.add(List.of("NODE", "REGION", "ROLE", "READY", "WRITES", "ROUND TRIPS EACH", "CONFLICTS", "FAILED"));
             space.getReplicasList()
@@ -258,7 +268,10 @@ public abstract class SpaceCommand implements Callable<Integer> {
                             ? rows
                             : rows.stream().map(row -> row.subList(0, 4)).toList());
             screen.remark("Tolerates the loss of: " + SpaceHealthText.canLose(space) + "."
-                    + (space.getPaxos().getJoint() ? " An acceptor is being replaced." : ""));
+                    + (space.getPaxos().getJoint() ? " An acceptor is being replaced." : "")
+                    + SpaceHealthText.move(space)
+                            .map(move -> " It " + move + ".")
+                            .orElse(""));
         }
 
         private static String role(SpaceStatus space, ReplicaStatus replica) {
@@ -273,10 +286,15 @@ public abstract class SpaceCommand implements Callable<Integer> {
     }
 
     @Command(
-            name = "alter",
-            description = "Moves a space's home to another region that has voters.",
-            footer = {"", "Examples:", "  meridian space alter default --home eu"})
-    static final class Alter extends SpaceCommand {
+            name = "move",
+            description = "Moves a space's leader and voters to another home region, while it is in use.",
+            footer = {"", "Examples:", "  meridian space move orders --home eu"})
+    static final class Move extends SpaceCommand {
+        private static final Duration STEP_TIMEOUT = Duration.ofMinutes(2);
+
+        @Option(names = "--detach", description = "Do not wait until it has moved.")
+        private boolean detach;
+
         @Parameters(paramLabel = "NAME", description = "The space's name.")
         private String name = "";
 
@@ -287,8 +305,9 @@ public abstract class SpaceCommand implements Callable<Integer> {
                 description = "The leader's region; for the default space '' allows any.")
         private String home = "";
 
-        Alter(CommandContext context) {
+        Move(CommandContext context, boolean detach) {
             super(context);
+            this.detach = detach;
         }
 
         @Override
@@ -299,8 +318,41 @@ public abstract class SpaceCommand implements Callable<Integer> {
                             .setName(name)
                             .setHome(home)
                             .build());
-            screen.remark("The leader of " + name
-                    + (home.isEmpty() ? " stays where it is." : " goes to " + home + " within seconds."));
+            if (detach || home.isEmpty()) {
+                screen.remark("Space " + name + (home.isEmpty() ? " has no home now." : " moves to " + home + "."));
+            } else {
+                show(List.of(follow(cluster)));
+            }
+        }
+
+        private SpaceStatus follow(ClusterConnection cluster) {
+            String shown = "";
+            for (long changed = 0; ; LockSupport.parkNanos(POLL_INTERVAL.toNanos())) {
+                SpaceStatus space = find(cluster, name);
+                Optional<String> pending = pending(space);
+                if (pending.isEmpty()) {
+                    return space;
+                }
+                if (!pending.get().equals(shown)) {
+                    shown = pending.get();
+                    changed = Machine.ticker().nanos();
+                    screen.remark("Space " + name + " " + shown + ".");
+                } else if (Machine.ticker().since(changed).compareTo(STEP_TIMEOUT) > 0) {
+                    throw new Failure("The move makes no progress, but stays in effect. See: " + Screen.COMMAND
+                            + " space show " + name);
+                }
+            }
+        }
+
+        private Optional<String> pending(SpaceStatus space) {
+            if (!space.getHome().equals(home) || (space.getWantedVotersCount() == 0 && !name.equals(Spaces.DEFAULT))) {
+                return Optional.of("is waiting for its placement");
+            }
+            boolean atHome = SpaceHealthText.leader(space)
+                    .filter(leader -> leader.getRegion().equals(home))
+                    .isPresent();
+            return SpaceHealthText.move(space)
+                    .or(() -> atHome ? Optional.empty() : Optional.of("is transferring its leadership"));
         }
     }
 

@@ -1,16 +1,23 @@
 package meridian.chaos.load;
 
+import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import meridian.base.Machine;
+import meridian.chaos.base.Await;
 import meridian.chaos.load.Workload.Count;
 import meridian.protocol.CreateSpaceRequest;
+import meridian.protocol.SetHomeRequest;
+import meridian.protocol.SpacesGrpc;
+import meridian.testkit.SeededRandomness;
 
 /**
  * Runs the same workloads, with the same keys, in two spaces. Each is checked against its own history, in which the
@@ -19,11 +26,17 @@ import meridian.protocol.CreateSpaceRequest;
 public final class SpacesWorkload implements Workload {
     private static final List<String> HOMES = List.of("eu", "us");
 
+    private static final List<String> REGIONS = List.of("eu", "us", "ap");
+    private static final Duration MOVE_INTERVAL = Duration.ofSeconds(3);
+
     private final WorkloadContext stage;
+    private final List<Thread> movers = new ArrayList<>();
+    private final AtomicInteger moves = new AtomicInteger();
+    private volatile boolean over;
     private final List<Part> parts;
     private final Map<String, Long> starts = new HashMap<>();
 
-    /** A space is named after its home region. */
+    /** A space is named after its first home region. */
     private record Part(String space, List<Endpoint> endpoints, List<Workload> workloads) {}
 
     public SpacesWorkload(WorkloadContext stage) {
@@ -54,6 +67,33 @@ public final class SpacesWorkload implements Workload {
                 .toList();
     }
 
+    /** It also moves the spaces between the regions. */
+    static SpacesWorkload moving(WorkloadContext stage) {
+        SpacesWorkload workload = new SpacesWorkload(stage);
+        SeededRandomness random = stage.randomness().fork();
+        workload.movers.add(Thread.ofVirtual().unstarted(() -> {
+            for (; !workload.over; Await.pause(MOVE_INTERVAL)) {
+                workload.move(random);
+            }
+        }));
+        return workload;
+    }
+
+    /** Not during {@link #awaitReplicas}, which waits for the leaders to be at home. */
+    private synchronized void move(SeededRandomness random) {
+        try (StoreClient client = new StoreClient(random.pick(stage.endpoints()))) {
+            SpacesGrpc.newBlockingStub(client.channel())
+                    .withDeadlineAfter(MOVE_INTERVAL)
+                    .setHome(SetHomeRequest.newBuilder()
+                            .setName(random.pick(HOMES))
+                            .setHome(random.pick(REGIONS))
+                            .build());
+            moves.incrementAndGet();
+        } catch (StatusRuntimeException _) {
+            // The node or the region is down.
+        }
+    }
+
     private Stream<Workload> all() {
         return parts.stream().flatMap(part -> part.workloads.stream());
     }
@@ -68,6 +108,7 @@ public final class SpacesWorkload implements Workload {
         awaitReplicas();
         parts.forEach(part -> starts.put(part.space, request(part.endpoints.getFirst(), StoreClient::revision) + 1));
         all().forEach(Workload::start);
+        movers.forEach(Thread::start);
     }
 
     private static <T> T request(Endpoint endpoint, Function<StoreClient, T> question) {
@@ -77,7 +118,7 @@ public final class SpacesWorkload implements Workload {
     }
 
     @Override
-    public void awaitReplicas() {
+    public synchronized void awaitReplicas() {
         HOMES.forEach(space -> new WholeSpace(
                         stage.endpoints(),
                         CreateSpaceRequest.newBuilder()
@@ -95,6 +136,8 @@ public final class SpacesWorkload implements Workload {
 
     @Override
     public void stop() {
+        over = true;
+        Await.end(movers);
         awaitReplicas();
         all().forEach(Workload::stop);
     }
@@ -107,6 +150,10 @@ public final class SpacesWorkload implements Workload {
     @Override
     public List<Finding> verify(FinalState ofDefault) {
         List<Finding> findings = new ArrayList<>();
+        if (!movers.isEmpty()) {
+            findings.add(
+                    Finding.of("spaces were moved", () -> Finding.require(moves.get() > 0, "no move was accepted")));
+        }
         findings.add(Finding.of(
                 "no key of a space is in the default one",
                 () -> Finding.require(ofDefault.of(stage.own()).isEmpty(), "some are")));
@@ -136,6 +183,7 @@ public final class SpacesWorkload implements Workload {
 
     @Override
     public void close() {
+        over = true;
         all().forEach(Workload::close);
     }
 }

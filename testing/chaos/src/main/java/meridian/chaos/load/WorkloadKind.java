@@ -19,6 +19,7 @@ public enum WorkloadKind {
     WATCH("watches on every node, and transactions that they must deliver atomically"),
     LEASE("keys on leases whose owners renew, revoke or abandon them"),
     SPACES("the same keys in two spaces with different homes, and reads of bounded age (only if named)"),
+    MOVES("the same, while homes change and voters that are down are replaced (only if named; use six nodes)"),
     PAXOS("the clients of kv in a Paxos space (only if named)"),
     FILES("the clients of kv, with objects of S3 as their values (only if named)"),
     LOG("producers of a topic, and a transactional consumer that forwards each message (only if named)"),
@@ -46,6 +47,7 @@ public enum WorkloadKind {
         return switch (this) {
             case KV, TXN, LOCK, WATCH, LEASE, SPACES, LOG, REGISTRY -> "{}";
             case PAXOS -> "spaces: {paxos-tombstones: 2s}";
+            case MOVES -> "spaces: {replace-after: 2s}";
             case CDN -> "edge: {key: " + CdnWorkload.CONFIG_KEY + "}";
             case FILES -> "files: {upkeep: 3s, garbage-grace: 0s}";
             case CACHE -> "cache: {shards: 3, durable: ['durable/']}";
@@ -60,6 +62,7 @@ public enum WorkloadKind {
             case WATCH -> WatchWorkload::new;
             case LEASE -> LeaseWorkload::new;
             case SPACES -> SpacesWorkload::new;
+            case MOVES -> SpacesWorkload::moving;
             case PAXOS -> PaxosWorkload::new;
             case FILES -> FilesWorkload::new;
             case LOG -> KafkaWorkload::new;
@@ -80,8 +83,8 @@ public enum WorkloadKind {
     /** The default workloads. Brokers would take most of a small machine. */
     public static List<WorkloadKind> usual() {
         return Arrays.stream(values())
-                .filter(kind ->
-                        !Set.of(LOG, CACHE, CDN, SPACES, PAXOS, FILES, REGISTRY).contains(kind))
+                .filter(kind -> !Set.of(LOG, CACHE, CDN, SPACES, MOVES, PAXOS, FILES, REGISTRY)
+                        .contains(kind))
                 .toList();
     }
 }
