@@ -94,7 +94,8 @@ public final class UserApi {
                         .anyMatch(action ->
                                 user.use(each.kind(), action, each.range()).isPresent()))
                 .map(each -> "`" + Kind.written(each.action()).replace("-", "") + " "
-                        + (each.name().isEmpty() ? "''" : each.name().toUtf8()) + (each.isPrefix() ? " --prefix" : "")
+                        + (each.isForAll() ? "''" : each.name().toUtf8())
+                        + (each.isPrefix() || each.isForAll() ? " --prefix" : "")
                         + " --on " + each.kind() + "`")
                 .distinct()
                 .toList();

@@ -128,6 +128,9 @@ public final class Supervisor implements AutoCloseable {
                     restarting = false;
                     error = runOnce();
                 }
+                if (closed.getCount() == 0) {
+                    return;
+                }
                 status = new Status(State.FAILED, error);
                 if (!program.failed(error)) {
                     LOG.warn("Process {} failed: {}", settings.name, error);

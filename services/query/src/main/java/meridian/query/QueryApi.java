@@ -16,7 +16,7 @@ public final class QueryApi {
     // These start a job on the node that receives them. The client polls it there.
     public static final ApiCall<Query, Status> RUN = call("run", Query.class, Status.class);
     public static final ApiCall<String, Status> PROFILE = call("profile", String.class, Status.class);
-    public static final ApiCall<View, Status> CREATE_VIEW = call("create-view", View.class, Status.class);
+    public static final ApiCall<NewView, Status> CREATE_VIEW = call("create-view", NewView.class, Status.class);
 
     /** Its result is a {@link Model}. */
     public static final ApiCall<NewModel, Status> CREATE_MODEL = call("create-model", NewModel.class, Status.class);
@@ -65,6 +65,9 @@ public final class QueryApi {
      */
     public record View(
             String name, String sql, Map<String, Source.Mask> masks, String owner, List<ResultTable.Column> columns) {}
+
+    /** @param unmask whether it may lack masks of the view that it replaces */
+    public record NewView(String name, String sql, Map<String, Source.Mask> masks, boolean unmask) {}
 
     public enum ChartType {
         TABLE,

@@ -5,6 +5,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 import meridian.access.Access;
 import meridian.access.Authorizer;
 import meridian.access.Permission.Action;
@@ -124,7 +126,7 @@ final class QueryOperations {
     }
 
     /** The query is planned first, with the permissions of the new owner. */
-    private QueryApi.Status createView(UserApi.Request request, QueryApi.View view) {
+    private QueryApi.Status createView(UserApi.Request request, QueryApi.NewView view) {
         views.requireWritable(request, view.name());
         Map<String, Source.Mask> masks = Map.copyOf(view.masks());
         return jobs.start(request, new Task.Query(limited(view.sql()), Task.ResultFormat.TABLE, 0), job -> {
@@ -132,10 +134,7 @@ final class QueryOperations {
                 throw new Refusal("View \"" + view.name() + "\" would depend on itself.");
             }
             List<ResultTable.Column> columns = result(job, ResultTable.class).columns();
-            List<String> names = columns.stream().map(ResultTable.Column::name).toList();
-            masks.keySet().stream().filter(name -> !names.contains(name)).forEach(name -> {
-                throw new Refusal(Spelling.unknown("column", name, names));
-            });
+            checkMasks(view, columns.stream().map(ResultTable.Column::name).toList());
             views.put(
                     request,
                     view.name(),
@@ -150,6 +149,32 @@ final class QueryOperations {
                                             : column)
                                     .toList()));
         });
+    }
+
+    private void checkMasks(QueryApi.NewView view, List<String> columns) {
+        Set<String> masked = view.masks().keySet();
+        for (String name : masked) {
+            if (!columns.contains(name)) {
+                throw new Refusal(Spelling.unknown("column", name, columns));
+            }
+            // DuckDB numbers repeated names, and _value is the JSON of all fields.
+            Pattern copy = Pattern.compile("(?i)(_value|" + Pattern.quote(name) + ")(_\\d+)*");
+            columns.stream()
+                    .filter(other ->
+                            !masked.contains(other) && copy.matcher(other).matches())
+                    .forEach(other -> {
+                        throw new Refusal("Column \"" + other + "\" would reveal \"" + name
+                                + "\": leave it out or mask it, or rename it if it is unrelated.");
+                    });
+        }
+        List<String> dropped = views.find(view.name()).stream()
+                .flatMap(old -> old.masks().keySet().stream())
+                .filter(name -> !masked.contains(name))
+                .sorted()
+                .toList();
+        if (!dropped.isEmpty() && !view.unmask()) {
+            throw new Refusal("The view masks " + Formats.list(dropped) + ": repeat --mask, or add --unmask.");
+        }
     }
 
     /** A dashboard's readers see its queries, and run them with their own permissions. */

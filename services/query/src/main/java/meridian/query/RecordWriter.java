@@ -3,6 +3,7 @@ package meridian.query;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ExecutionException;
@@ -30,12 +31,16 @@ import org.jspecify.annotations.Nullable;
 record RecordWriter(Disk.Appender out, Runnable check) {
     private static final int MESSAGE_BYTES_MAX = 2 << 20;
     private static final int REGISTERS_PER_PAGE = 100;
+    private static final int MESSAGES_MIN = 100;
 
     /** Each takes half a second. */
     private static final int EMPTY_READS_MAX = 60;
 
     void writeMessages(Topics topics, String topic, long sinceMillis) {
-        Map<Integer, Topics.Range> remaining = topics.ranges(topic, sinceMillis);
+        Map<Integer, Topics.Range> remaining = new HashMap<>(topics.ranges(topic, sinceMillis));
+        // Some older messages too, so that a quiet topic keeps its columns.
+        remaining.replaceAll(
+                (_, range) -> new Topics.Range(Math.clamp(range.end() - MESSAGES_MIN, 0, range.start()), range.end()));
         for (int empty = 0; !remaining.isEmpty(); ) {
             Topics.Page page = topics.read(new Topics.Read(topic, remaining, "", MESSAGE_BYTES_MAX));
             write(page.messages().stream().map(RecordWriter::message));

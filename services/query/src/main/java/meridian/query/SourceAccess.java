@@ -187,6 +187,8 @@ final class SourceAccess implements AutoCloseable {
         SourceUrl url = SourceUrl.parse(reference.name());
         if (url.scheme().equals("model")) {
             ModelName model = pin(reference, url.root());
+            // The trainer is known by name, which a new user can have.
+            require(reference, Permission.on(ModelName.KIND, Action.ADMIN, Bytes.utf8(model.name())));
             if (!isOwner(reference, sources.models().describe(model).owner())
                     && !user(reference).isUnlimited()) {
                 request.require(

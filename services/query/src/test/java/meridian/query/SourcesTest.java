@@ -56,6 +56,10 @@ class SourcesTest {
                 join 's3://lake/items/*.csv' using (item) join 'jdbc://%<s/prices' using (item) group by all""".formatted(name))).containsExactly("anna," + name + ",2026-01-01 10:00:00,7.50");
             assertThat(node.rows("select table_name from 'jdbc://" + name + "/'"))
                     .containsExactly("prices");
+            database.execute("CREATE TABLE blobs AS SELECT "
+                    + (name.equals("postgres") ? "'\\x00ff'::bytea" : "x'00ff'") + " AS b");
+            assertThat(node.rows("select hex(b) from 'jdbc://" + name + "/blobs'"))
+                    .containsExactly("00FF");
             assertThat(node.fails("query", "from 'jdbc://" + name + "/prizes'")).contains("Did you mean \"prices\"?");
         }
     }
@@ -73,7 +77,7 @@ class SourcesTest {
                         node.rows(
                                 "select count(*), count(distinct n) from 'topic://numbers' where _timestamp > now() - interval 1 hour"))
                 .containsExactly("50000,50000");
-        assertThat(node.rows("select count(*) from 'topic://numbers' where _timestamp > now() + interval 1 hour"))
+        assertThat(node.rows("select count(n) from 'topic://numbers' where _timestamp > now() + interval 1 hour"))
                 .containsExactly("0");
     }
 
@@ -126,6 +130,24 @@ class SourcesTest {
                         "'keys://default/a'")
                 .forEach((wrong, right) -> assertThat(node.fails("query", "from " + wrong))
                         .contains("Did you mean " + right + "?", "Line 1, column 6"));
+    }
+
+    @Test
+    void a_mask_is_refused_if_another_column_has_the_same_data() {
+        commands.done("kv put cards/1 {\"card\":\"4111\"}");
+        assertThat(node.fails("query view set a --mask card=redact", "from 'keys://default/cards/'"))
+                .contains("\"_value\" would reveal");
+        assertThat(node.fails("query view set a --mask card=redact", "select 1 card, 1 CARD"))
+                .contains("\"CARD_1\" would reveal");
+        node.done("query view set a --mask card=redact", "select card from 'keys://default/cards/'");
+    }
+
+    @Test
+    void replacing_a_view_does_not_remove_a_mask_by_accident() {
+        node.done("query view set masked --mask card=redact", "select 1 card");
+        assertThat(node.fails("query view set masked", "select 2 card")).contains("--unmask");
+        node.done("query view set masked --unmask", "select 2 card");
+        assertThat(node.rows("from masked")).containsExactly("2");
     }
 
     @Test

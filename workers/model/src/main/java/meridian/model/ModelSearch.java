@@ -48,7 +48,13 @@ public final class ModelSearch {
         Collections.shuffle(samples, random);
         this.classes = type == ModelType.REGRESSION || options.target().isEmpty()
                 ? List.of()
-                : samples.stream().map(Sample::target).distinct().sorted().toList();
+                : samples.stream()
+                        .map(Sample::target)
+                        .distinct()
+                        .sorted(Comparator.<String>comparingLong(
+                                        name -> name.matches("-?\\d{1,18}") ? Long.parseLong(name) : Long.MAX_VALUE)
+                                .thenComparing(Comparator.naturalOrder()))
+                        .toList();
 
         if (options.folds() < 2 || options.folds() > FOLDS_MAX || samples.size() < 2 * options.folds()) {
             throw new Refusal("Cross-validation needs 2 to " + FOLDS_MAX

@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import meridian.base.Spelling;
 import meridian.pipeline.Connection;
 import meridian.pipeline.Database;
@@ -72,7 +73,12 @@ final class JdbcTable {
                 out.writeRaw('\n');
             }
         }
-        return RecordTable.lines(file, columns);
+        // A value that DuckDB lacks, such as a decimal NaN, then fails only the queries that use its column.
+        String casts = columns.entrySet().stream()
+                .map(each -> "%s::%s AS %1$s".formatted(DuckDb.identifier(each.getKey()), each.getValue()))
+                .collect(Collectors.joining(", "));
+        columns.replaceAll((_, _) -> "VARCHAR");
+        return "(SELECT " + casts + " FROM " + RecordTable.lines(file, columns) + ")";
     }
 
     private static @Nullable String text(ResultSet row, int column, String type) throws SQLException {

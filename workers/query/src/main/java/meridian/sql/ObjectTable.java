@@ -69,15 +69,19 @@ final class ObjectTable {
                         values.stream()
                                 .filter(value -> !value.contains("%") && (exact.isEmpty() || !value.contains("_")))
                                 .toList());
-                needed.removeIf(url -> excluded.contains(partitions(url).get(name)));
+                // The first and the last object are kept for their columns.
+                needed.removeIf(url -> !url.equals(urls.getFirst())
+                        && !url.equals(urls.getLast())
+                        && excluded.contains(partitions(url).get(name)));
             }
         }
-        // One object is needed for the columns.
-        return "%s(%s, union_by_name = %s, %s)"
+        // With types from a sample, later numbers could be rounded.
+        return "%s(%s, union_by_name = %s, %s%s)"
                 .formatted(
                         reader,
-                        fetch(needed.isEmpty() ? urls.subList(0, 1) : needed, fromFolders.keySet()),
+                        fetch(needed, fromFolders.keySet()),
                         needed.size() > 1,
+                        reader.equals("read_parquet") ? "" : "sample_size = -1, ",
                         fromFolders.isEmpty()
                                 ? "hive_partitioning = false"
                                 : "hive_types = " + DuckDb.struct(fromFolders));

@@ -1,6 +1,7 @@
 package meridian.sql;
 
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonPointer;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,13 +9,18 @@ import com.fasterxml.jackson.databind.node.NullNode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.SequencedSet;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import meridian.analysis.QueryWorkerApi;
 
 /**
@@ -32,6 +38,8 @@ final class RecordTable {
     static final List<String> KEY = List.of("_key VARCHAR", "_value VARCHAR", "_revision BIGINT");
 
     private static final int FIELDS_MAX = 500;
+    private static final int CANDIDATES_MAX = 50_000;
+    private static final int SPELLINGS_MAX = 8;
     private static final Pattern NAME = Pattern.compile("[^\\p{Cc}\\p{Cs}]{1,128}");
     private static final Pattern TIME =
             Pattern.compile("\\d{4}-\\d\\d-\\d\\d([T ]\\d\\d:\\d\\d:\\d\\d(?:\\.\\d+)?(Z|[+-]\\d\\d(?::\\d\\d)?)?)?");
@@ -40,8 +48,16 @@ final class RecordTable {
     private static final List<List<String>> WIDENINGS =
             List.of(List.of("BIGINT", "DOUBLE"), List.of("DATE", "TIMESTAMP", "TIMESTAMPTZ"));
 
-    private final Map<String, String> fields = new LinkedHashMap<>();
-    private final Set<String> taken = new TreeSet<>(String.CASE_INSENSITIVE_ORDER);
+    /** By name in lower case, because the names of columns ignore case. */
+    private final Map<String, Field> fields = new LinkedHashMap<>();
+
+    private static final class Field {
+        final SequencedSet<String> spellings = new LinkedHashSet<>();
+        String type = "";
+
+        /** Each record has the same total, so that one with thousands of fields cannot displace those of others. */
+        double weight;
+    }
 
     private RecordTable() {}
 
@@ -54,12 +70,33 @@ final class RecordTable {
         Map<String, String> columns = new LinkedHashMap<>();
         metadata.forEach(column -> columns.put(column.split(" ", 2)[0], column.split(" ", 2)[1]));
         RecordTable table = new RecordTable();
-        table.taken.addAll(columns.keySet());
         table.scan(file);
-        return table.fields.isEmpty()
-                ? lines(file, columns)
-                : "(SELECT unnest(json_transform(TRY_CAST(_value AS JSON), %s)), * FROM %s)"
-                        .formatted(DuckDb.literal(DuckDb.JSON.valueToTree(table.fields)), lines(file, columns));
+        table.fields.keySet().removeAll(columns.keySet());
+        return table.fields.isEmpty() ? lines(file, columns) : table.withFields(lines(file, columns));
+    }
+
+    private String withFields(String records) {
+        fields.values()
+                .retainAll(fields.values().stream()
+                        .sorted(Comparator.comparingDouble(field -> -field.weight))
+                        .limit(FIELDS_MAX)
+                        .collect(Collectors.toSet()));
+        List<String> pointers = new ArrayList<>();
+        StringJoiner columns = new StringJoiner(", ");
+        for (Field field : fields.values()) {
+            StringJoiner values = new StringJoiner(", ");
+            for (String spelling : field.spellings) {
+                pointers.add(JsonPointer.empty().appendProperty(spelling).toString());
+                values.add("records._fields[" + pointers.size() + "]");
+            }
+            columns.add("TRY_CAST(coalesce(%s) AS %s) AS %s"
+                    .formatted(
+                            values,
+                            field.type.isEmpty() ? "VARCHAR" : field.type,
+                            DuckDb.identifier(field.spellings.getFirst())));
+        }
+        return "(SELECT %s, * EXCLUDE _fields FROM (SELECT *, json_extract_string(TRY_CAST(_value AS JSON), %s) AS _fields FROM %s) records)"
+                .formatted(columns, DuckDb.list(pointers), records);
     }
 
     static String lines(Path file, Map<String, String> columns) {
@@ -79,17 +116,21 @@ final class RecordTable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        fields.replaceAll((_, type) -> type.isEmpty() ? "VARCHAR" : type);
     }
 
     private void add(String value) {
         try {
-            for (var field : (value.stripLeading().startsWith("{") ? DuckDb.JSON.readTree(value) : NullNode.instance)
-                    .properties()) {
-                String name = field.getKey();
+            JsonNode object = value.stripLeading().startsWith("{") ? DuckDb.JSON.readTree(value) : NullNode.instance;
+            for (var property : object.propertyStream().limit(FIELDS_MAX).toList()) {
+                String name = property.getKey().toLowerCase(Locale.ROOT);
                 if (fields.containsKey(name)
-                        || (fields.size() < FIELDS_MAX && NAME.matcher(name).matches() && taken.add(name))) {
-                    fields.merge(name, typeOf(field.getValue()), RecordTable::widen);
+                        || (fields.size() < CANDIDATES_MAX && NAME.matcher(name).matches())) {
+                    Field field = fields.computeIfAbsent(name, _ -> new Field());
+                    field.type = widen(field.type, typeOf(property.getValue()));
+                    field.weight += 1.0 / object.size();
+                    if (field.spellings.size() < SPELLINGS_MAX) {
+                        field.spellings.add(property.getKey());
+                    }
                 }
             }
         } catch (JsonProcessingException _) {

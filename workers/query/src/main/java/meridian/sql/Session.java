@@ -132,18 +132,25 @@ final class Session implements AutoCloseable {
                 return bind(view.sql(), via, table -> table);
             }
             try (Session owner = new Session(context, new DuckDb())) {
-                return parquet(
-                        owner.run(
-                                        view.sql(),
-                                        via,
-                                        table -> owner.copy(owner.masked(table, view), Task.ResultFormat.PARQUET))
-                                .toString(),
-                        reference.name());
+                Path file = owner.run(view.sql(), via, table -> owner.materialize(owner.masked(table, view)));
+                String name = context.newName();
+                database.execute("ATTACH %s AS %s (READ_ONLY)"
+                        .formatted(DuckDb.literal(link(file.toString(), "data", reference.name())), name));
+                return name + ".result";
             }
         } catch (RuntimeException e) {
             throw new Refusal("View \"" + reference.name() + "\" failed"
                     + (view.showErrors() ? ": " + e.getMessage() : "; only its owner can see the error."));
         }
+    }
+
+    /** In DuckDB's own format, since Parquet lacks some of its types. */
+    private Path materialize(String table) {
+        Path file = newFile();
+        database.execute(
+                "ATTACH %s AS _out (STORAGE_VERSION 'latest'); CREATE TABLE _out.result AS FROM %s; CHECKPOINT _out; DETACH _out"
+                        .formatted(DuckDb.literal(file), table));
+        return file;
     }
 
     private String masked(String table, QueryWorkerApi.ViewText view) {

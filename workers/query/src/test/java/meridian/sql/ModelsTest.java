@@ -74,6 +74,13 @@ class ModelsTest {
     }
 
     @Test
+    void classes_of_integers_sort_as_numbers() throws IOException {
+        assertThat(train(null, "y", "select range, if(range < 10, 2, 10) y from range(20)")
+                        .classes())
+                .containsExactly("2", "10");
+    }
+
+    @Test
     void a_regression_recovers_a_linear_function() throws IOException {
         ModelCard card = train(
                 null,

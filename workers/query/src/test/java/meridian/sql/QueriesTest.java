@@ -2,12 +2,16 @@ package meridian.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.analysis.ColumnProfile;
+import meridian.analysis.QueryWorkerApi;
 import meridian.analysis.ResultTable;
 import meridian.analysis.Task;
 import org.junit.jupiter.api.AutoClose;
@@ -101,6 +105,38 @@ class QueriesTest {
                         .collect(Collectors.joining()));
         assertThat(node.rows("select n, hour(seen), t.user.id from 'topic://t' t"))
                 .containsExactly("1.0 0 7", "2.5 null null", "null null null", "null null null");
+    }
+
+    @Test
+    void one_record_does_not_hide_the_fields_of_others() throws IOException {
+        ObjectNode wide = DuckDb.JSON.createObjectNode().put("N", 5);
+        IntStream.range(0, 3000).forEach(i -> wide.put("k" + i, i));
+        node.put(
+                "topic://t",
+                Stream.of(wide.toString(), "{\"n\":1,\"x/~*\":2}")
+                        .map(value -> DuckDb.JSON.createObjectNode().put("_value", value) + "\n")
+                        .collect(Collectors.joining()));
+        assertThat(node.rows("select sum(n), sum(\"x/~*\") from 'topic://t'")).containsExactly("6 2");
+    }
+
+    @Test
+    void the_types_of_a_csv_file_fit_all_its_rows() throws IOException {
+        node.put("s3://lake/a.csv", "x\n" + "1\n".repeat(50_000) + "1.6\n");
+        assertThat(node.rows("select max(x) from 's3://lake/a.csv'")).containsExactly("1.6");
+    }
+
+    @Test
+    void a_column_of_the_last_partition_exists_in_the_others() throws IOException {
+        node.put("s3://lake/m=1/a.csv", "x\n1");
+        node.put("s3://lake/m=2/a.csv", "x,y\n2,2");
+        assertThat(node.rows("select x, y from 's3://lake/' where m = 1")).containsExactly("1 null");
+    }
+
+    @Test
+    void an_isolated_view_has_the_exact_types_and_values() throws IOException {
+        String sql = "select interval '-1.000001 seconds' a, 'x'::enum('x') b, sum(1) c";
+        node.views.put("v", new QueryWorkerApi.ViewText(sql, Map.of(), "", true, true));
+        assertThat(node.table("from v", 1)).isEqualTo(node.table(sql, 1));
     }
 
     @Test

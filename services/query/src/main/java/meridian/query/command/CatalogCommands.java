@@ -152,6 +152,9 @@ final class CatalogCommands {
         @Option(names = "--mask", paramLabel = "COLUMN=MASK", description = "hash, last4 or redact. Can be repeated.")
         private Map<String, Source.Mask> masks = new HashMap<>();
 
+        @Option(names = "--unmask", description = "Allow fewer masks than the replaced view has.")
+        private boolean unmask;
+
         SetView(CommandContext context) {
             super(context);
         }
@@ -161,7 +164,7 @@ final class CatalogCommands {
             ResultTable table = fetch(
                     cluster,
                     QueryApi.CREATE_VIEW,
-                    new QueryApi.View(name, sql(text), masks, "", List.of()),
+                    new QueryApi.NewView(name, sql(text), masks, unmask),
                     ResultTable.class);
             screen.print("Saved view \"" + name + "\" with "
                     + Formats.count(table.columns().size(), "column") + ", " + masks.size() + " masked.");

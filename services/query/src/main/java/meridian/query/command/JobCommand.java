@@ -5,7 +5,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import meridian.command.ApiCall;
 import meridian.command.ClusterConnection;
@@ -31,12 +33,18 @@ abstract class JobCommand extends RemoteCommand {
 
     /** @param result receives the parts of the result, and returns whether it wants more */
     <Q> void stream(ClusterConnection cluster, ApiCall<Q, QueryApi.Status> call, Q request, Predicate<byte[]> result) {
-        QueryApi.Status status = call.send(cluster, request);
-        String id = status.id();
-        Runnable cancel = () -> QueryApi.CANCEL.send(cluster.within(CANCEL_TIMEOUT), id);
+        // Ctrl-C may come before the first response, which has the job's id.
+        CompletableFuture<String> started = new CompletableFuture<>();
+        Runnable cancel = () -> QueryApi.CANCEL.send(
+                cluster.within(CANCEL_TIMEOUT),
+                started.orTimeout(CANCEL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                        .join());
         Thread atInterrupt = Thread.ofPlatform().unstarted(new FutureTask<>(cancel, true));
         Runtime.getRuntime().addShutdownHook(atInterrupt);
         try {
+            QueryApi.Status status = call.send(cluster, request);
+            String id = status.id();
+            started.complete(id);
             try (ProgressBar progress = screen.progressBar(OutputFormat.text)) {
                 for (; !status.complete() && status.data().isEmpty(); status = QueryApi.POLL.send(cluster, id)) {
                     progress.show(status.stage().percent(), 100, status.stage().name());
