@@ -1,6 +1,7 @@
 package meridian.component;
 
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -87,7 +88,10 @@ public final class UserApi {
 
     /** Names the missing grants, in the words of {@code meridian role grant}. */
     public static Optional<String> denial(Authorizer user, List<Permission> needed) {
-        List<String> missing = needed.stream()
+        // A role has one grant per name, so the advice must not be to grant read and then write.
+        Map<List<?>, Permission> merged = new LinkedHashMap<>();
+        needed.forEach(each -> merged.merge(List.of(each.kind(), each.range()), each, UserApi::covering));
+        List<String> missing = merged.values().stream()
                 .filter(each -> (each.action() == Action.READ_WRITE
                                 ? Stream.of(Action.READ, Action.WRITE)
                                 : Stream.of(each.action()))
@@ -102,6 +106,11 @@ public final class UserApi {
         return missing.isEmpty()
                 ? Optional.empty()
                 : Optional.of("Permission denied: a role must grant " + Formats.list(missing) + ".");
+    }
+
+    private static Permission covering(Permission one, Permission other) {
+        Action both = one.action() == Action.ADMIN || other.action() == Action.ADMIN ? Action.ADMIN : Action.READ_WRITE;
+        return one.action() == other.action() ? one : new Permission(one.kind(), both, one.name(), one.end());
     }
 
     /** The caller for what a user has left behind. Without access control every client could have become root. */

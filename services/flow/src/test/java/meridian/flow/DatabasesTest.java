@@ -84,6 +84,25 @@ class DatabasesTest {
     }
 
     @Test
+    void tables_whose_log_would_give_wrong_rows_are_not_captured() throws IOException {
+        try (TestDatabase database = TestDatabase.start("postgres")) {
+            database.execute(
+                    "CREATE TABLE a (id INT PRIMARY KEY, twice INT GENERATED ALWAYS AS (2 * id) STORED)",
+                    "CREATE TABLE b (id INT PRIMARY KEY DEFERRABLE)");
+            commands.done("flow connection set odd " + database.url());
+            commands.done("flow run --detach " + flow.file("""
+                name: odd
+                sources:
+                  a: {postgres: {connection: odd, table: a, take: inserts}, columns: {id: int, twice: int}}
+                  b: {postgres: {connection: odd, table: b}, columns: {id: int}, key: id}
+                sinks: {a: {from: a, keys: {prefix: a/}, key: id}, b: {from: b, keys: {prefix: b/}, key: id}}
+                """));
+            flow.awaitStatus("odd", "twice is generated");
+            flow.awaitStatus("odd", "key of b is deferrable");
+        }
+    }
+
+    @Test
     void wrong_credentials_a_changed_schema_and_a_rejected_row_lose_nothing() throws IOException {
         try (TestDatabase database = TestDatabase.start("postgres")) {
             flow.topics("polled");
@@ -114,6 +133,12 @@ class DatabasesTest {
                     List.of("1a", "3c", "4", "5e"),
                     () -> database.execute("SELECT CONCAT(id, note) FROM copy ORDER BY id"));
             assertThat(flow.awaitMessages("polled", 5)).hasSize(5).doesNotHaveDuplicates();
+
+            database.execute(
+                    "ALTER TABLE notes RENAME note TO remark",
+                    "INSERT INTO notes VALUES (6, 'f')",
+                    "ALTER TABLE notes RENAME remark TO note");
+            flow.awaitStatus("notes", "has failed.*remark instead of note.*flow replay");
 
             commands.done("flow stop notes");
             assertThat(database.execute(

@@ -60,6 +60,19 @@ class FilesTest {
     }
 
     @Test
+    void a_foreign_header_an_overflow_and_a_false_gzip_file_are_rejected() {
+        flow.upload("lake/odd/0.csv.gz", "plain text");
+        flow.upload("lake/odd/1.csv", "id;size\n1;2\n");
+        flow.upload("lake/odd/2.csv", "id,size\n1,1e300\n");
+        assertThat(commands.done("flow preview " + flow.file("""
+            name: odd
+            sources: {odd: {files: "s3://lake/odd", format: csv, columns: {id: int, size: float}}}
+            sinks: {odd: {from: odd, files: "s3://lake/even"}}
+            """)))
+                .contains("Not in GZIP format", "none of the columns", "size is not a valid FLOAT");
+    }
+
+    @Test
     void a_scheduled_batch_runs_again_and_expires_only_its_own_files() {
         flow.upload("lake/events/1.json", "{\"id\":1}\n");
         flow.upload("lake/counts/foreign", "kept");

@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import meridian.pipeline.Plan;
 import meridian.pipeline.WorkerApi;
@@ -28,6 +29,28 @@ class PlanningTest {
         }
 
         private Canary() {}
+    }
+
+    /** It would not retract what the old one has let through. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "orders WHERE id > %d",
+                "orders WHERE n > %d",
+                "(SELECT g, SUM(n) AS n FROM events GROUP BY g) WHERE n > %d"
+            })
+    void a_changed_filter_of_updated_rows_loses_the_state_behind_it(String from) {
+        IntFunction<Plan> plan =
+                limit -> WorkerMain.check(new WorkerApi.Definition("""
+            name: test
+            sources:
+              orders: {postgres: {connection: shop, table: orders}, columns: {id: int, g: int, n: int}, key: id}
+              events: {topic: events, columns: {g: int, n: int}}
+            steps: {counts: "SELECT n, COUNT(*) AS c FROM %s GROUP BY n"}
+            sinks: {counts: {from: counts, topic: counts, key: n}}
+            """.formatted(from.formatted(limit)), List.of()));
+        assertThat(plan.apply(1).stateNotIn(plan.apply(1))).isEmpty();
+        assertThat(plan.apply(1).stateNotIn(plan.apply(2))).contains("GroupAggregate for sinks.counts");
     }
 
     private static WorkerApi.Definition pipeline(String sql) {
@@ -125,6 +148,13 @@ class PlanningTest {
                 .isEmpty();
         assertThat(plan.stateNotIn(WorkerMain.check(pipeline(SUM.replace("SUM", "MIN")))))
                 .containsExactly("GroupAggregate for sinks.result");
+    }
+
+    @Test
+    void a_required_condition_cannot_fail_on_a_cast() {
+        String text = pipeline(SUM).text().replace("n > 0", "CAST(card AS INT) > 0");
+        assertThatThrownBy(() -> WorkerMain.check(new WorkerApi.Definition(text, List.of())))
+                .hasMessageContaining("Use TRY_CAST");
     }
 
     @Test

@@ -12,7 +12,9 @@ import java.time.LocalDate;
 import java.time.LocalTime;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
-import java.util.LinkedHashSet;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -59,6 +61,7 @@ final class ChangeCapture implements Extractor {
     public void run(Staging staging) throws Exception {
         try (Database database = Database.open(connection)) {
             requireColumns(database);
+            requireLogged(database);
             if (connection.isPostgres() && staging.position().isPresent()) {
                 ReplicationSlot.resume(database, slot);
             } else if (connection.isPostgres()) {
@@ -94,30 +97,72 @@ final class ChangeCapture implements Extractor {
         throw new CompletionException(failure.join());
     }
 
-    private void verify() {
+    /** Returns the table's columns. */
+    private Set<String> verify() {
         try (Database database = Database.open(connection)) {
-            requireColumns(database);
+            Set<String> columns = requireColumns(database);
             if (connection.isPostgres()) {
                 ReplicationSlot.verify(database, slot, input);
             }
+            return columns;
         } catch (SQLException e) {
             throw new CompletionException(e);
         }
     }
 
-    private void requireColumns(Database database) throws SQLException {
+    private Set<String> requireColumns(Database database) throws SQLException {
         ResultSetMetaData table = database.jdbc()
                 .createStatement()
                 .executeQuery("SELECT * FROM " + database.table(input.table()) + " LIMIT 0")
                 .getMetaData();
-        Set<String> missing = new LinkedHashSet<>(source.columns().keySet());
+        Set<String> columns = new HashSet<>();
         for (int i = 1; i <= table.getColumnCount(); i++) {
-            missing.remove(table.getColumnName(i));
+            columns.add(table.getColumnName(i));
         }
+        List<String> missing = without(source.columns().keySet(), columns);
         if (!missing.isEmpty()) {
             throw new PipelineException("Table " + input.table() + " has no column " + String.join(", ", missing)
                     + ". Change the pipeline or the table");
         }
+        return columns;
+    }
+
+    /** PostgreSQL logs no generated columns, and with a deferrable key two rows can have the same key for a moment. */
+    private void requireLogged(Database database) throws SQLException {
+        if (!connection.isPostgres()) {
+            return;
+        }
+        String table = database.table(input.table());
+        for (String column : database.execute(
+                "SELECT attname FROM pg_attribute WHERE attrelid = ?::regclass AND attgenerated <> ''", table)) {
+            if (source.columns().containsKey(column)) {
+                throw new PipelineException(
+                        "Column " + column + " is generated, so its changes are not logged. Compute it in a step");
+            }
+        }
+        if (source.isUpdating()
+                && !Collections.disjoint(
+                        source.key(),
+                        database.execute(
+                                "SELECT attname FROM pg_constraint JOIN pg_attribute ON attrelid = conrelid AND attnum = ANY (conkey) WHERE conrelid = ?::regclass AND contype = 'p' AND condeferrable",
+                                table))) {
+            throw new PipelineException(
+                    "The primary key of " + input.table() + " is deferrable, so its changes cannot be applied by key");
+        }
+    }
+
+    /** A row that was written while a column had another name would lose that value. */
+    private void requireNotRenamed(List<String> fields, Set<String> columns) {
+        List<String> missing = without(source.columns().keySet(), fields);
+        List<String> unknown = without(fields, columns);
+        if (!missing.isEmpty() && !unknown.isEmpty()) {
+            throw PipelineException.positionLost("A change of " + input.table() + " has the column "
+                    + String.join(", ", unknown) + " instead of " + String.join(", ", missing));
+        }
+    }
+
+    private static List<String> without(Collection<String> names, Collection<String> others) {
+        return names.stream().filter(name -> !others.contains(name)).toList();
     }
 
     private void copy(
@@ -166,8 +211,9 @@ final class ChangeCapture implements Extractor {
                 staging.add(after, false);
             }
             case "t" ->
-                throw PipelineException.positionLost(
-                        "Table " + input.table() + " was truncated, which logs no deletes");
+                throw PipelineException.permanent(
+                        "Table " + input.table()
+                                + " was truncated, which logs no deletes. Clear the sinks, and start again with `meridian flow replay`.");
             default -> {
                 // Logical decoding messages belong to no table.
             }
@@ -177,7 +223,7 @@ final class ChangeCapture implements Extractor {
     /** A row may be older than a column. If it lacks one because that was dropped, the source stops. */
     private ObjectNode row(Struct values) {
         if (!values.schema().equals(verifiedSchema)) {
-            verify();
+            requireNotRenamed(values.schema().fields().stream().map(Field::name).toList(), verify());
             verifiedSchema = values.schema();
         }
         ObjectNode row = JSON.createObjectNode();

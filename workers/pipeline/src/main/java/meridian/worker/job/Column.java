@@ -122,8 +122,8 @@ record Column(
             case BOOLEAN -> BinaryStringDataUtil.toBoolean(BinaryStringData.fromString(text));
             case INTEGER -> number(text).intValueExact();
             case BIGINT -> number(text).longValueExact();
-            case FLOAT -> Float.valueOf(text);
-            case DOUBLE -> Double.valueOf(text);
+            case FLOAT -> inRange(Float.valueOf(text), text);
+            case DOUBLE -> inRange(Double.valueOf(text), text);
             case DECIMAL ->
                 Objects.requireNonNull(DecimalData.fromBigDecimal(
                         number(text), ((DecimalType) type).getPrecision(), ((DecimalType) type).getScale()));
@@ -137,6 +137,13 @@ record Column(
                                         .toEpochMilli());
             default -> throw new IllegalArgumentException("not a scalar type");
         };
+    }
+
+    private static Number inRange(Number parsed, String text) {
+        if (Double.isInfinite(parsed.doubleValue()) && !text.endsWith("Infinity")) {
+            throw new NumberFormatException("out of range");
+        }
+        return parsed;
     }
 
     private static BigDecimal number(String text) {

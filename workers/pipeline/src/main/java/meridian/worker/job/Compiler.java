@@ -278,7 +278,7 @@ public final class Compiler {
         ApiExpression broken = Expressions.nullOf(DataTypes.STRING());
         for (String condition : source.require().reversed()) {
             broken = Expressions.ifThenElse(
-                    Expressions.callSql(SqlText.expression(condition)).isTrue(),
+                    Expressions.callSql(SqlText.requirement(condition)).isTrue(),
                     broken,
                     Expressions.lit(condition).cast(DataTypes.STRING()));
         }

@@ -6,11 +6,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import meridian.pipeline.Names;
 import meridian.pipeline.Pipeline;
+import meridian.pipeline.Progress;
 import org.apache.flink.api.common.JobID;
 import org.apache.flink.api.dag.Transformation;
 import org.apache.flink.configuration.Configuration;
@@ -44,11 +46,18 @@ final class JobBuilder {
     /** The worker triggers checkpoints itself, once it has passed the fence. */
     private static final String NO_PERIODIC_CHECKPOINTS = "36500 d";
 
+    /** The planner's operators that can retract their results. */
+    private static final Pattern RETRACTING =
+            Pattern.compile("\\w*GroupAggregate|GroupTableAggregate|Rank|Deduplicate|Join|MultiJoin|SortLimit|Limit");
+
     final StreamExecutionEnvironment streams;
     final StreamTableEnvironment tables;
     final Map<String, String> state = new LinkedHashMap<>();
     private final IdentityHashMap<Transformation<?>, String> lineages = new IdentityHashMap<>();
     private final ClassLoader functions;
+
+    /** Their ids. */
+    private final List<String> updatingSources;
 
     /** @param checkpoints their folder, if the job has any */
     JobBuilder(Pipeline pipeline, boolean batch, Optional<String> checkpoints, ClassLoader functions) {
@@ -75,6 +84,10 @@ final class JobBuilder {
                         "externalized-checkpoint-retention", "RETAIN_ON_CANCELLATION")
                 .forEach((name, value) -> settings.setString("execution.checkpointing." + name, value)));
         this.functions = functions;
+        this.updatingSources = pipeline.sources().keySet().stream()
+                .filter(name -> pipeline.source(name).isUpdating())
+                .map(Progress::source)
+                .toList();
         streams = new StreamExecutionEnvironment(settings, functions);
         tables = StreamTableEnvironment.create(
                 streams,
@@ -161,9 +174,18 @@ final class JobBuilder {
                             lineage,
                             tables.getConfig().getIdleStateRetention().isZero()));
             operator.setUid(lineage);
+        } else if (withoutNumber(operator.getName()).matches("Calc|Correlate") && followsUpdates(operator)) {
+            // After a change it would retract other rows than those that later operators have received.
+            lineage = Names.digest(lineage + withoutNumber(String.valueOf(operator.getDescription())));
         }
         lineages.put(operator, lineage);
         return lineage;
+    }
+
+    private boolean followsUpdates(Transformation<?> operator) {
+        return operator.getTransitivePredecessors().stream()
+                .anyMatch(each -> updatingSources.contains(String.valueOf(each.getUid()))
+                        || RETRACTING.matcher(withoutNumber(each.getName())).matches());
     }
 
     private static boolean isKeyed(Transformation<?> operator) {

@@ -11,10 +11,12 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
 import meridian.base.Bytes;
 import meridian.pipeline.Format;
 import meridian.worker.common.PipelineException;
@@ -69,8 +71,8 @@ final class ObjectReader {
         }
     }
 
-    /** One rejected record stands for an object that was deleted after it was listed. */
-    record Deleted(Iterator<RowData> notice) implements Cursor {
+    /** One rejected record stands for an object that cannot be opened. */
+    record Skipped(Iterator<RowData> notice) implements Cursor {
         @Override
         public @Nullable RowData read() {
             return notice.hasNext() ? notice.next() : null;
@@ -89,8 +91,9 @@ final class ObjectReader {
                 case PARQUET -> reader.parquet();
             };
         } catch (FileNotFoundException _) {
-            return new Deleted(List.of(reader.unreadable("", "the object was deleted before it was read completely"))
-                    .iterator());
+            return reader.skip("the object was deleted before it was read completely");
+        } catch (ZipException e) {
+            return reader.skip("the object was skipped: " + e.getMessage());
         } catch (IOException | RuntimeException e) {
             throw new PipelineException("Failed to read " + object, e);
         }
@@ -112,9 +115,18 @@ final class ObjectReader {
         return parser.unreadable(record, origin, ++number, reason);
     }
 
+    private Cursor skip(String reason) {
+        return new Skipped(List.of(unreadable("", reason)).iterator());
+    }
+
     private InputStream content() throws IOException {
         InputStream content = object.getFileSystem().open(object);
-        return new BufferedInputStream(object.getName().endsWith(".gz") ? new GZIPInputStream(content) : content);
+        try {
+            return new BufferedInputStream(object.getName().endsWith(".gz") ? new GZIPInputStream(content) : content);
+        } catch (IOException e) {
+            content.close();
+            throw e;
+        }
     }
 
     /** A longer line is truncated, and then rejected as invalid JSON. */
@@ -140,9 +152,17 @@ final class ObjectReader {
                 .readValues(new InputStreamReader(content(), StandardCharsets.UTF_8));
         String[] header = lines.hasNextValue() ? lines.nextValue() : new String[] {""};
         header[0] = header[0].replace("\ufeff", "");
+        boolean foreign =
+                Collections.disjoint(List.of(header), parser.columnType().getFieldNames());
         return new Opened(object, lines, () -> {
             try {
-                return lines.hasNextValue() ? parse(header, lines.nextValue()) : null;
+                if (!lines.hasNextValue()) {
+                    return null;
+                }
+                String[] values = lines.nextValue();
+                return foreign
+                        ? unreadable(String.join(",", values), "the header has none of the columns")
+                        : parse(header, values);
             } catch (JsonProcessingException e) {
                 lines.close();
                 return unreadable("", "the rest of the object was skipped: " + e.getOriginalMessage());

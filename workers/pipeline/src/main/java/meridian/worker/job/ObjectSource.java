@@ -79,7 +79,7 @@ record ObjectSource(RecordWiseFileCompactor.Reader.Factory<RowData> readers, Typ
 
         Batches(RecordWiseFileCompactor.Reader<RowData> rows, long skipped) throws IOException {
             this.rows = rows;
-            while (position < skipped && !(rows instanceof ObjectReader.Deleted) && rows.read() != null) {
+            while (position < skipped && !(rows instanceof ObjectReader.Skipped) && rows.read() != null) {
                 position++;
             }
         }

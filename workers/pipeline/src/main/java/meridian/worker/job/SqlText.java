@@ -55,6 +55,14 @@ final class SqlText {
         return sql;
     }
 
+    /** A failed cast would stop the pipeline at that record, with an error that quotes the value before it is masked. */
+    static String requirement(String sql) {
+        if (new SqlText(sql).words.stream().anyMatch("CAST"::equalsIgnoreCase)) {
+            throw new PipelineException("Use TRY_CAST instead of CAST, so that an invalid value is rejected");
+        }
+        return expression(sql);
+    }
+
     private void add(Token token) {
         boolean quoted = token.kind == BACK_QUOTED_IDENTIFIER;
         String word = quoted ? token.image.substring(1, token.image.length() - 1) : token.image;
