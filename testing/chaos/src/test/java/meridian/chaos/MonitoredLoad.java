@@ -55,18 +55,19 @@ final class MonitoredLoad implements AutoCloseable {
         this.gateway = gateway;
     }
 
-    static MonitoredLoad start(ProcessCluster cluster) {
+    static MonitoredLoad start(ProcessCluster cluster, Path folder) {
         int port = FreePorts.take(2);
         Address door = new Address("127.0.0.1", port);
         Address admin = new Address("127.0.0.1", port + 1);
         String yaml = """
-                listeners: {web: {address: "%s"}}
+                listeners: {web: {address: "%s"}, secure: {address: "127.0.0.1:0", tls: {acme: true}}}
+                acme: {domains: localhost, accept-terms: true, directory: "https://127.0.0.1:1/"}
+                data: gateway
                 services: {nodes: {endpoints: ["%s"]}}
                 routes: [{service: nodes, cache: true}]
                 admin: "%s"
                 """.formatted(door, cluster.nodes().getFirst().place().metrics(), admin);
-        Gateway gateway =
-                Gateway.start(ConfigFile.read(yaml, Path.of(""), GatewayConfig::read), GatewayContext.alone());
+        Gateway gateway = Gateway.start(ConfigFile.read(yaml, folder, GatewayConfig::read), GatewayContext.alone());
         return new MonitoredLoad(cluster, admin, door, gateway);
     }
 

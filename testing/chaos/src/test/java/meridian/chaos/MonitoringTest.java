@@ -50,7 +50,7 @@ class MonitoringTest {
         Experiment.run("monitoring", SMALL_QUOTA, setting -> {
             ProcessCluster cluster = setting.cluster();
             cluster.start();
-            try (MonitoredLoad load = MonitoredLoad.start(cluster);
+            try (MonitoredLoad load = MonitoredLoad.start(cluster, setting.folder());
                     Prometheus prometheus =
                             Prometheus.start(configuration(setting.folder(), cluster, load.gateway()))) {
                 load.useKafka();
