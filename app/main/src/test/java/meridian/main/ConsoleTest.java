@@ -259,7 +259,7 @@ class ConsoleTest {
                 .doesNotContain("secret");
 
         assertThat(get("session").path("user").asText()).isEqualTo("anna");
-        assertThat(get("session").path("may").toString()).isEqualTo("[\"coordination\",\"keys\",\"time\"]");
+        assertThat(get("session").path("may").toString()).isEqualTo("[\"coordination\",\"keys\",\"query\",\"time\"]");
         assertThat(get("keys").at("/folders/0/name").asText()).isEqualTo("shop/");
         assertThat(get("keys?prefix=shop/").at("/keys/0/key").asText()).isEqualTo("shop/a");
         assertThat(send("GET", "key?key=other", "").statusCode()).isEqualTo(403);
